@@ -2,8 +2,8 @@ package dev.freno.cli;
 
 import dev.freno.cli.log.LogLevels;
 import dev.freno.client.CheckService;
+import dev.freno.server.EmbeddedNode;
 import dev.freno.server.Features;
-import dev.freno.server.PrivateNode;
 import dev.freno.server.config.ConfigLoader;
 import java.io.IOException;
 import java.net.JarURLConnection;
@@ -50,11 +50,11 @@ final class ChangeRehearsal {
             };
             Freno.commandLine(arguments).execute(arguments);
         }
-        try (PrivateNode node =
-                PrivateNode.start(ConfigLoader.stores(STORES, Map.of(), Features.PLUGINS), event -> {})) {
+        try (EmbeddedNode node =
+                EmbeddedNode.start(ConfigLoader.parseStores(STORES, Map.of(), Features.PLUGINS), event -> {})) {
             for (String store : List.of("mysql/train", "postgresql/train")) {
-                var _ = dev.freno.client.Freno.in(target -> node.checks()
-                                .answer(target)
+                var _ = dev.freno.client.Freno.in(target -> node.localChecks()
+                                .answerCheck(target)
                                 .thenApply(answer -> new CheckService.Reply(answer.status(), answer.body())))
                         .check("train", store);
             }
@@ -62,7 +62,7 @@ final class ChangeRehearsal {
         for (String member : JARS) {
             loadClassesBeside(member);
         }
-        LogLevels.end();
+        LogLevels.flushAndStop();
         System.exit(0);
     }
 

@@ -25,12 +25,12 @@ public interface ExtraCommand extends Callable<Integer> {
                         found.type().getAnnotation(Command.class).name().equals(name))
                 .findFirst()
                 .map(ServiceLoader.Provider::get)
-                .orElseGet(Missing::new);
+                .orElseGet(NotInstalled::new);
     }
 
     /** The placeholder for {@code freno demo} or {@code freno bench} if the demo package is not installed. */
     @Command(description = "Is installed apart; call it to see how.")
-    final class Missing implements ExtraCommand {
+    final class NotInstalled implements ExtraCommand {
         @Spec
         private CommandSpec spec;
 
@@ -46,7 +46,7 @@ public interface ExtraCommand extends Callable<Integer> {
                     %2$s, beside the package that this freno is from. To add them:
                       tar -xzf %2$s -C %3$s
                     """, FrenoCommand.programName(), archive, home);
-            return FrenoCommand.FAILED;
+            return FrenoCommand.EXIT_FAILED;
         }
     }
 }

@@ -16,12 +16,12 @@ import dev.freno.cli.node.SchemaCommand;
 import dev.freno.cli.node.ServeCommand;
 import dev.freno.cli.rules.RuleCommands;
 import dev.freno.cli.rules.ThrottledCommand;
-import dev.freno.cli.status.AskCommands;
+import dev.freno.cli.status.QueryCommands;
 import dev.freno.cli.status.WatchCommand;
 import dev.freno.cli.status.WhatIfCommand;
 import dev.freno.server.BuildInfo;
 import dev.freno.server.config.ConfigLoader.ConfigSources;
-import dev.freno.server.config.PlainText;
+import dev.freno.server.config.TextSanitizer;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -103,11 +103,11 @@ public final class Freno extends FrenoCommand {
         commands.put("wait", () -> new WaitCommand());
         commands.put("run", () -> new RunCommand());
         commands.put("check", () -> new CheckCommand());
-        commands.put("status", () -> new AskCommands.Status());
-        commands.put("explain", () -> new AskCommands.Explain());
+        commands.put("status", () -> new QueryCommands.Status());
+        commands.put("explain", () -> new QueryCommands.Explain());
         commands.put("watch", () -> new WatchCommand());
-        commands.put("events", () -> new AskCommands.Events());
-        commands.put("recent", () -> new AskCommands.Recent());
+        commands.put("events", () -> new QueryCommands.Events());
+        commands.put("recent", () -> new QueryCommands.Recent());
         commands.put("what-if", () -> new WhatIfCommand());
         commands.put("throttle", () -> new RuleCommands.Throttle());
         commands.put("unthrottle", () -> new RuleCommands.Unthrottle());
@@ -130,15 +130,15 @@ public final class Freno extends FrenoCommand {
         commands.put("completion", () -> new LocalCommands.Completion());
         commands.put("man", () -> new LocalCommands.Man());
         commands.put("train", () -> new TrainCommand());
-        commands.put("rehearse", () -> new TrainCommand.Rehearse());
-        commands.put(STORES, () -> new AskCommands.Status());
+        commands.put("rehearse", () -> new TrainCommand.ClientTrainingCommand());
+        commands.put(STORES, () -> new QueryCommands.Status());
         commands.put(HELP, () -> new CommandLine.HelpCommand());
         return commands;
     }
 
     public static void main(String[] args) {
         int outcome = commandLine(args).execute(args);
-        LogLevels.end();
+        LogLevels.flushAndStop();
         System.exit(outcome);
     }
 
@@ -156,7 +156,7 @@ public final class Freno extends FrenoCommand {
         if (!isNamed) {
             usage(line, STORES).hidden(true);
             usage(line, HELP).description("Show this help, or that of a command.");
-            showTopics(line);
+            groupHelpByTopic(line);
         }
         line.setPosixClusteredShortOptionsAllowed(false);
         line.setUsageHelpAutoWidth(true);
@@ -190,8 +190,8 @@ public final class Freno extends FrenoCommand {
     }
 
     /** Groups the commands by topic in the help, and omits the flags, which {@code freno serve --help} lists. */
-    private static void showTopics(CommandLine line) {
-        line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, HelpTopic::help);
+    private static void groupHelpByTopic(CommandLine line) {
+        line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, HelpTopic::renderCommandList);
         List<String> sections = new ArrayList<>(line.getHelpSectionKeys());
         sections.remove(UsageMessageSpec.SECTION_KEY_OPTION_LIST);
         sections.remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
@@ -203,7 +203,7 @@ public final class Freno extends FrenoCommand {
     private static int printUsageError(ParameterException wrong, String[] arguments) {
         CommandLine line = wrong.getCommandLine();
         PrintWriter err = line.getErr();
-        err.println(PlainText.lines(String.valueOf(wrong.getMessage())));
+        err.println(TextSanitizer.sanitizeLines(String.valueOf(wrong.getMessage())));
         CommandLine.UnmatchedArgumentException.printSuggestions(wrong, err);
         err.print("Usage: " + line.getHelp().synopsis(0));
         err.println(line.getCommandSpec().qualifiedName() + " --help explains the options.");
@@ -243,25 +243,25 @@ public final class Freno extends FrenoCommand {
     protected int run() {
         if (version) {
             out().println(BuildInfo.read());
-            return FINE;
+            return EXIT_OK;
         }
         if (http) {
             return flags.serve(spec.commandLine());
         }
         boolean isFirstCall = spec.commandLine().getParseResult().originalArgs().isEmpty()
-                && ConfigSources.USUAL.files().stream().noneMatch(Files::exists);
+                && ConfigSources.DEFAULT.readConfigFiles().stream().noneMatch(Files::exists);
         if (isFirstCall) {
-            out().print(greeting());
-            return FINE;
+            out().print(firstRunMessage());
+            return EXIT_OK;
         }
-        if (flags.load(spec.commandLine()) == null) {
-            return FAILED;
+        if (flags.loadConfig(spec.commandLine()) == null) {
+            return EXIT_FAILED;
         }
-        spec.commandLine().usage(programOut()); // the unfiltered stream keeps picocli's colours
-        return FINE;
+        spec.commandLine().usage(rawOut()); // the unfiltered stream keeps picocli's colours
+        return EXIT_OK;
     }
 
-    private static String greeting() {
+    private static String firstRunMessage() {
         return """
             freno lets bulk jobs write to MySQL, MariaDB and PostgreSQL only while the
             replicas keep up.

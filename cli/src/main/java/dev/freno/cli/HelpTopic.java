@@ -29,7 +29,7 @@ enum HelpTopic {
     }
 
     /** Renders the command list of {@code freno --help}, with the first line of each command's description. */
-    static String help(Help help) {
+    static String renderCommandList(Help help) {
         StringBuilder list = new StringBuilder();
         for (HelpTopic topic : values()) {
             list.append(String.format("%n%s:%n", topic.title));

@@ -29,7 +29,7 @@ final class LocalCommands {
         @Override
         protected int run() {
             out().println(BuildInfo.read());
-            return FINE;
+            return EXIT_OK;
         }
     }
 
@@ -37,8 +37,8 @@ final class LocalCommands {
     static final class Completion extends FrenoCommand {
         @Override
         protected int run() {
-            programOut().print(AutoComplete.bash("freno", Freno.commandLine()));
-            return FINE;
+            rawOut().print(AutoComplete.bash("freno", Freno.commandLine()));
+            return EXIT_OK;
         }
     }
 
@@ -56,9 +56,9 @@ final class LocalCommands {
             try {
                 Files.createDirectories(directory);
                 writeManPages(Freno.commandLine());
-                return FINE;
+                return EXIT_OK;
             } catch (IOException e) {
-                return failed(FAILED, "cannot write to " + directory + ": " + e);
+                return failWith(EXIT_FAILED, "cannot write to " + directory + ": " + e);
             }
         }
 

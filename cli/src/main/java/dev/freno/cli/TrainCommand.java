@@ -7,7 +7,7 @@ import dev.freno.server.FrenoServer.StartException;
 import dev.freno.server.config.ConfigLoader;
 import dev.freno.server.config.ConfigLoader.ConfigResult;
 import dev.freno.server.config.ConfigLoader.ConfigSources;
-import dev.freno.server.config.ConfigLoader.Overrides;
+import dev.freno.server.config.ConfigLoader.FlagOverrides;
 import dev.freno.server.config.GroupSecret;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -55,14 +55,14 @@ final class TrainCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException, StartException {
-        LogLevels.quiet();
+        LogLevels.logErrorsOnly();
         Path file = Files.writeString(directory.resolve("freno.conf.json"), """
             {"ListenPort": 0, "RaftBind": "127.0.0.1:%d", "RaftDataDir": "%s", "GroupSecret": "%s",
              "Stores": {"MySQL": {"User": "train", "Password": "train", "ThrottleThreshold": 1,
                "Clusters": {"train": {"StaticHostsSettings": {"Hosts": ["127.0.0.1:1"]}}}}}}
             """.formatted(
                 freePort(), directory.resolve("raft"), GroupSecret.random().reveal()));
-        if (!(ConfigLoader.load(ConfigSources.only(file), Overrides.NONE, Map.of(), Features.PLUGINS)
+        if (!(ConfigLoader.load(ConfigSources.singleFile(file), FlagOverrides.NONE, Map.of(), Features.PLUGINS)
                 instanceof ConfigResult.Loaded loaded)) {
             throw new IllegalStateException("the configuration for this is wrong");
         }
@@ -117,7 +117,7 @@ final class TrainCommand implements Callable<Integer> {
      * start.
      */
     @Command(hidden = true, description = "Run through the commands that ask a node, for the JVM's class archive.")
-    static final class Rehearse implements Runnable {
+    static final class ClientTrainingCommand implements Runnable {
         private static final List<String> LINES = List.of(
                 "check --app train --store train",
                 "explain --app train --store train",

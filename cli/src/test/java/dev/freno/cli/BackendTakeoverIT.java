@@ -4,11 +4,11 @@ import static dev.freno.lab.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.cli.CommandNode.Outcome;
+import dev.freno.lab.DatabaseAccount;
 import dev.freno.lab.FaultProxy;
 import dev.freno.lab.FreePorts;
-import dev.freno.lab.LabServer;
-import dev.freno.lab.LabUser;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.MariaDbTestServer;
+import dev.freno.lab.SharedTestCluster;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -28,8 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("patient")
 @ExtendWith(LogsOnFailure.class)
 final class BackendTakeoverIT {
-    private final LabServer backend = SharedLab.cluster().primary();
-    private final LabUser root = SharedLab.cluster().rootUser();
+    private final MariaDbTestServer backend = SharedTestCluster.cluster().primary();
+    private final DatabaseAccount root = SharedTestCluster.cluster().rootUser();
     private final String schema = "freno_takeover_" + ProcessHandle.current().pid();
 
     @TempDir
@@ -72,7 +72,7 @@ final class BackendTakeoverIT {
     }
 
     private LocalNode local() throws IOException {
-        return LocalNode.start(config(FreePorts.next()));
+        return LocalNode.start(config(FreePorts.allocate()));
     }
 
     /** Its name in the group. */
@@ -91,7 +91,7 @@ final class BackendTakeoverIT {
 
     @Test
     void leader_thatIsFrozenStoppedOrKilled_isFollowedWithItsRules() throws IOException {
-        int port = FreePorts.next();
+        int port = FreePorts.allocate();
         try (NodeFixture process = NodeFixture.start(List.of(), port, config(port))) {
             awaitLeading(process, "the start");
             try (LocalNode second = local()) {
@@ -126,8 +126,8 @@ final class BackendTakeoverIT {
     void node_whoseBackendComesBackUnderAnotherAddress_leadsAgain() throws Exception {
         Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.2 backend.test\n");
         InetSocketAddress server = new InetSocketAddress(backend.host(), backend.port());
-        int port = FreePorts.next();
-        int backendPort = FreePorts.next();
+        int port = FreePorts.allocate();
+        int backendPort = FreePorts.allocate();
         List<String> byHosts = List.of("env", "JAVA_TOOL_OPTIONS=-Djdk.net.hosts.file=" + hosts);
         try (FaultProxy before = FaultProxy.start(new InetSocketAddress("127.0.0.2", backendPort), server);
                 NodeFixture node = NodeFixture.start(byHosts, port, config(port, "backend.test", backendPort))) {
@@ -176,7 +176,7 @@ final class BackendTakeoverIT {
 
     private Outcome status(int exitCode) throws IOException {
         Outcome status = CommandNode.runWithoutServer(
-                "group", "status", "--config", config(FreePorts.next()).toString());
+                "group", "status", "--config", config(FreePorts.allocate()).toString());
         assertThat(status.exitCode()).as(status.toString()).isEqualTo(exitCode);
         return status;
     }

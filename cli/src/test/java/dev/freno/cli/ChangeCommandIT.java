@@ -6,8 +6,8 @@ import dev.freno.client.CheckService;
 import dev.freno.client.Freno;
 import dev.freno.client.jdbc.ChunkedJob;
 import dev.freno.lab.Eventually;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.SharedTestCluster;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -28,7 +28,7 @@ class ChangeCommandIT {
     private static final CompletableFuture<CheckService.Reply> ALLOWED = CompletableFuture.completedFuture(
             new CheckService.Reply(200, "{\"StatusCode\":200,\"Message\":\"\",\"Reason\":\"OK\"}"));
 
-    private final LabCluster lab = SharedLab.reset();
+    private final MariaDbCluster lab = SharedTestCluster.reset();
 
     @TempDir
     private Path directory;
@@ -46,7 +46,7 @@ class ChangeCommandIT {
 
     @AfterEach
     void clear() {
-        lab.healAll();
+        lab.repairAllServers();
         lab.primary().execute("drop database change_it", "drop user job@'%'");
     }
 
@@ -95,7 +95,7 @@ class ChangeCommandIT {
     /** The job logged in to this replica first, and did not start. */
     @Test
     void change_whenTheIgnoredReplicaDoesNotAnswer_watchesTheOther() throws Exception {
-        lab.freeze(1);
+        lab.freezeReplica(1);
         try (FrenoProcess job = deleteOldAsRoot("--ignore", lab.replica(1).address())) {
             assertThat(job.awaitExit()).as(job.err()).isZero();
             assertThat(job.out()).contains("Watching replica " + lab.replica(0).address(), "Done: 30,000 rows deleted");
@@ -190,7 +190,7 @@ class ChangeCommandIT {
 
     @Test
     void change_whileAReplicaStandsStill_waitsUntilItIsStopped() {
-        lab.stallReplica(0);
+        lab.stopReplicaSqlThread(0);
         lab.primary().execute("update change_it.t set times = 5 where id = 1");
         try (FrenoProcess job = change(List.of("--max-lag", "500ms"), "--delete-from", "t", "--where", "old")) {
             Eventually.eventually(

@@ -3,8 +3,8 @@ package dev.freno.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.lab.Eventually;
-import dev.freno.lab.LabConfig;
 import dev.freno.lab.PostgresCluster;
+import dev.freno.lab.TestClusterConfig;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -30,7 +30,7 @@ class ChangePostgresIT {
 
     @BeforeAll
     void start() {
-        lab = PostgresCluster.start(LabConfig.of(1));
+        lab = PostgresCluster.start(TestClusterConfig.ofReplicas(1));
         lab.primary()
                 .execute(
                         "create role job login password 'secret'",

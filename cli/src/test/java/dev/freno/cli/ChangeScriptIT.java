@@ -3,8 +3,8 @@ package dev.freno.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.lab.DatabaseServer;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.SharedTestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Pasted SQL as the command takes it. The client's ScriptContract has the kinds of statements. */
 @ExtendWith(LogsOnFailure.class)
 class ChangeScriptIT {
-    private final LabCluster lab = SharedLab.reset();
+    private final MariaDbCluster lab = SharedTestCluster.reset();
     private final DatabaseServer server = lab.primary();
 
     @TempDir

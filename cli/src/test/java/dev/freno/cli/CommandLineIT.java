@@ -102,9 +102,9 @@ class CommandLineIT {
 
     @Test
     void serve_whenFlagsSupplyWhatTheFileLacks_serves() throws IOException {
-        String config =
-                file("{\"RaftBind\": \"127.0.0.1:" + FreePorts.next() + "\"}").toString();
-        int port = FreePorts.next();
+        String config = file("{\"RaftBind\": \"127.0.0.1:" + FreePorts.allocate() + "\"}")
+                .toString();
+        int port = FreePorts.allocate();
         String data = directory.resolve("by-flag").toString();
         try (FrenoProcess process = FrenoProcess.start(
                 directory,
@@ -136,8 +136,9 @@ class CommandLineIT {
      */
     @Test
     void serve_withoutADataOrTemporaryDirectory_keepsItsStateWhereTheMachineDoes() throws IOException {
-        int port = FreePorts.next();
-        String config = file("{\"ListenPort\": %d, \"RaftBind\": \"127.0.0.1:%d\"}".formatted(port, FreePorts.next()))
+        int port = FreePorts.allocate();
+        String config = file("{\"ListenPort\": %d, \"RaftBind\": \"127.0.0.1:%d\"}"
+                        .formatted(port, FreePorts.allocate()))
                 .toString();
         Path state = directory.resolve("state");
         Path notADirectory = Files.createFile(directory.resolve("file"));
@@ -154,11 +155,11 @@ class CommandLineIT {
 
     @Test
     void serve_whenDataOrPortAreTaken_failsAtOnceAndDisturbsNobody() throws IOException {
-        Path config = NodeFixture.config(directory, FreePorts.next(), "", NodeFixture.NO_STORES);
+        Path config = NodeFixture.config(directory, FreePorts.allocate(), "", NodeFixture.NO_STORES);
         try (LocalNode node = LocalNode.start(config)) {
             node.awaitLeading();
             FrenoProcess sameData = ended(
-                    1, "--http", "--config", config.toString(), "--http-port", Integer.toString(FreePorts.next()));
+                    1, "--http", "--config", config.toString(), "--http-port", Integer.toString(FreePorts.allocate()));
             assertThat(sameData.err())
                     .contains("in use by another freno (process "
                             + ProcessHandle.current().pid() + ")")
@@ -171,7 +172,7 @@ class CommandLineIT {
                     "--raft-datadir",
                     directory.resolve("other").toString(),
                     "--raft-bind",
-                    "127.0.0.1:" + FreePorts.next());
+                    "127.0.0.1:" + FreePorts.allocate());
             assertThat(samePort.err())
                     .contains("cannot listen on port " + node.port())
                     .doesNotContain("\tat ");
@@ -182,10 +183,10 @@ class CommandLineIT {
     /** What is not a {@code StartException} ended with exit code 0, or left a process that did not serve. */
     @Test
     void serve_whenTheStartFailsInAnUnforeseenWay_ends() throws IOException {
-        String config =
-                file("""
+        String config = file("""
                     {"ListenPort": 0, "RaftBind": "127.0.0.1:%d", "RaftDataDir": "%s"}
-                    """.formatted(FreePorts.next(), directory.resolve("raft"))).toString();
+                    """.formatted(FreePorts.allocate(), directory.resolve("raft")))
+                .toString();
         String unreadable = "PROMETHEUS_CONFIG=" + directory.resolve("missing.properties");
         try (FrenoProcess process =
                 FrenoProcess.start(List.of("env", unreadable), directory, "--http", "--config", config)) {
@@ -199,7 +200,7 @@ class CommandLineIT {
         Path noDirectory = Files.createFile(directory.resolve("no-directory"));
         String config = file("""
             {"ListenPort": 0, "RaftBind": "127.0.0.1:%d", "RaftDataDir": "%s"}
-            """.formatted(FreePorts.next(), noDirectory)).toString();
+            """.formatted(FreePorts.allocate(), noDirectory)).toString();
         assertThat(ended(1, "serve", "--config", config, "--stack").err())
                 .contains("error: ", "no-directory", "StartException", "\tat ");
     }

@@ -2,8 +2,8 @@ package dev.freno.cli;
 
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FreePorts;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.SharedTestCluster;
 import dev.freno.server.access.Credentials;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -30,16 +30,16 @@ public final class CommandNode {
     public record Outcome(int exitCode, String out, String err) {}
 
     private CommandNode(String anonymous) throws IOException {
-        directory = Files.createTempDirectory(SharedLab.cluster().directory(), "commands-");
+        directory = Files.createTempDirectory(SharedTestCluster.cluster().directory(), "commands-");
         String token = Credentials.newToken(new SecureRandom());
         tokenFile = Files.writeString(directory.resolve("token"), token + "\n");
         Path config = Files.writeString(
-                directory.resolve("freno.conf.json"), configuration(SharedLab.cluster(), anonymous, token));
+                directory.resolve("freno.conf.json"), configuration(SharedTestCluster.cluster(), anonymous, token));
         server = LocalNode.start(config);
         Runtime.getRuntime().addShutdownHook(new Thread(server::close));
     }
 
-    private String configuration(LabCluster lab, String anonymous, String token) {
+    private String configuration(MariaDbCluster lab, String anonymous, String token) {
         return """
             {"ListenPort": 0, "RaftBind": "127.0.0.1:%d", "RaftDataDir": "%s", "Anonymous": "%s",
              "tokens": {"ops": {"sha256": "%s", "level": "operate"}},
@@ -48,7 +48,7 @@ public final class CommandNode {
                "main1": {"MetricQuery": "select 0.25", "StaticHostsSettings": {"Hosts": ["%s"]}},
                "main2": {"MetricQuery": "select 2.5", "StaticHostsSettings": {"Hosts": ["%s"]}}}}}}
             """.formatted(
-                        FreePorts.next(),
+                        FreePorts.allocate(),
                         directory.resolve("raft"),
                         anonymous,
                         Credentials.hashToken(token),

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.freno.cli.CountingFreno.Question;
-import dev.freno.lab.Program;
+import dev.freno.lab.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -94,9 +94,11 @@ class CostOfAskingIT {
     private List<String> run(String language, String job, CountingFreno freno) throws IOException {
         assumeTrue(JobDirectory.canRun(language));
         JobDirectory jobs = new JobDirectory(directory);
-        try (Program program = jobs.start("job", language, job, List.of("FRENO_URL=" + freno.url()))) {
-            assertThat(program.awaitEnd(AskedNode.SOON)).as(program::log).isTrue();
-            assertThat(program.log()).isEmpty();
+        try (ChildProcess program = jobs.start("job", language, job, List.of("FRENO_URL=" + freno.url()))) {
+            assertThat(program.awaitSuccessfulExit(AskedNode.SOON))
+                    .as(program::logTail)
+                    .isTrue();
+            assertThat(program.logTail()).isEmpty();
             return jobs.printed("job");
         }
     }

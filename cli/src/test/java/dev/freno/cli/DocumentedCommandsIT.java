@@ -130,7 +130,7 @@ class DocumentedCommandsIT {
             mkfifo log.$$
             %s "$@" --http-port %d --raft-bind 127.0.0.1:%d >log.$$ 2>&1 &
             grep -q 'serving .* on port' log.$$ && kill $! && wait $!
-            """.formatted(node.url(), java, java, FreePorts.next(), FreePorts.next());
+            """.formatted(node.url(), java, java, FreePorts.allocate(), FreePorts.allocate());
     }
 
     private String curl() {

@@ -4,10 +4,10 @@ import static dev.freno.lab.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.freno.lab.LabServer;
-import dev.freno.lab.LabUser;
-import dev.freno.lab.Program;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.ChildProcess;
+import dev.freno.lab.DatabaseAccount;
+import dev.freno.lab.MariaDbTestServer;
+import dev.freno.lab.SharedTestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,7 +29,7 @@ class DocumentedDeletesIT {
             "sh", List.of("sh", "-c", "command -v mariadb && echo here"));
 
     private final CommandNode node = CommandNode.shared();
-    private final LabServer server = SharedLab.cluster().primary();
+    private final MariaDbTestServer server = SharedTestCluster.cluster().primary();
 
     /**
      * The lines that people copied held their transaction while they waited, so that an ALTER hung, and ended with an error if the server
@@ -38,8 +38,9 @@ class DocumentedDeletesIT {
     @ParameterizedTest
     @ValueSource(strings = {"python", "ruby", "sh"})
     void job_afterAHold_goesOnWithWhatIsThereNow(String language, @TempDir Path directory) throws IOException {
-        try (Program driver = Program.start(DRIVERS.get(language), directory.resolve("driver"))) {
-            assumeTrue(driver.awaitEnd(AskedNode.SOON) && driver.log().contains("here"));
+        try (ChildProcess driver = ChildProcess.start(DRIVERS.get(language), directory.resolve("driver"))) {
+            assumeTrue(driver.awaitSuccessfulExit(AskedNode.SOON)
+                    && driver.logTail().contains("here"));
         }
         String name = "deletes_" + language;
         server.execute("create database " + name);
@@ -47,9 +48,9 @@ class DocumentedDeletesIT {
         server.execute(
                 "insert into %1$s.orders select seq, '2020-01-01' from %1$s.seq_1_to_%2$d".formatted(name, ROWS));
         node.operate("throttle", name);
-        try (Program job = new JobDirectory(directory)
+        try (ChildProcess job = new JobDirectory(directory)
                 .start("job", language, job(language, name), List.of("FRENO_URL=" + node.url(), DEBIAN_PYTHON))) {
-            eventually("it waits", AskedNode.SOON, job::log, log -> log.contains("must wait on main1"));
+            eventually("it waits", AskedNode.SOON, job::logTail, log -> log.contains("must wait on main1"));
 
             server.execute("update " + name + ".orders set created = '2030-01-01' where id <= 300");
             server.execute("alter table " + name + ".orders wait 10 comment 'changed during the wait'");
@@ -60,9 +61,9 @@ class DocumentedDeletesIT {
             }
             node.operate("unthrottle", name);
 
-            assertThat(job.awaitEnd(AskedNode.SOON)).as(job::log).isTrue();
+            assertThat(job.awaitSuccessfulExit(AskedNode.SOON)).as(job::logTail).isTrue();
             assertThat(server.queryLong("select count(*) from " + name + ".orders"))
-                    .as(job::log)
+                    .as(job::logTail)
                     .isEqualTo(300);
         } finally {
             server.execute("drop database " + name);
@@ -71,7 +72,7 @@ class DocumentedDeletesIT {
 
     /** The page's lines, with the database here. */
     private String job(String language, String name) throws IOException {
-        LabUser user = SharedLab.cluster().rootUser();
+        DatabaseAccount user = SharedTestCluster.cluster().rootUser();
         String text = DocumentedCommandsIT.blocks().stream()
                 .filter(block ->
                         block.page().equals("clients.md") && block.language().equals(language))

@@ -4,11 +4,11 @@ import static dev.freno.lab.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.freno.lab.ChildProcess;
+import dev.freno.lab.DatabaseAccount;
 import dev.freno.lab.FreePorts;
-import dev.freno.lab.LabServer;
-import dev.freno.lab.LabUser;
-import dev.freno.lab.Program;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.MariaDbTestServer;
+import dev.freno.lab.SharedTestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,7 +93,7 @@ class DocumentedJobsIT {
             List.of("yes"));
 
     private static final List<Run> RUNS = new ArrayList<>();
-    private static final Map<Run, Program> STARTED = new HashMap<>();
+    private static final Map<Run, ChildProcess> STARTED = new HashMap<>();
 
     @TempDir
     private static Path directory;
@@ -147,12 +147,12 @@ class DocumentedJobsIT {
         String url(int run) {
             return switch (this) {
                 // One node is gone.
-                case ALLOWED -> "http://localhost:" + FreePorts.next() + "," + node.url();
+                case ALLOWED -> "http://localhost:" + FreePorts.allocate() + "," + node.url();
                 case HELD -> CommandNode.shared().url();
                 case REDIRECTED -> notFreno.proxy();
                 case ALWAYS_200 -> notFreno.friendly();
                 case HALF_AN_ANSWER -> notFreno.half();
-                case WRONG_PORT -> "http://localhost:" + FreePorts.next();
+                case WRONG_PORT -> "http://localhost:" + FreePorts.allocate();
                 case WRONG_LOGIN -> notFreno.busy("" + run);
                 case SUSPENDED -> notFreno.suspending("" + run);
                 case CHANGING -> notFreno.changing("" + run);
@@ -230,7 +230,7 @@ class DocumentedJobsIT {
                     ? ""
                     : Files.readString(node.tokenFile()).strip();
             String text = job.text.replace("main1", situation.store());
-            Program program = jobs.start(
+            ChildProcess program = jobs.start(
                     run.name(),
                     job.language,
                     job.isArchiver() ? withTable(text, run.name(), url) : text,
@@ -243,8 +243,8 @@ class DocumentedJobsIT {
 
     /** The page's line for pt-archiver, with a table of its own in the database here. */
     private static String withTable(String text, String database, String url) {
-        LabServer server = SharedLab.cluster().primary();
-        LabUser user = SharedLab.cluster().rootUser();
+        MariaDbTestServer server = SharedTestCluster.cluster().primary();
+        DatabaseAccount user = SharedTestCluster.cluster().rootUser();
         server.execute("create database " + database);
         server.execute("create table " + database + ".orders (id int primary key, created datetime not null)");
         server.execute(
@@ -258,9 +258,9 @@ class DocumentedJobsIT {
 
     @AfterAll
     static void stop() {
-        STARTED.values().forEach(Program::close);
+        STARTED.values().forEach(ChildProcess::close);
         for (Run run : RUNS) {
-            SharedLab.cluster().primary().execute("drop database if exists " + run.name());
+            SharedTestCluster.cluster().primary().execute("drop database if exists " + run.name());
         }
         CommandNode.shared().operate("unthrottle", "archiver");
         notFreno.close();
@@ -288,14 +288,17 @@ class DocumentedJobsIT {
         return RUNS.stream().filter(run -> run.situation == situation).toList();
     }
 
-    private static Program started(Run run) {
+    private static ChildProcess started(Run run) {
         assumeTrue(JobDirectory.canRun(run.job.language));
         return Objects.requireNonNull(STARTED.get(run));
     }
 
     private static long written(Run run) throws IOException {
         return run.job.isArchiver()
-                ? CHUNKS - SharedLab.cluster().primary().queryLong("select count(*) from " + run.name() + ".orders")
+                ? CHUNKS
+                        - SharedTestCluster.cluster()
+                                .primary()
+                                .queryLong("select count(*) from " + run.name() + ".orders")
                 : jobs.printed(run.name()).stream()
                         .filter(line -> line.startsWith("delete chunk"))
                         .count();
@@ -304,8 +307,8 @@ class DocumentedJobsIT {
     @ParameterizedTest
     @MethodSource("allowed")
     void job_whenItMayWrite_doesAllChunks(Run run) throws IOException {
-        Program job = started(run);
-        assertThat(job.awaitEnd(SOON)).as(job::log).isTrue();
+        ChildProcess job = started(run);
+        assertThat(job.awaitSuccessfulExit(SOON)).as(job::logTail).isTrue();
         assertThat(written(run)).isEqualTo(CHUNKS);
     }
 
@@ -316,31 +319,31 @@ class DocumentedJobsIT {
     @ParameterizedTest
     @MethodSource("refused")
     void job_whenItMustNotWrite_saysWhy_andEndsWhenToldTo(Run run) throws IOException {
-        Program job = started(run);
+        ChildProcess job = started(run);
         eventually(
                 "it says why",
                 SOON,
-                job::log,
+                job::logTail,
                 log -> run.situation.says.matcher(log).find());
         // A shell that is ended leaves "freno wait" behind.
         List<ProcessHandle> commands = ProcessHandle.of(job.pid()).stream()
                 .flatMap(ProcessHandle::descendants)
                 .toList();
         if (!run.situation.isHopeless()) {
-            assertThat(job.isAlive()).as(job::log).isTrue();
-            job.signal("TERM");
+            assertThat(job.isAlive()).as(job::logTail).isTrue();
+            job.sendSignal("TERM");
         }
         eventually("it ends", SOON, () -> !job.isAlive());
         commands.forEach(ProcessHandle::destroy);
-        assertThat(written(run)).as(job::log).isZero();
+        assertThat(written(run)).as(job::logTail).isZero();
     }
 
     @ParameterizedTest
     @MethodSource("changing")
     void job_whenTheReasonChanges_saysEachOnce(Run run) throws IOException {
-        Program job = started(run);
-        assertThat(job.awaitEnd(SOON)).as(job::log).isTrue();
-        assertThat(job.log().lines().map(line -> line.replaceFirst(".*freno: ", "")))
+        ChildProcess job = started(run);
+        assertThat(job.awaitSuccessfulExit(SOON)).as(job::logTail).isTrue();
+        assertThat(job.logTail().lines().map(line -> line.replaceFirst(".*freno: ", "")))
                 .containsExactly(
                         "archiver must wait on main1: there is no such store",
                         "archiver must wait on main1: Threshold exceeded (r1)",
@@ -351,9 +354,9 @@ class DocumentedJobsIT {
     @ParameterizedTest
     @MethodSource("queues")
     void job_learnsWhenToAskAgain_andGivesUpAfterItsLongestWait(Run run) throws IOException {
-        Program job = started(run);
+        ChildProcess job = started(run);
         eventually("it gives up", SOON, () -> !job.isAlive());
-        assertThat(job.log()).contains("queue must wait on behind: Threshold exceeded (r1)");
+        assertThat(job.logTail()).contains("queue must wait on behind: Threshold exceeded (r1)");
         assertThat(jobs.printed(run.name())).isEqualTo(QUEUES.get(run.job));
     }
 }

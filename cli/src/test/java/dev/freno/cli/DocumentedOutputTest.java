@@ -5,16 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.cli.migration.ComparisonSample;
 import dev.freno.cli.node.DatabaseService;
 import dev.freno.cli.node.GroupTables;
-import dev.freno.core.check.Reason;
+import dev.freno.core.check.CheckReason;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.StoreKey;
 import dev.freno.server.group.GroupReport;
-import dev.freno.server.group.PeerAbout;
+import dev.freno.server.group.PeerInfo;
 import dev.freno.server.group.PeerState;
 import dev.freno.server.group.mysql.BackendReport;
 import dev.freno.server.group.mysql.BackendReport.Lease;
-import dev.freno.server.group.mysql.BackendReport.Service;
-import dev.freno.server.http.check.Advice;
+import dev.freno.server.group.mysql.BackendReport.NodeHeartbeat;
+import dev.freno.server.http.check.RefusalAdvice;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -47,7 +47,7 @@ class DocumentedOutputTest {
 
     /** What no command prints, or what another test compares. */
     private static final Set<String> OTHERS = Set.of(
-            "README.md: $ freno change --database mysql://job@db1/shop \\", // ChangeViewTest
+            "README.md: $ freno change --database mysql://job@db1/shop \\", // ProgressPrinterTest
             "change.md: shop on db1 (PostgreSQL 17.5)", // the same
             "README.md: $ curl -s localhost:9777/check/archiver/mysql/main1", // CheckContractTest
             "http.md: $ curl -si http://localhost:9777/check/archiver/mysql/main1", // the same
@@ -180,7 +180,7 @@ class DocumentedOutputTest {
 
     /** {@code ServeDatabaseIT} checks the first two lines, which come from a database. */
     private String serveDatabase() {
-        return DatabaseService.greeting(
+        return DatabaseService.startupMessage(
                         "shop on db1 (MariaDB 11.4)",
                         "Watching replicas db2 and db3, limit 1 s of lag",
                         "http://127.0.0.1:9777",
@@ -227,7 +227,7 @@ class DocumentedOutputTest {
                  replica-2:3306 is 2.71 s behind, asked 12 ms ago."},
                            {"Step": "situation", "Text": "The situation is 'steady': writes go to primary:3306."},
                            {"Step": "inventory", "Text": "The hosts come from the configuration: 2, as of 2.3 s ago."}]}""".formatted(
-                        Advice.of(Reason.THRESHOLD_EXCEEDED).plainRemedy()))) {
+                        RefusalAdvice.of(CheckReason.THRESHOLD_EXCEEDED).remedyAsPlainText()))) {
             return run(node, "explain", "--app", "archiver", "--store", "main1");
         }
     }
@@ -334,7 +334,7 @@ class DocumentedOutputTest {
     }
 
     private String group() {
-        PeerAbout about = new PeerAbout("1.1.0", Duration.ZERO, false);
+        PeerInfo about = new PeerInfo("1.1.0", Duration.ZERO, false);
         return printed(new GroupReport(
                 List.of(node(1), node(2), node(3)),
                 Map.of(node(1), member("leader"), node(2), member("follower"), node(3), member("follower")),
@@ -348,7 +348,7 @@ class DocumentedOutputTest {
                 List.of(node(1), node(2), node(3)),
                 Map.of(node(1), member("follower"), node(2), silent, node(3), silent),
                 null,
-                Map.of(node(1), new PeerAbout("1.1.0", Duration.ZERO, false))));
+                Map.of(node(1), new PeerInfo("1.1.0", Duration.ZERO, false))));
     }
 
     private String backend() {
@@ -359,7 +359,7 @@ class DocumentedOutputTest {
                 "mysql.example.com:3306",
                 domain,
                 List.of(new Lease(domain, first, 0, true)),
-                List.of(new Service(domain, first, 0), new Service(domain, "freno2.example.com:9777", 1)),
+                List.of(new NodeHeartbeat(domain, first, 0), new NodeHeartbeat(domain, "freno2.example.com:9777", 1)),
                 2,
                 0,
                 0,

@@ -3,11 +3,11 @@ package dev.freno.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.freno.lab.ChildProcess;
 import dev.freno.lab.Eventually;
-import dev.freno.lab.LabConfig;
 import dev.freno.lab.PostgresCluster;
 import dev.freno.lab.PostgresServer;
-import dev.freno.lab.Program;
+import dev.freno.lab.TestClusterConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -38,12 +38,14 @@ class DocumentedQueuesIT {
         assumeTrue(JobDirectory.canRun(language));
         JobDirectory jobs = new JobDirectory(directory);
         try (NotFreno freno = new NotFreno();
-                Program job = jobs.start(
+                ChildProcess job = jobs.start(
                         "job",
                         language,
                         text.replace("postgresql/orders", "postgresql/" + store),
                         List.of("FRENO_URL=" + freno.later()))) {
-            assertThat(job.awaitEnd(Eventually.LIMIT)).as(job::log).isTrue();
+            assertThat(job.awaitSuccessfulExit(Eventually.DEFAULT_TIMEOUT))
+                    .as(job::logTail)
+                    .isTrue();
             return jobs.printed("job");
         }
     }
@@ -74,7 +76,8 @@ class DocumentedQueuesIT {
             build_enumerator(cursor: nil)
             p HELD.map(&:call)
             Thread.new { process(orders) }.join(%d)
-            """.formatted(String.join("\n", lines), store.equals("behind") ? 1 : Eventually.LIMIT.toSeconds());
+            """.formatted(
+                        String.join("\n", lines), store.equals("behind") ? 1 : Eventually.DEFAULT_TIMEOUT.toSeconds());
 
         assertThat(printed("ruby", job, store))
                 .isEqualTo(store.equals("behind") ? List.of("[17, 17]") : List.of("[nil, nil]", "written"));
@@ -115,7 +118,7 @@ class DocumentedQueuesIT {
 
     @Test
     void chunkOfPostgreSql_deletesSoManyRowsAndNoOthers() throws IOException {
-        try (PostgresCluster lab = PostgresCluster.start(LabConfig.of(0))) {
+        try (PostgresCluster lab = PostgresCluster.start(TestClusterConfig.ofReplicas(0))) {
             PostgresServer database = lab.primary();
             database.execute("CREATE TABLE orders (id int PRIMARY KEY, created date)");
             database.execute("INSERT INTO orders SELECT n, '2020-12-31'::date + n % 2 FROM generate_series(1, 5000) n");

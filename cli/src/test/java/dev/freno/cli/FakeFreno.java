@@ -2,7 +2,7 @@ package dev.freno.cli;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonFields;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -92,7 +92,10 @@ public final class FakeFreno implements AutoCloseable {
     public FakeFreno saysFirst(String path, String... bodies) {
         Queue<Answer> queue = new ConcurrentLinkedQueue<>();
         for (String body : bodies) {
-            queue.add(new Answer((int) Objects.requireNonNull(Fields.of(body)).number("StatusCode", 200), JSON, body));
+            queue.add(new Answer(
+                    (int) Objects.requireNonNull(JsonFields.parseOrNull(body)).getNumber("StatusCode", 200),
+                    JSON,
+                    body));
         }
         firstAnswers.put(path, queue);
         return this;

@@ -7,7 +7,7 @@ import dev.freno.server.Features;
 import dev.freno.server.config.ConfigLoader;
 import dev.freno.server.config.ConfigLoader.ConfigResult;
 import dev.freno.server.config.ConfigLoader.ConfigSources;
-import dev.freno.server.config.ConfigLoader.Overrides;
+import dev.freno.server.config.ConfigLoader.FlagOverrides;
 import dev.freno.server.config.GroupSecret;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -46,7 +46,7 @@ class FirstStepsTest {
 
     @Test
     void missingCommand_saysHowToGetIt() {
-        CommandLine missing = new CommandLine(new ExtraCommand.Missing()).setErr(new PrintWriter(err, true));
+        CommandLine missing = new CommandLine(new ExtraCommand.NotInstalled()).setErr(new PrintWriter(err, true));
         assertThat(missing.execute("--keep", "x")).isEqualTo(1);
         assertThat(err.toString())
                 .contains(
@@ -61,8 +61,8 @@ class FirstStepsTest {
         assertThat(run("config", "init", file.toString())).isZero();
         assertThat(out.toString()).contains("config check " + file, "serve --config " + file);
 
-        ConfigSources sources = ConfigSources.only(file).withState(directory);
-        ConfigResult result = ConfigLoader.load(sources, Overrides.NONE, Map.of(), Features.PLUGINS);
+        ConfigSources sources = ConfigSources.singleFile(file).withStateDirectory(directory);
+        ConfigResult result = ConfigLoader.load(sources, FlagOverrides.NONE, Map.of(), Features.PLUGINS);
         assertThat(result).isInstanceOf(ConfigResult.Loaded.class);
         assertThat(result.warnings()).isEmpty();
         assertThat(((ConfigResult.Loaded) result).config().stores()).hasSize(1);

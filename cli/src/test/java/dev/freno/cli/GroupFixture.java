@@ -3,7 +3,7 @@ package dev.freno.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.lab.Eventually;
-import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonFields;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -156,8 +156,9 @@ final class GroupFixture implements AutoCloseable {
     }
 
     private static Set<String> rules(GroupMember member) {
-        return new TreeSet<>(Objects.requireNonNull(Fields.of(member.running().text("/throttled-apps")))
-                .keySet());
+        return new TreeSet<>(
+                Objects.requireNonNull(JsonFields.parseOrNull(member.running().text("/throttled-apps")))
+                        .keySet());
     }
 
     @Override

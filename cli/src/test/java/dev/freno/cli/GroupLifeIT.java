@@ -52,7 +52,7 @@ class GroupLifeIT {
     @Test
     void node_whenItsDiskIsFull_endsAndHasAllRulesOnceThereIsRoom() {
         List<String> limited = List.of("/bin/sh", "-c", "ulimit -f 160; exec \"$@\"", "sh");
-        int port = FreePorts.next();
+        int port = FreePorts.allocate();
         Path config = NodeFixture.config(directory, port, "", NodeFixture.NO_STORES);
         String reason = "%E2%82%AC".repeat(RuleOrigin.MAX_REASON); // three bytes each, so that a hundred rules will do
         String last = "";

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 final class GroupMember implements AutoCloseable {
     private static final String SECRET = GroupSecret.random().reveal();
 
-    private final String raft = "127.0.0.1:" + FreePorts.next();
-    private final int port = FreePorts.next();
+    private final String raft = "127.0.0.1:" + FreePorts.allocate();
+    private final int port = FreePorts.allocate();
     private final Path directory;
     private final String stores;
     private @Nullable AskedNode running;

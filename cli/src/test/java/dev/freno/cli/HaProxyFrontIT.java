@@ -3,11 +3,11 @@ package dev.freno.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import dev.freno.lab.ChildProcess;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FreePorts;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.Program;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.SharedTestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,18 +45,18 @@ final class HaProxyFrontIT {
     /** 200 from whoever leads, 404 while nobody does. */
     private static final String ANY_LEADER = "/check-if-exists/app/mysql/missing";
 
-    private static final int PORT = FreePorts.next();
+    private static final int PORT = FreePorts.allocate();
 
     @TempDir
     private static Path directory = Path.of("");
 
     private static @Nullable GroupFixture group;
-    private static @Nullable Program proxy;
+    private static @Nullable ChildProcess proxy;
 
     @BeforeAll
     static void start() throws IOException {
-        assumeThat(Program.isInstalled("haproxy")).isTrue();
-        LabCluster lab = SharedLab.reset();
+        assumeThat(ChildProcess.isInstalled("haproxy")).isTrue();
+        MariaDbCluster lab = SharedTestCluster.reset();
         group = new GroupFixture(directory, """
                 {"User": "%s", "Password": "%s", "MetricQuery": "select 0.25", "ThrottleThreshold": 1,
                  "ProbeDeadlineMillis": 20000, "FreshnessMillis": 20000, "Clusters": {
@@ -68,7 +68,7 @@ final class HaProxyFrontIT {
     }
 
     /** With the configuration as it stands in the repository, but for the addresses, and for a machine on which nodes answer late. */
-    static Program start(int port, List<Integer> nodes, Path directory) throws IOException {
+    static ChildProcess start(int port, List<Integer> nodes, Path directory) throws IOException {
         String text = Files.readString(CONFIG)
                 .replace("bind :9777", "bind 127.0.0.1:" + port)
                 .replace("timeout check 300ms", "timeout check 10s");
@@ -77,8 +77,8 @@ final class HaProxyFrontIT {
         }
         assertThat(text).doesNotContain("example.com", "bind :").contains("timeout check 10s");
         Path config = Files.writeString(directory.resolve("haproxy.cfg"), text);
-        String haproxy = Program.find("haproxy").orElseThrow().toString();
-        return Program.start(List.of(haproxy, "-db", "-f", config.toString()), directory.resolve("haproxy.log"));
+        String haproxy = ChildProcess.findExecutable("haproxy").orElseThrow().toString();
+        return ChildProcess.start(List.of(haproxy, "-db", "-f", config.toString()), directory.resolve("haproxy.log"));
     }
 
     private static GroupFixture group() {
@@ -115,7 +115,7 @@ final class HaProxyFrontIT {
         try {
             expectation.run();
         } catch (AssertionError e) {
-            throw new AssertionError(Objects.requireNonNull(proxy).log(), e);
+            throw new AssertionError(Objects.requireNonNull(proxy).logTail(), e);
         }
     }
 

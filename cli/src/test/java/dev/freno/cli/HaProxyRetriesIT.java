@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.freno.lab.ChildProcess;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FreePorts;
-import dev.freno.lab.Program;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code packaging/haproxy.cfg} in front of nodes that take a request and die over it: what is sent again, and what not. */
 final class HaProxyRetriesIT {
-    private final int port = FreePorts.next();
+    private final int port = FreePorts.allocate();
     private final List<HttpServer> nodes = new ArrayList<>();
 
     /** The port of the node for each request that was taken. */
@@ -34,11 +34,11 @@ final class HaProxyRetriesIT {
     @TempDir
     private Path directory = Path.of("");
 
-    private Program proxy;
+    private ChildProcess proxy;
 
     @BeforeEach
     void start() throws IOException {
-        assumeThat(Program.isInstalled("haproxy")).isTrue();
+        assumeThat(ChildProcess.isInstalled("haproxy")).isTrue();
         for (int node = 0; node < 3; node++) {
             HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
             server.createContext("/", this::take);
@@ -49,7 +49,7 @@ final class HaProxyRetriesIT {
         }
         proxy = HaProxyFrontIT.start(
                 port, nodes.stream().map(node -> node.getAddress().getPort()).toList(), directory);
-        Eventually.eventually("HAProxy serves", Eventually.LIMIT, () -> statusOf("/lb-check") == 200);
+        Eventually.eventually("HAProxy serves", Eventually.DEFAULT_TIMEOUT, () -> statusOf("/lb-check") == 200);
     }
 
     private static void live(HttpExchange exchange) throws IOException {

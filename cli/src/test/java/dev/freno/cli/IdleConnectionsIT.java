@@ -3,8 +3,8 @@ package dev.freno.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.SharedTestCluster;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
@@ -32,7 +32,7 @@ class IdleConnectionsIT {
 
     @Test
     void connections_whenThousandsAreIdle_costLittleAndNoCheckIsRefused(@TempDir Path directory) throws IOException {
-        LabCluster lab = SharedLab.reset();
+        MariaDbCluster lab = SharedTestCluster.reset();
         List<SocketChannel> idle = new ArrayList<>();
         // Patient with the database: this is about clients.
         try (NodeFixture node = NodeFixture.start(directory, """

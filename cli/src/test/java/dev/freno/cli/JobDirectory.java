@@ -2,7 +2,7 @@ package dev.freno.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.lab.Program;
+import dev.freno.lab.ChildProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -38,11 +38,11 @@ final class JobDirectory {
     /** Whether a program is there that runs this language, by the name that fences in the pages have for it. */
     static boolean canRun(String language) {
         return switch (language) {
-            case "python" -> Program.isInstalled("python3");
-            case "js" -> Program.isInstalled("node", "nodejs");
-            case "go" -> Program.isInstalled("go", "golang-go");
-            case "sh" -> Program.isInstalled("curl") && Program.isInstalled("pt-archiver", "percona-toolkit");
-            default -> Program.isInstalled(language);
+            case "python" -> ChildProcess.isInstalled("python3");
+            case "js" -> ChildProcess.isInstalled("node", "nodejs");
+            case "go" -> ChildProcess.isInstalled("go", "golang-go");
+            case "sh" -> ChildProcess.isInstalled("curl") && ChildProcess.isInstalled("pt-archiver", "percona-toolkit");
+            default -> ChildProcess.isInstalled(language);
         };
     }
 
@@ -52,7 +52,7 @@ final class JobDirectory {
      * @param name of its files
      * @param environment such as {@code FRENO_URL=…}
      */
-    Program start(String name, String language, String text, List<String> environment) throws IOException {
+    ChildProcess start(String name, String language, String text, List<String> environment) throws IOException {
         List<String> command =
                 new ArrayList<>(List.of("/usr/bin/env", "--chdir=" + directory, "HOME=" + directory, "PATH=" + path()));
         command.addAll(environment);
@@ -65,7 +65,7 @@ final class JobDirectory {
                     case "go" -> List.of(built.computeIfAbsent(text, this::build));
                     default -> List.of("sh", write(name + ".sh", text));
                 });
-        return Program.start(command, directory.resolve(name + ".err"));
+        return ChildProcess.start(command, directory.resolve(name + ".err"));
     }
 
     private String path() {
@@ -109,8 +109,8 @@ final class JobDirectory {
                     %s}
                     """.formatted(lines));
             List<String> command = List.of("/usr/bin/env", "--chdir=" + module, "CGO_ENABLED=0", "go", "build");
-            try (Program go = Program.start(command, module.resolve("log"))) {
-                assertThat(go.awaitEnd(FIRST_BUILD)).as(go::log).isTrue();
+            try (ChildProcess go = ChildProcess.start(command, module.resolve("log"))) {
+                assertThat(go.awaitSuccessfulExit(FIRST_BUILD)).as(go::logTail).isTrue();
             }
             return module.resolve("job").toString();
         } catch (IOException e) {

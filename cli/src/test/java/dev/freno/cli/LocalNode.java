@@ -7,7 +7,7 @@ import dev.freno.server.FrenoServer.StartException;
 import dev.freno.server.config.ConfigLoader;
 import dev.freno.server.config.ConfigLoader.ConfigResult;
 import dev.freno.server.config.ConfigLoader.ConfigSources;
-import dev.freno.server.config.ConfigLoader.Overrides;
+import dev.freno.server.config.ConfigLoader.FlagOverrides;
 import java.nio.file.Path;
 import java.util.Map;
 
@@ -22,7 +22,8 @@ public final class LocalNode extends AskedNode {
 
     /** Starts it by a file. */
     static LocalNode start(Path config) {
-        return switch (ConfigLoader.load(ConfigSources.only(config), Overrides.NONE, Map.of(), Features.PLUGINS)) {
+        return switch (ConfigLoader.load(
+                ConfigSources.singleFile(config), FlagOverrides.NONE, Map.of(), Features.PLUGINS)) {
             case ConfigResult.Loaded loaded -> {
                 try {
                     yield new LocalNode(FrenoServer.start(loaded.config(), _ -> {}));

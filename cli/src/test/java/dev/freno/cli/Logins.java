@@ -2,7 +2,7 @@ package dev.freno.cli;
 
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
-import dev.freno.cli.login.Login;
+import dev.freno.cli.login.LoginResolver;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moment;
@@ -45,31 +45,33 @@ final class Logins {
     }
 
     DatabaseUrl find(String argument) {
-        Login.SystemPaths system = new Login.SystemPaths(List.of(), List.of(mySqlSocket()), List.of(home), home);
-        return new Login(environment, home, SYSTEM_USER, system, null).find(argument);
+        LoginResolver.SystemPaths system =
+                new LoginResolver.SystemPaths(List.of(), List.of(mySqlSocket()), List.of(home), home);
+        return new LoginResolver(environment, home, SYSTEM_USER, system, null).resolveAddress(argument);
     }
 
     Database logIn(String argument) throws SQLException {
-        return new Database(find(argument)).loggedIn();
+        return new Database(find(argument)).verifyLogin();
     }
 
     /** What the command prints if the login or one of the job's statements fails; empty if all succeed. */
     String errorOf(String argument, String... statements) {
         Database database = new Database(find(argument));
-        try (Connection session = database.loggedIn().connect()) {
+        try (Connection session = database.verifyLogin().connect()) {
             for (String statement : statements) {
                 Sql.execute(session, statement);
             }
             return "";
         } catch (SQLException failure) {
-            return String.valueOf(database.explain(failure, List.of(statements)).getMessage());
+            return String.valueOf(
+                    database.explainError(failure, List.of(statements)).getMessage());
         }
     }
 
     /** The first value of a query in a session of the job. */
     static String query(Database database, String sql) throws SQLException {
         try (Connection session = database.connect()) {
-            return Sql.text(session, sql);
+            return Sql.queryString(session, sql);
         }
     }
 
@@ -81,9 +83,9 @@ final class Logins {
                   "Clusters": {"main": {"StaticHostsSettings": {"Hosts": ["%s"]}}}}}
                 """.formatted(database.url().kind().section, server);
         StoreConfig store =
-                ConfigLoader.stores(json, Map.of(), Features.PLUGINS).getFirst();
+                ConfigLoader.parseStores(json, Map.of(), Features.PLUGINS).getFirst();
         return ServerSettings.of(database.withLogins(store))
-                .connector(NodeFixture.SOON, () -> new Moment(System.nanoTime(), 0))
+                .newConnector(NodeFixture.SOON, () -> new Moment(System.nanoTime(), 0))
                 .connect(server);
     }
 }

@@ -9,16 +9,16 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
-import dev.freno.cli.login.Right;
+import dev.freno.cli.login.Privilege;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.LabCertificates;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.LabConfig;
+import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.PostgresCluster;
-import dev.freno.lab.SharedLab;
-import dev.freno.server.config.Tls;
+import dev.freno.lab.SharedTestCluster;
+import dev.freno.lab.TestClusterConfig;
+import dev.freno.server.config.TlsSettings;
 import dev.freno.server.stores.probe.ServerException;
 import dev.freno.server.stores.probe.ServerSession;
 import java.io.IOException;
@@ -43,7 +43,7 @@ class LoginsIT {
     private static final String MARIADB_CIPHER =
             "SELECT variable_value FROM information_schema.session_status WHERE variable_name = 'SSL_CIPHER'";
 
-    private static LabCluster mariaDb;
+    private static MariaDbCluster mariaDb;
     private static PostgresCluster postgres;
     private static Path postgresSocket;
 
@@ -55,7 +55,7 @@ class LoginsIT {
     @BeforeAll
     static void start() throws IOException {
         // Both servers resolve a relative path in their data directory.
-        mariaDb = LabCluster.start(LabConfig.of(1).withTls().with("socket", "my.sock"));
+        mariaDb = MariaDbCluster.start(TestClusterConfig.ofReplicas(1).withTls().withSetting("socket", "my.sock"));
         mariaDb.primary()
                 .execute(
                         "create database shop",
@@ -67,7 +67,8 @@ class LoginsIT {
                         "set sql_log_bin = 0", // the replica does not get this account
                         "create or replace user '" + SYSTEM_USER + "'@localhost identified via unix_socket",
                         "grant all on *.* to '" + SYSTEM_USER + "'@localhost with grant option");
-        postgres = PostgresCluster.start(LabConfig.of(0).withTls().with("unix_socket_directories", "."));
+        postgres = PostgresCluster.start(
+                TestClusterConfig.ofReplicas(0).withTls().withSetting("unix_socket_directories", "."));
         DatabaseServer server = postgres.primary();
         server.execute(
                 "create database shop",
@@ -88,7 +89,7 @@ class LoginsIT {
                 host all all 127.0.0.1/32 scram-sha-256
                 """);
         Files.copy(postgres.certificates().orElseThrow().authority(), data.resolve("ca.crt"));
-        postgres.primary().set("ssl_ca_file", "ca.crt");
+        postgres.primary().alterSystemSetting("ssl_ca_file", "ca.crt");
         Eventually.eventually(
                 "PostgreSQL has read its files again",
                 () -> server.queryText("show ssl_ca_file").equals("ca.crt"));
@@ -230,7 +231,7 @@ class LoginsIT {
             Thread.currentThread().interrupt();
             String large;
             try {
-                large = Sql.text(session, "SELECT ?", "x".repeat(2_000_000));
+                large = Sql.queryString(session, "SELECT ?", "x".repeat(2_000_000));
             } finally {
                 assertThat(Thread.interrupted()).isTrue();
             }
@@ -258,7 +259,7 @@ class LoginsIT {
         logins.writeOptions("user=job", "password=secret");
         Database preferred = logins.logIn(address);
         assertThat(query(preferred, MARIADB_CIPHER)).isNotEmpty();
-        assertThat(preferred.tls().mode()).isEqualTo(Tls.Mode.REQUIRED);
+        assertThat(preferred.detectTlsSettings().mode()).isEqualTo(TlsSettings.Mode.REQUIRED);
         assertThat(query(logins.logIn(address + "?ssl-mode=DISABLED"), MARIADB_CIPHER))
                 .isEmpty();
 
@@ -267,7 +268,7 @@ class LoginsIT {
         assertThat(query(logins.logIn(address), MARIADB_CIPHER)).isNotEmpty();
         nodeSession(logins.logIn(address)).close();
 
-        logins.writeOptions("user=job", "password=secret", "ssl-ca=" + certificates.stranger());
+        logins.writeOptions("user=job", "password=secret", "ssl-ca=" + certificates.unrelatedAuthority());
         assertThat(logins.errorOf(address)).contains("certification path");
         assertThatExceptionOfType(ServerException.class)
                 .isThrownBy(() -> nodeSession(new Database(logins.find(address))))
@@ -276,14 +277,14 @@ class LoginsIT {
 
     @Test
     void logIn_toMariaDbWithoutTls_isPlainUnlessAnAuthorityIsNamed() throws IOException, SQLException, ServerException {
-        LabCluster plain = SharedLab.reset();
+        MariaDbCluster plain = SharedTestCluster.reset();
         String address = "mysql://" + plain.primary().address() + "/information_schema";
         logins.writeOptions(
                 "user=" + plain.rootUser().name(),
                 "password=" + plain.rootUser().password());
         Database database = logins.logIn(address);
         assertThat(query(database, MARIADB_CIPHER)).isEmpty();
-        assertThat(database.tls()).isEqualTo(Tls.DISABLED);
+        assertThat(database.detectTlsSettings()).isEqualTo(TlsSettings.DISABLED);
         nodeSession(database).close();
         assertThat(logins.errorOf(address + "?ssl-ca="
                         + mariaDb.certificates().orElseThrow().authority()))
@@ -299,7 +300,10 @@ class LoginsIT {
         logins.writeOptions("ssl-cert=" + certificates.serverCertificate(), "ssl-key=" + certificates.serverKey());
         Database database = logins.logIn(address);
         nodeSession(database).close();
-        assertThat(database.notConfigurable()).singleElement().asString().contains("client certificate");
+        assertThat(database.describeUnconfigurableSettings())
+                .singleElement()
+                .asString()
+                .contains("client certificate");
         logins.writeOptions("ssl-cert=" + certificates.serverCertificate(), "ssl-key=" + home + "/missing.key");
         assertThat(logins.errorOf(address)).contains("cannot read the private key " + home + "/missing.key");
     }
@@ -364,7 +368,7 @@ class LoginsIT {
                         "GRANT SELECT ON `only_in_mariadb`.`gone` TO 'newcomer'@'%';");
         Database newcomer = logins.logIn(address);
         try (Connection session = newcomer.connect()) {
-            mariaDb.primary().execute(newcomer.grant(session, Right.LIST_REPLICAS));
+            mariaDb.primary().execute(newcomer.grantStatement(session, Privilege.LIST_REPLICAS));
         }
         assertThat(logins.errorOf(address, "SHOW SLAVE HOSTS", "SHOW ALL SLAVES STATUS"))
                 .isEmpty();
@@ -396,7 +400,7 @@ class LoginsIT {
         linkPostgresSocket();
         Database database = logins.logIn("shop");
         try (Connection session = database.connect()) {
-            assertThat(database.hiddenRows(session, table)).isEmpty();
+            assertThat(database.rowSecurityHint(session, table)).isEmpty();
         }
     }
 }

@@ -5,7 +5,7 @@ import static dev.freno.cli.Logins.query;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.cli.login.Database;
-import dev.freno.cli.login.Right;
+import dev.freno.cli.login.Privilege;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.lab.MySqlServer;
 import dev.freno.server.stores.probe.ServerException;
@@ -93,9 +93,9 @@ class LoginsMySqlIT {
                     administrator,
                     "SET GLOBAL autocommit = 0, GLOBAL sql_select_limit = 1, GLOBAL completion_type = 1");
             try (Connection session = logins.logIn(byTcp("job")).connect()) {
-                assertThat(Sql.text(session, "SELECT CONCAT(@@autocommit, ' ', @@completion_type)"))
+                assertThat(Sql.queryString(session, "SELECT CONCAT(@@autocommit, ' ', @@completion_type)"))
                         .isEqualTo("1 NO_CHAIN");
-                assertThat(Sql.column(session, "SELECT id FROM t")).hasSize(3);
+                assertThat(Sql.queryColumn(session, "SELECT id FROM t")).hasSize(3);
             } finally {
                 Sql.execute(
                         administrator,
@@ -128,7 +128,7 @@ class LoginsMySqlIT {
         assertThat(logins.errorOf(byTcp("reader"), delete)).endsWith(grant);
         Database reader = logins.logIn(byTcp("reader"));
         try (Connection session = reader.connect()) {
-            server.execute(grant, reader.grant(session, Right.LIST_REPLICAS));
+            server.execute(grant, reader.grantStatement(session, Privilege.LIST_REPLICAS));
         }
         assertThat(logins.errorOf(byTcp("reader"), delete, "SHOW REPLICAS", "SHOW REPLICA STATUS"))
                 .isEmpty();

@@ -3,7 +3,7 @@ package dev.freno.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.freno.lab.Program;
+import dev.freno.lab.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,10 +30,10 @@ class NodeClientIT {
         assumeTrue(JobDirectory.canRun("js"));
         JobDirectory jobs = new JobDirectory(directory);
         try (NotFreno freno = new NotFreno();
-                Program job = jobs.start(
+                ChildProcess job = jobs.start(
                         "job", "js", JOB, List.of("FRENO_URL=" + freno.later().replace("127.0.0.1", "localhost")))) {
-            assertThat(job.awaitEnd(AskedNode.SOON)).as(job::log).isTrue();
-            assertThat(jobs.printed("job")).as(job::log).containsExactly("written");
+            assertThat(job.awaitSuccessfulExit(AskedNode.SOON)).as(job::logTail).isTrue();
+            assertThat(jobs.printed("job")).as(job::logTail).containsExactly("written");
         }
     }
 }

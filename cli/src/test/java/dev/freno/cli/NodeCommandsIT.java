@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.cli.CommandNode.Outcome;
 import dev.freno.lab.Eventually;
-import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonFields;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.concurrent.CompletableFuture;
@@ -41,7 +41,7 @@ class NodeCommandsIT {
                 """)
     void command_thatAsks_tellsInWordsAndByItsExitCode(String line, int exitCode, String says) {
         // A node that has just started has read each store soon, and has a past after a second or two.
-        Eventually.eventually(Eventually.LIMIT, () -> {
+        Eventually.eventually(Eventually.DEFAULT_TIMEOUT, () -> {
             Outcome outcome = node.operate(words(line));
             assertThat(outcome.err()).isEmpty();
             assertThat(outcome.out()).contains(says);
@@ -94,7 +94,7 @@ class NodeCommandsIT {
                 .contains("urgent is exempt on main2", ": invoices.");
         // The picture of now is made once a second.
         Eventually.eventually(
-                Eventually.LIMIT,
+                Eventually.DEFAULT_TIMEOUT,
                 () -> assertThat(node.operate("stores").out())
                         .contains(
                                 "urgent is exempt on main2, it may write although the store is behind, until ",
@@ -128,7 +128,7 @@ class NodeCommandsIT {
     void command_forPrograms_printsOneLineOfJson(String line) {
         Outcome outcome = node.operate(words(line + " --json"));
         assertThat(outcome.out().lines()).hasSize(1);
-        assertThat(Fields.of(outcome.out())).isNotNull();
+        assertThat(JsonFields.parseOrNull(outcome.out())).isNotNull();
     }
 
     @ParameterizedTest

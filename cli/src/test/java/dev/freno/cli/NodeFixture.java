@@ -41,7 +41,7 @@ final class NodeFixture extends AskedNode {
     }
 
     private static NodeFixture start(List<String> by, Path directory, String nodeKeys, String mySql) {
-        int port = FreePorts.next();
+        int port = FreePorts.allocate();
         return new NodeFixture(by, port, config(directory, port, nodeKeys, mySql));
     }
 
@@ -51,7 +51,7 @@ final class NodeFixture extends AskedNode {
             return Files.writeString(directory.resolve("freno.conf.json"), """
                     {"ListenPort": %d, "RaftBind": "127.0.0.1:%d", "RaftDataDir": "%s", %s "Stores": {"MySQL": %s}}
                     """.formatted(
-                            port, FreePorts.next(), directory.resolve("raft"), nodeKeys, mySql));
+                            port, FreePorts.allocate(), directory.resolve("raft"), nodeKeys, mySql));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

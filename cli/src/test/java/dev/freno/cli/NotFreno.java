@@ -4,7 +4,7 @@ import static dev.freno.lab.Eventually.eventually;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import dev.freno.lab.Program;
+import dev.freno.lab.ChildProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -55,7 +55,7 @@ final class NotFreno implements AutoCloseable {
     private static final Duration SUSPENSION = Duration.ofSeconds(12);
 
     private final Map<String, AtomicInteger> questions = new ConcurrentHashMap<>();
-    private final Map<String, CompletableFuture<Program>> suspended = new ConcurrentHashMap<>();
+    private final Map<String, CompletableFuture<ChildProcess>> suspended = new ConcurrentHashMap<>();
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final HttpServer server;
 
@@ -96,13 +96,13 @@ final class NotFreno implements AutoCloseable {
                 answer(exchange, BEHIND.formatted(1));
                 return;
             }
-            Program job = suspended(path.split("/")[2]).join();
-            job.signal("STOP");
+            ChildProcess job = suspended(path.split("/")[2]).join();
+            job.sendSignal("STOP");
             eventually(
                     "it is suspended", () -> isSuspended(job)); // on a busy machine, a thread may still read the answer
             answer(exchange, YES);
             LockSupport.parkNanos(SUSPENSION.toNanos());
-            job.signal("CONT");
+            job.sendSignal("CONT");
         });
         server.setExecutor(threads); // a client that does not read keeps no other waiting
         server.start();
@@ -143,15 +143,15 @@ final class NotFreno implements AutoCloseable {
         return url("suspending/" + job);
     }
 
-    void suspend(String job, Program program) {
+    void suspend(String job, ChildProcess program) {
         suspended(job).complete(program);
     }
 
-    private CompletableFuture<Program> suspended(String job) {
+    private CompletableFuture<ChildProcess> suspended(String job) {
         return suspended.computeIfAbsent(job, first -> new CompletableFuture<>());
     }
 
-    private static boolean isSuspended(Program job) throws IOException {
+    private static boolean isSuspended(ChildProcess job) throws IOException {
         try (Stream<Path> threads = Files.list(Path.of("/proc/" + job.pid() + "/task"))) {
             return threads.allMatch(thread -> {
                 try {

@@ -3,9 +3,9 @@ package dev.freno.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.lab.Eventually;
-import dev.freno.lab.LabCluster;
+import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.Memcached;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.SharedTestCluster;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -36,7 +36,7 @@ class PublishedValuesIT {
 
     @BeforeAll
     static void start() {
-        LabCluster lab = SharedLab.cluster();
+        MariaDbCluster lab = SharedTestCluster.cluster();
         memcached = new Memcached();
         node = NodeFixture.start(
                 directory, "\"MemcacheServers\": [\"%s\"],".formatted(memcached.address()), """

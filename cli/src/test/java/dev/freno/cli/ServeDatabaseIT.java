@@ -7,17 +7,17 @@ import dev.freno.client.change.sql.Sql;
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FreePorts;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.LabConfig;
-import dev.freno.lab.LabServer;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.MariaDbTestServer;
 import dev.freno.lab.PostgresCluster;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.SharedTestCluster;
+import dev.freno.lab.TestClusterConfig;
+import dev.freno.server.EmbeddedNode;
 import dev.freno.server.Features;
-import dev.freno.server.PrivateNode;
 import dev.freno.server.config.ConfigLoader;
 import dev.freno.server.config.ConfigLoader.ConfigResult;
 import dev.freno.server.config.ConfigLoader.ConfigSources;
-import dev.freno.server.config.ConfigLoader.Overrides;
+import dev.freno.server.config.ConfigLoader.FlagOverrides;
 import dev.freno.server.config.StoreConfig;
 import java.io.IOException;
 import java.io.InputStream;
@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ServeDatabaseIT {
     private static final String PASSWORD = "secret";
 
-    private final int port = FreePorts.next();
+    private final int port = FreePorts.allocate();
 
     @TempDir
     private Path directory;
@@ -61,7 +61,7 @@ class ServeDatabaseIT {
     }
 
     private static void awaitOutput(FrenoProcess node, String text) {
-        var _ = eventually(text, Eventually.LIMIT, node::out, out -> out.contains(text) || !node.isAlive());
+        var _ = eventually(text, Eventually.DEFAULT_TIMEOUT, node::out, out -> out.contains(text) || !node.isAlive());
         assertThat(node.out()).as(node.err()).contains(text);
     }
 
@@ -78,7 +78,7 @@ class ServeDatabaseIT {
     private void awaitAnswer(String target, String... texts) {
         var _ = eventually(
                 target + " with " + List.of(texts),
-                Eventually.LIMIT,
+                Eventually.DEFAULT_TIMEOUT,
                 () -> get(target),
                 body -> Stream.of(texts).allMatch(body::contains));
     }
@@ -98,12 +98,12 @@ class ServeDatabaseIT {
     /** One process serves all of these steps, because each start takes seconds. */
     @Test
     void serve_onMariaDb_followsTheReplicasAndRefusesWhileOneCannotBeWatched() throws IOException {
-        LabCluster lab = SharedLab.reset();
-        LabServer first = lab.replica(0);
-        LabServer second = lab.replica(1);
+        MariaDbCluster lab = SharedTestCluster.reset();
+        MariaDbTestServer first = lab.replica(0);
+        MariaDbTestServer second = lab.replica(1);
         String url = "mysql://watcher@" + lab.primary().address() + "/shop";
         lab.primary().execute("create or replace user watcher@'%' identified by '" + PASSWORD + "'");
-        lab.healAll();
+        lab.repairAllServers();
         disconnect(lab, second);
         try (FrenoProcess node = serve(url, "--max-lag", "2s")) {
             assertThat(node.out())
@@ -148,18 +148,18 @@ class ServeDatabaseIT {
             assertThat(directory.resolve("home")).isEmptyDirectory();
         } finally {
             second.execute("set global read_only = on");
-            lab.redirectReplica(1, lab.primary().port());
-            lab.healAll();
+            lab.changeReplicationSource(1, lab.primary().port());
+            lab.repairAllServers();
             lab.primary().execute("drop user watcher@'%'");
         }
     }
 
-    private static void disconnect(LabCluster lab, DatabaseServer replica) {
+    private static void disconnect(MariaDbCluster lab, DatabaseServer replica) {
         replica.execute("stop slave");
         long serverId = replica.queryLong("select @@server_id");
         eventually("the primary no longer lists " + replica.address(), () -> {
             try (var primary = lab.primary().connect()) {
-                return Sql.rows(primary, "show slave hosts").stream()
+                return Sql.queryRows(primary, "show slave hosts").stream()
                         .noneMatch(row -> Long.toString(serverId).equals(row.get("server_id")));
             }
         });
@@ -167,12 +167,12 @@ class ServeDatabaseIT {
 
     @Test
     void configInit_onMariaDb_writesAFileThatLoadsWithTheReplicasAndWithoutThePassword() throws IOException {
-        LabCluster lab = SharedLab.reset();
+        MariaDbCluster lab = SharedTestCluster.reset();
         lab.primary()
                 .execute(
                         "create or replace user watcher@'%' identified by '" + PASSWORD + "'",
                         "grant replica monitor, replication master admin on *.* to watcher@'%'");
-        lab.healAll();
+        lab.repairAllServers();
         String url = "mysql://watcher@" + lab.primary().address() + "/shop";
         try (FrenoProcess init = freno("config", "init", "--database", url, "found.json")) {
             assertThat(init.awaitExit()).as(init.err()).isZero();
@@ -181,13 +181,13 @@ class ServeDatabaseIT {
                     .contains(lab.replica(0).address(), lab.replica(1).address())
                     .doesNotContain(PASSWORD);
             ConfigResult result = ConfigLoader.load(
-                    ConfigSources.only(directory.resolve("found.json")).withState(directory),
-                    Overrides.NONE,
+                    ConfigSources.singleFile(directory.resolve("found.json")).withStateDirectory(directory),
+                    FlagOverrides.NONE,
                     Map.of("MYSQL_PWD", PASSWORD),
                     Features.PLUGINS);
             assertThat(result.warnings()).isEmpty();
-            try (PrivateNode node =
-                    PrivateNode.start(((ConfigResult.Loaded) result).config().stores(), _ -> {})) {
+            try (EmbeddedNode node =
+                    EmbeddedNode.start(((ConfigResult.Loaded) result).config().stores(), _ -> {})) {
                 awaitAnswer(node, "mysql/shop", "{\"StatusCode\":200,");
             }
         } finally {
@@ -195,28 +195,31 @@ class ServeDatabaseIT {
         }
     }
 
-    private static void awaitAnswer(PrivateNode node, String store, String... texts) {
+    private static void awaitAnswer(EmbeddedNode node, String store, String... texts) {
         var _ = eventually(
                 store + " with " + List.of(texts),
-                Eventually.LIMIT,
-                () -> node.checks().answer("/check/job/" + store).join().body(),
+                Eventually.DEFAULT_TIMEOUT,
+                () -> node.localChecks()
+                        .answerCheck("/check/job/" + store)
+                        .join()
+                        .body(),
                 body -> Stream.of(texts).allMatch(body::contains));
     }
 
     /** A configured store that listed only its primary answered 200 while the standby was behind. */
     @Test
     void serveAndAStoreOfOnlyThePrimary_onPostgreSql_watchTheStandbyThroughThePrimary() throws IOException {
-        try (PostgresCluster lab = PostgresCluster.start(LabConfig.of(1))) {
+        try (PostgresCluster lab = PostgresCluster.start(TestClusterConfig.ofReplicas(1))) {
             lab.primary().execute("create role watcher login password '" + PASSWORD + "'", "create table t (n int)");
             String store = "postgresql/postgres";
-            List<StoreConfig> configured =
-                    ConfigLoader.stores("""
+            List<StoreConfig> configured = ConfigLoader.parseStores(
+                    """
                     {"Postgres": {"User": "watcher", "Password": "%s",
                       "Clusters": {"postgres": {"StaticHostsSettings": {"Hosts": ["%s"]}}}}}
                     """.formatted(PASSWORD, lab.primary().address()), Map.of(), Features.PLUGINS);
             try (FrenoProcess node =
                             serve("postgresql://watcher@" + lab.primary().address() + "/postgres");
-                    PrivateNode ofFile = PrivateNode.start(configured, _ -> {})) {
+                    EmbeddedNode ofFile = EmbeddedNode.start(configured, _ -> {})) {
                 awaitOutput(node, "GRANT pg_monitor TO watcher");
                 awaitRefusal(store, "standbys");
                 lab.primary().execute("GRANT pg_monitor TO watcher");

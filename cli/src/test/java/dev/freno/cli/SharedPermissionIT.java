@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import dev.freno.lab.Program;
+import dev.freno.lab.ChildProcess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -92,9 +92,11 @@ class SharedPermissionIT {
             lost.createContext("/", this::answer);
             lost.start();
             String nodes = "http://127.0.0.1:" + lost.getAddress().getPort() + "," + fine.later();
-            try (Program job = jobs.start("job", language, JOBS.get(language), List.of("FRENO_URL=" + nodes))) {
-                assertThat(job.awaitEnd(AskedNode.SOON)).as(job::log).isTrue();
-                assertThat(questions).as(job::log).hasValue(2);
+            try (ChildProcess job = jobs.start("job", language, JOBS.get(language), List.of("FRENO_URL=" + nodes))) {
+                assertThat(job.awaitSuccessfulExit(AskedNode.SOON))
+                        .as(job::logTail)
+                        .isTrue();
+                assertThat(questions).as(job::logTail).hasValue(2);
             }
         } finally {
             lost.stop(0);

@@ -1,10 +1,10 @@
 package dev.freno.cli;
 
 import dev.freno.lab.DatabaseServer;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.LabConfig;
+import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.MySqlServer;
 import dev.freno.lab.PostgresCluster;
+import dev.freno.lab.TestClusterConfig;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -49,7 +49,7 @@ final class TwinDatabases implements AutoCloseable {
     static TwinDatabases start(Kind kind) throws SQLException {
         switch (kind) {
             case POSTGRESQL -> {
-                PostgresCluster cluster = PostgresCluster.start(LabConfig.of(0));
+                PostgresCluster cluster = PostgresCluster.start(TestClusterConfig.ofReplicas(0));
                 cluster.primary()
                         .execute(
                                 "create role job superuser login",
@@ -61,10 +61,10 @@ final class TwinDatabases implements AutoCloseable {
                 return new TwinDatabases(kind, cluster.primary(), cluster::close);
             }
             case MARIADB -> {
-                LabCluster cluster = LabCluster.start(LabConfig.of(0)
-                        .with("innodb-flush-method", "nosync")
-                        .with("innodb-doublewrite", "OFF")
-                        .with("innodb-file-per-table", "OFF"));
+                MariaDbCluster cluster = MariaDbCluster.start(TestClusterConfig.ofReplicas(0)
+                        .withSetting("innodb-flush-method", "nosync")
+                        .withSetting("innodb-doublewrite", "OFF")
+                        .withSetting("innodb-file-per-table", "OFF"));
                 return of(kind, cluster.primary(), cluster::close);
             }
             case MYSQL -> {

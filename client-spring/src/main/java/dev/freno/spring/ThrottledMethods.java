@@ -25,14 +25,14 @@ final class ThrottledMethods implements MethodInterceptor {
 
     private final Supplier<Freno> freno;
     private final Supplier<String> app;
-    private final Map<Method, Chunk> chunks = new ConcurrentHashMap<>();
+    private final Map<Method, MethodThrottle> chunks = new ConcurrentHashMap<>();
 
     /** The throttler of one annotated method, and the duration of that method's last call. */
-    private static final class Chunk {
+    private static final class MethodThrottle {
         final Throttler throttler;
         volatile Duration took = Duration.ZERO;
 
-        Chunk(Throttler throttler) {
+        MethodThrottle(Throttler throttler) {
             this.throttler = throttler;
         }
     }
@@ -57,8 +57,8 @@ final class ThrottledMethods implements MethodInterceptor {
             throw new IllegalStateException(
                     "called within a transaction, whose locks would be held while it waits: " + method);
         }
-        Chunk chunk = chunks.computeIfAbsent(method, this::chunk);
-        await(chunk, method);
+        MethodThrottle chunk = chunks.computeIfAbsent(method, this::createMethodThrottle);
+        awaitPermission(chunk, method);
         long beganNanos = System.nanoTime();
         try {
             return call.proceed();
@@ -67,17 +67,17 @@ final class ThrottledMethods implements MethodInterceptor {
         }
     }
 
-    private Chunk chunk(Method method) {
+    private MethodThrottle createMethodThrottle(Method method) {
         Throttled throttled = AnnotatedElementUtils.findMergedAnnotation(method, Throttled.class);
         if (throttled == null) {
             throw new IllegalStateException("not throttled: " + method);
         }
         Throttler throttler =
                 freno.get().throttler(throttled.app().isEmpty() ? app.get() : throttled.app(), throttled.value());
-        return new Chunk(throttled.lowPriority() ? throttler.withLowPriority() : throttler);
+        return new MethodThrottle(throttled.lowPriority() ? throttler.withLowPriority() : throttler);
     }
 
-    private static void await(Chunk chunk, Method method) throws InterruptedException {
+    private static void awaitPermission(MethodThrottle chunk, Method method) throws InterruptedException {
         try {
             chunk.throttler.awaitPermission(chunk.took);
         } catch (InterruptedException e) {

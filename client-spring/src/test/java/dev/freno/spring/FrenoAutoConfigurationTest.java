@@ -142,13 +142,13 @@ class FrenoAutoConfigurationTest {
     @Test
     void throttledMethod_whileTheStoreIsBehind_waitsBeforeItsTransaction() {
         context.run(started -> {
-            server.says(FakeFreno.BEHIND);
+            server.respondWith(FakeFreno.BEHIND);
             Purge purge = started.getBean(Purge.class);
             CompletableFuture<Void> done = CompletableFuture.runAsync(purge::deleteChunk);
-            Wait.until("a question that waits", () -> server.waiting() > 0);
+            Wait.until("a question that waits", () -> server.longPollCount() > 0);
             assertThat(started.getBean(Events.class)).containsExactly("THRESHOLD_EXCEEDED");
 
-            server.says(FakeFreno.OK);
+            server.respondWith(FakeFreno.OK);
             done.join();
 
             assertThat(started.getBean(Events.class))
@@ -173,13 +173,13 @@ class FrenoAutoConfigurationTest {
     @Test
     void throttledMethod_thatIsAsync_waitsOnItsOwnThread() {
         context.withBean(Later.class).run(started -> {
-            server.says(FakeFreno.BEHIND);
+            server.respondWith(FakeFreno.BEHIND);
             assertThat(CompletableFuture.runAsync(
                             () -> started.getBean(Later.class).delete()))
                     .succeedsWithin(Duration.ofMinutes(1));
             assertThat(started.getBean(Events.class)).isEmpty();
 
-            server.says(FakeFreno.OK);
+            server.respondWith(FakeFreno.OK);
             Wait.until("the deletion", () -> !started.getBean(Events.class).isEmpty());
         });
     }
@@ -296,7 +296,7 @@ class FrenoAutoConfigurationTest {
     void metrics_areThereWhereThereIsARegistry() {
         context.run(started -> assertThat(started).doesNotHaveBean(ThrottleMetrics.class));
         context.withBean(SimpleMeterRegistry.class).run(started -> {
-            server.says(FakeFreno.BEHIND);
+            server.respondWith(FakeFreno.BEHIND);
             started.getBean(Freno.class).check("a", "mysql/m");
             assertThat(started.getBean(SimpleMeterRegistry.class)
                             .get("freno.client.refusals")

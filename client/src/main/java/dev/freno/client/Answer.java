@@ -51,8 +51,8 @@ public final class Answer {
      */
     static Answer of(CheckRequest checkRequest, int status, String text) {
         try {
-            Map<String, Object> body = Json.object(text);
-            if (number(body, "StatusCode", 0) == status) {
+            Map<String, Object> body = Json.parseObject(text);
+            if (numberField(body, "StatusCode", 0) == status) {
                 return new Answer(checkRequest, status == OK, status, body);
             }
         } catch (IllegalArgumentException notJson) {
@@ -65,7 +65,7 @@ public final class Answer {
     }
 
     /** Creates the result of a check that got no response. {@code writable} is true if the client fails open. */
-    static Answer missing(CheckRequest checkRequest, String why, boolean writable) {
+    static Answer noResponse(CheckRequest checkRequest, String why, boolean writable) {
         return new Answer(checkRequest, writable, 0, Map.of("Reason", NO_ANSWER, "Message", why));
     }
 
@@ -99,22 +99,22 @@ public final class Answer {
      * status, such as {@code HTTP_429}.
      */
     public String reason() {
-        return text("Reason", "HTTP_" + status);
+        return textField("Reason", "HTTP_" + status);
     }
 
     /** Returns the human-readable reason for a refusal or failure, or an empty string if freno allowed the write. */
     public String message() {
-        return text("Message", "");
+        return textField("Message", "");
     }
 
     /** Returns the store's metric value, such as its replication lag in seconds, or empty if the value is unknown. */
     public OptionalDouble value() {
-        return hasValue() ? OptionalDouble.of(number(body, "Value", 0)) : OptionalDouble.empty();
+        return hasValue() ? OptionalDouble.of(numberField(body, "Value", 0)) : OptionalDouble.empty();
     }
 
     /** Returns the threshold that the metric value must not exceed, or 0 if the threshold is unknown. */
     public double threshold() {
-        return number(body, "Threshold", 0);
+        return numberField(body, "Threshold", 0);
     }
 
     /**
@@ -123,21 +123,21 @@ public final class Answer {
      */
     public double load() {
         double threshold = threshold();
-        return number(body, "Load", threshold > 0 ? number(body, "Value", 0) / threshold : 0);
+        return numberField(body, "Load", threshold > 0 ? numberField(body, "Value", 0) / threshold : 0);
     }
 
     /** Returns the database host that caused the reported value or failure, or empty if the host is unknown. */
     public Optional<String> host() {
-        return Optional.of(text("Host", "")).filter(host -> !host.isEmpty());
+        return Optional.of(textField("Host", "")).filter(host -> !host.isEmpty());
     }
 
     /** Returns the name of the metric that the value belongs to, such as {@code lag}, or an empty string if unknown. */
     public String metric() {
-        return text("Metric", "");
+        return textField("Metric", "");
     }
 
     /** Returns the value of the store's first metric, even if another metric decided the check. */
-    OptionalDouble firstValue() {
+    OptionalDouble firstMetricValue() {
         if (hasValue() && body.get("Metrics") instanceof List<?> metrics && !metrics.isEmpty()) {
             return metrics.get(0) instanceof Map<?, ?> first && first.get("Value") instanceof Double value
                     ? OptionalDouble.of(value)
@@ -151,13 +151,14 @@ public final class Answer {
      * by at most one second per second, so a lag of 0.3 s stays within a threshold of 1 s for 0.7 s. The same bound is
      * applied to each store that this store depends on.
      */
-    long provenNanos() {
+    long guaranteedValidNanos() {
         return hasValue() ? (long) (headroomSeconds(body) * NANOS) : Long.MAX_VALUE;
     }
 
     private static double headroomSeconds(Map<?, ?> check) {
-        double left =
-                number(check, "Threshold", 0) - number(check, "Value", 0) - number(check, "AgeMillis", 0) / MILLIS;
+        double left = numberField(check, "Threshold", 0)
+                - numberField(check, "Value", 0)
+                - numberField(check, "AgeMillis", 0) / MILLIS;
         if (check.get("Dependencies") instanceof List<?> dependencies) {
             for (Object required : dependencies) {
                 left = required instanceof Map<?, ?> dependency ? Math.min(left, headroomSeconds(dependency)) : left;
@@ -171,8 +172,8 @@ public final class Answer {
     }
 
     /** Returns whether freno allowed or refused the check; false if no node responded or the group had no leader. */
-    boolean isVerdict() {
-        return status != 0 && !NO_LEADER.equals(text("Reason", ""));
+    boolean isDecidedByServer() {
+        return status != 0 && !NO_LEADER.equals(textField("Reason", ""));
     }
 
     /**
@@ -180,7 +181,7 @@ public final class Answer {
      * after a plain 404, which the followers of the original freno return for every store.
      */
     boolean shouldRetryOnOtherNode() {
-        return !isVerdict() || (status == NOT_FOUND && !body.containsKey("Reason"));
+        return !isDecidedByServer() || (status == NOT_FOUND && !body.containsKey("Reason"));
     }
 
     /**
@@ -188,19 +189,19 @@ public final class Answer {
      * reason code proves nothing, because an overloaded server may refuse before it verifies the login.
      */
     boolean provesRequestValid() {
-        return status == OK || (isVerdict() && !isPermanentRefusal() && body.containsKey("Reason"));
+        return status == OK || (isDecidedByServer() && !isPermanentRefusal() && body.containsKey("Reason"));
     }
 
     /** Returns whether the request itself is invalid (a wrong login, app or store), so that waiting cannot help. */
     boolean isPermanentRefusal() {
-        return WRONG_REQUEST.contains(status) || WRONG_NAME.contains(text("Reason", ""));
+        return WRONG_REQUEST.contains(status) || WRONG_NAME.contains(textField("Reason", ""));
     }
 
-    private String text(String key, String otherwise) {
+    private String textField(String key, String otherwise) {
         return body.get(key) instanceof String text ? text : otherwise;
     }
 
-    private static double number(Map<?, ?> body, String key, double otherwise) {
+    private static double numberField(Map<?, ?> body, String key, double otherwise) {
         return body.get(key) instanceof Double number ? number : otherwise;
     }
 
@@ -215,28 +216,28 @@ public final class Answer {
     }
 
     private String describeReason() {
-        return NO_SUCH_STORE.equals(text("Reason", "")) ? "there is no such store" : message() + describeCause();
+        return NO_SUCH_STORE.equals(textField("Reason", "")) ? "there is no such store" : message() + describeCause();
     }
 
     private String describeCause() {
-        String rule = text("Rule", "");
-        String why = text("RuleReason", "");
+        String rule = textField("Rule", "");
+        String why = textField("RuleReason", "");
         if (!rule.isEmpty()) {
             return " by the rule for " + rule + (why.isEmpty() ? "" : ", " + why);
         }
-        String host = text("Host", "");
+        String host = textField("Host", "");
         if (host.isEmpty()) {
             return "";
         }
         return hasValue()
-                ? ", " + host + " is at " + formatNumber(number(body, "Value", 0)) + ", the threshold is "
+                ? ", " + host + " is at " + formatNumber(numberField(body, "Value", 0)) + ", the threshold is "
                         + formatNumber(threshold())
                 : ", " + host;
     }
 
     /** Returns the cause of a refusal for log messages: a host name, "a rule", or an empty string if unknown. */
-    String cause() {
-        return text("Rule", "").isEmpty() ? text("Host", "") : "a rule";
+    String refusalCause() {
+        return textField("Rule", "").isEmpty() ? textField("Host", "") : "a rule";
     }
 
     /** Formats a number with at most two decimal places. */

@@ -18,18 +18,18 @@ import java.time.Duration;
 record CheckRequest(String app, String store, String target) {
 
     /** Creates a {@code /check} request, which tests whether the app may write to the store. */
-    static CheckRequest write(String app, String store, boolean lowPriority) {
-        String typedStore = withType(store);
+    static CheckRequest forWrite(String app, String store, boolean lowPriority) {
+        String typedStore = withStoreType(store);
         return new CheckRequest(
                 app, typedStore, "/check/" + pathSegments(app, typedStore) + (lowPriority ? "?p=low" : ""));
     }
 
     /** Creates a {@code /check-read} request, which tests whether the store's metric is at most the given threshold. */
-    static CheckRequest read(String app, String store, double threshold) {
+    static CheckRequest forRead(String app, String store, double threshold) {
         if (!(threshold >= 0) || Double.isInfinite(threshold)) {
             throw new IllegalArgumentException("a threshold is a finite number of 0 or more: " + threshold);
         }
-        String typedStore = withType(store);
+        String typedStore = withStoreType(store);
         return new CheckRequest(
                 app, typedStore, "/check-read/" + pathSegments(app, typedStore) + "/" + formatThreshold(threshold));
     }
@@ -38,7 +38,7 @@ record CheckRequest(String app, String store, String target) {
         return BigDecimal.valueOf(threshold).toPlainString();
     }
 
-    private static String withType(String store) {
+    private static String withStoreType(String store) {
         return store.isEmpty() || store.contains("/") ? store : "mysql/" + store;
     }
 

@@ -10,7 +10,7 @@ interface CheckTransport {
      *
      * @param wait how long the server may hold the request while it waits for the store to become writable
      */
-    CompletableFuture<Answer> ask(CheckRequest checkRequest, Duration wait);
+    CompletableFuture<Answer> sendCheck(CheckRequest checkRequest, Duration wait);
 
     /** Returns whether any freno node is reachable. Blocks for at most the request timeout. */
     boolean isReachable();

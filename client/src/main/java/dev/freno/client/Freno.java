@@ -34,7 +34,7 @@ public final class Freno {
 
     private static final double ANY_VALUE = 1e9;
 
-    private final Settings settings;
+    private final ClientSettings settings;
     private final Map<CheckRequest, SharedCheck> sharedChecks = new LinkedHashMap<>(16, 0.75f, true) {
         @Override
         protected boolean removeEldestEntry(Map.Entry<CheckRequest, SharedCheck> eldest) {
@@ -43,7 +43,7 @@ public final class Freno {
     };
     private @Nullable CheckTransport transport;
 
-    private Freno(Settings settings) {
+    private Freno(ClientSettings settings) {
         this.settings = settings;
     }
 
@@ -54,7 +54,7 @@ public final class Freno {
      * @param addresses one or more URLs, such as {@code http://freno.example.com:9777}
      */
     public static Freno at(String... addresses) {
-        return new Freno(Settings.of(List.of(addresses)));
+        return new Freno(ClientSettings.of(List.of(addresses)));
     }
 
     /**
@@ -78,7 +78,7 @@ public final class Freno {
 
     /** Creates a client for a freno node in the same process, or a test double. Login, TLS and timeout are ignored. */
     public static Freno in(CheckService node) {
-        return new Freno(Settings.of(node));
+        return new Freno(ClientSettings.of(node));
     }
 
     /** Returns a client that logs in with a bearer token. Whitespace and line breaks in the token are removed. */
@@ -89,7 +89,7 @@ public final class Freno {
 
     /** Returns a client that logs in with a user name and password (HTTP basic authentication). */
     public Freno withUser(String name, String password) {
-        return new Freno(settings.withLogin(Settings.basic(name + ":" + password)));
+        return new Freno(settings.withLogin(ClientSettings.basicAuthHeader(name + ":" + password)));
     }
 
     /** Returns a client that uses this TLS context's trust store and client certificate for {@code https} addresses. */
@@ -141,12 +141,12 @@ public final class Freno {
      * seconds, even if freno does not respond.
      */
     public Answer check(String app, String store) {
-        return checkBlocking(CheckRequest.write(app, store, false));
+        return checkBlocking(CheckRequest.forWrite(app, store, false));
     }
 
     /** Checks asynchronously whether the app may write to the store. An outage yields an answer, not an exception. */
     public CompletableFuture<Answer> checkAsync(String app, String store) {
-        return sharedCheck(CheckRequest.write(app, store, false)).ask();
+        return sharedCheck(CheckRequest.forWrite(app, store, false)).currentAnswer();
     }
 
     /**
@@ -154,7 +154,7 @@ public final class Freno {
      * Intended for jobs that read from replicas.
      */
     public Answer checkRead(String app, String store, double threshold) {
-        return checkBlocking(CheckRequest.read(app, store, threshold));
+        return checkBlocking(CheckRequest.forRead(app, store, threshold));
     }
 
     /**
@@ -162,7 +162,7 @@ public final class Freno {
      * report a value to this app.
      */
     public OptionalDouble lag(String app, String store) {
-        return checkRead(app, store, ANY_VALUE).firstValue();
+        return checkRead(app, store, ANY_VALUE).firstMetricValue();
     }
 
     /**
@@ -174,12 +174,12 @@ public final class Freno {
     }
 
     private Answer checkBlocking(CheckRequest checkRequest) {
-        CompletableFuture<Answer> answer = sharedCheck(checkRequest).ask();
+        CompletableFuture<Answer> answer = sharedCheck(checkRequest).currentAnswer();
         try {
             return answer.get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return Answer.missing(checkRequest, "interrupted", false);
+            return Answer.noResponse(checkRequest, "interrupted", false);
         } catch (ExecutionException e) {
             throw new IllegalStateException("a defect of freno's client", e.getCause());
         }

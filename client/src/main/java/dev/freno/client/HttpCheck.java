@@ -31,8 +31,8 @@ final class HttpCheck extends CompletableFuture<Answer> {
     }
 
     void start() {
-        int first = servers.first();
-        int second = (first + 1) % servers.count();
+        int first = servers.preferredServerIndex();
+        int second = (first + 1) % servers.serverCount();
         sendTo(first, answer -> {
             if (second != first && answer.shouldRetryOnOtherNode()) {
                 sendTo(second, other -> finish(other.shouldRetryOnOtherNode() ? answer : other, second));
@@ -44,7 +44,7 @@ final class HttpCheck extends CompletableFuture<Answer> {
 
     private void finish(Answer answer, int server) {
         if (!isDone()) {
-            complete(servers.recordOutcome(answer, server, missingSince(askedNanos, wait, System.nanoTime())));
+            complete(servers.recordOutcome(answer, server, overdueSinceNanos(askedNanos, wait, System.nanoTime())));
         }
     }
 
@@ -52,7 +52,7 @@ final class HttpCheck extends CompletableFuture<Answer> {
      * Returns the time since which a response has been overdue, which marks the start of an outage. The time for which
      * the server was allowed to hold the request (long polling) does not count.
      */
-    static long missingSince(long askedNanos, Duration wait, long now) {
+    static long overdueSinceNanos(long askedNanos, Duration wait, long now) {
         return askedNanos + Math.min(now - askedNanos, wait.toNanos());
     }
 
@@ -81,13 +81,14 @@ final class HttpCheck extends CompletableFuture<Answer> {
             int server, @Nullable HttpResponse<String> response, @Nullable Throwable failure, long tookNanos) {
         if (response == null || tookNanos > limit.toNanos()) {
             return recordNoResponse(
-                    server, "no freno node answers at " + servers.name(server) + " (" + describeFailure(failure) + ")");
+                    server,
+                    "no freno node answers at " + servers.serverName(server) + " (" + describeFailure(failure) + ")");
         }
         try {
             return Answer.of(checkRequest, response.statusCode(), response.body());
         } catch (IllegalArgumentException notFreno) {
             return recordNoResponse(
-                    server, servers.name(server) + " answers " + response.statusCode() + Answer.NOT_FRENO);
+                    server, servers.serverName(server) + " answers " + response.statusCode() + Answer.NOT_FRENO);
         }
     }
 
@@ -95,7 +96,7 @@ final class HttpCheck extends CompletableFuture<Answer> {
         if (!isDone()) {
             servers.recordFailure(server);
         }
-        return Answer.missing(checkRequest, why, false);
+        return Answer.noResponse(checkRequest, why, false);
     }
 
     private String describeFailure(@Nullable Throwable thrown) {

@@ -39,9 +39,9 @@ final class HttpTransport implements CheckTransport {
         return thread;
     });
 
-    private final Settings settings;
+    private final ClientSettings settings;
     private final Listeners listeners;
-    private final Outage outage;
+    private final OutageCircuitBreaker outage;
     private volatile HttpClient http;
     private volatile int first;
 
@@ -51,15 +51,15 @@ final class HttpTransport implements CheckTransport {
     /** The number of failed requests for each server, which selects the next IP address to try for that server. */
     private final AtomicIntegerArray failures;
 
-    HttpTransport(Settings settings) {
+    HttpTransport(ClientSettings settings) {
         this.settings = settings;
         this.listeners = new Listeners(settings.listeners());
         this.http = newClient(settings);
         this.failures = new AtomicIntegerArray(settings.servers().size());
-        this.outage = new Outage(settings.timeout().multipliedBy(2));
+        this.outage = new OutageCircuitBreaker(settings.timeout().multipliedBy(2));
     }
 
-    private static HttpClient newClient(Settings settings) {
+    private static HttpClient newClient(ClientSettings settings) {
         // Use HTTP/1.1, because an HTTP/2 upgrade adds headers for the server to process and saves no connections.
         HttpClient.Builder builder = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
@@ -91,12 +91,12 @@ final class HttpTransport implements CheckTransport {
         return settings.timeout();
     }
 
-    int count() {
+    int serverCount() {
         return settings.servers().size();
     }
 
     /** Returns the index of the server to which the next check is sent first. */
-    int first() {
+    int preferredServerIndex() {
         return first;
     }
 
@@ -107,19 +107,19 @@ final class HttpTransport implements CheckTransport {
      * @param wait how long the server may hold the request while it waits for the store to become writable
      */
     @Override
-    public CompletableFuture<Answer> ask(CheckRequest checkRequest, Duration wait) {
+    public CompletableFuture<Answer> sendCheck(CheckRequest checkRequest, Duration wait) {
         long now = System.nanoTime();
         boolean isInOutage = outage.isInProgress();
         if (!outage.allowsRequest(now)) {
             return CompletableFuture.completedFuture(
-                    missing(checkRequest, "no answer for " + formatSeconds(outage.length(now))));
+                    noResponseAnswer(checkRequest, "no answer for " + formatSeconds(outage.outageDuration(now))));
         }
         HttpCheck check = new HttpCheck(this, checkRequest, isInOutage ? Duration.ZERO : wait);
         check.start();
         // When failing open, do not make the caller wait for the trial request that tests whether freno is back.
-        return failsOpen(now)
+        return isFailingOpen(now)
                 ? CompletableFuture.completedFuture(
-                        missing(checkRequest, "no answer for " + formatSeconds(outage.length(now))))
+                        noResponseAnswer(checkRequest, "no answer for " + formatSeconds(outage.outageDuration(now))))
                 : check;
     }
 
@@ -127,9 +127,11 @@ final class HttpTransport implements CheckTransport {
         return Math.max(1, time.toSeconds()) + " s";
     }
 
-    private boolean failsOpen(long now) {
+    private boolean isFailingOpen(long now) {
         Duration limit = settings.failOpenAfter();
-        return limit != null && outage.isInProgress() && outage.length(now).compareTo(limit) >= 0;
+        return limit != null
+                && outage.isInProgress()
+                && outage.outageDuration(now).compareTo(limit) >= 0;
     }
 
     /**
@@ -140,15 +142,15 @@ final class HttpTransport implements CheckTransport {
         CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(() -> {
             HttpTransport transport = servers.get();
             if (transport != null && transport.outage.isInProgress()) {
-                var unused = transport.ask(checkRequest, Duration.ZERO);
+                var unused = transport.sendCheck(checkRequest, Duration.ZERO);
                 retryInBackground(servers, checkRequest);
             }
         });
     }
 
     /** Creates the result of a check without a response, which allows writes only if the client is failing open. */
-    private Answer missing(CheckRequest checkRequest, String why) {
-        return Answer.missing(checkRequest, why, failsOpen(System.nanoTime()));
+    private Answer noResponseAnswer(CheckRequest checkRequest, String why) {
+        return Answer.noResponse(checkRequest, why, isFailingOpen(System.nanoTime()));
     }
 
     CompletableFuture<HttpResponse<String>> send(int server, CheckRequest checkRequest, Duration wait) {
@@ -158,7 +160,7 @@ final class HttpTransport implements CheckTransport {
         }
         CompletableFuture<HttpResponse<String>> answer = new CompletableFuture<>();
         DNS_EXECUTOR.execute(() -> {
-            CompletableFuture<HttpResponse<String>> exchange = send(checkRequest.toUri(address(server), wait));
+            CompletableFuture<HttpResponse<String>> exchange = send(checkRequest.toUri(resolveServerUri(server), wait));
             var unused = answer.whenComplete((received, failure) -> exchange.cancel(true));
             var ignored = exchange.whenComplete((received, failure) -> {
                 if (failure == null) {
@@ -178,7 +180,7 @@ final class HttpTransport implements CheckTransport {
             request.header("Authorization", login);
         }
         try {
-            return http.sendAsync(request.build(), response -> new BoundedBody());
+            return http.sendAsync(request.build(), response -> new SizeLimitedBodySubscriber());
         } catch (RejectedExecutionException stopped) {
             // Report a stopped HTTP client as a failed future, as newer JDKs do.
             return CompletableFuture.failedFuture(stopped);
@@ -201,10 +203,10 @@ final class HttpTransport implements CheckTransport {
      * Resolves the URL to use for a server after a failure, blocking on DNS. Not used for https, where the certificate
      * requires the host name.
      */
-    private URI address(int server) {
+    private URI resolveServerUri(int server) {
         URI name = settings.servers().get(server);
         try {
-            return address(name, InetAddress.getAllByName(name.getHost()), failures.get(server));
+            return resolveServerUri(name, InetAddress.getAllByName(name.getHost()), failures.get(server));
         } catch (UnknownHostException e) {
             return name;
         }
@@ -214,7 +216,7 @@ final class HttpTransport implements CheckTransport {
      * Rotates through the IP addresses of a host name, one per failure, because the JDK's HTTP client only connects to
      * the first address. For the first address, the URL keeps the host name.
      */
-    static URI address(URI name, InetAddress[] addresses, int failures) {
+    static URI resolveServerUri(URI name, InetAddress[] addresses, int failures) {
         int index = Math.floorMod(failures, addresses.length);
         String host = addresses[index].getHostAddress();
         return index == 0
@@ -227,14 +229,14 @@ final class HttpTransport implements CheckTransport {
     @Override
     public boolean isReachable() {
         CheckRequest alive = new CheckRequest("", "", "/lb-check");
-        List<CompletableFuture<Boolean>> answers = IntStream.range(0, count())
+        List<CompletableFuture<Boolean>> answers = IntStream.range(0, serverCount())
                 .mapToObj(server -> withTimeLimit(send(server, alive, Duration.ZERO), settings.timeout())
                         .handle((response, failure) -> failure == null && response.statusCode() == OK))
                 .toList();
         return answers.stream().anyMatch(CompletableFuture::join);
     }
 
-    String name(int server) {
+    String serverName(int server) {
         return settings.servers().get(server).toString();
     }
 
@@ -245,7 +247,7 @@ final class HttpTransport implements CheckTransport {
      */
     Answer recordOutcome(Answer answer, int server, long missingNanos) {
         long now = System.nanoTime();
-        if (answer.isVerdict()) {
+        if (answer.isDecidedByServer()) {
             first = server;
             unanswered.set(0);
             Duration length = outage.recordSuccess(now);
@@ -258,7 +260,7 @@ final class HttpTransport implements CheckTransport {
             }
             return answer;
         }
-        first = (server + 1) % count();
+        first = (server + 1) % serverCount();
         replaceClientIfStuck(unanswered.incrementAndGet());
         if (outage.recordFailure(missingNanos, now)) {
             LOG.log(Level.WARNING, "freno gives no answer: " + answer.message());
@@ -266,7 +268,7 @@ final class HttpTransport implements CheckTransport {
                 retryInBackground(new WeakReference<>(this), answer.checkRequest());
             }
         }
-        Answer missing = missing(answer.checkRequest(), answer.message());
+        Answer missing = noResponseAnswer(answer.checkRequest(), answer.message());
         listeners.failed(missing);
         return missing;
     }

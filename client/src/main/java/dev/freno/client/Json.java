@@ -29,12 +29,12 @@ final class Json {
      *
      * @throws IllegalArgumentException if the text is anything else
      */
-    static Map<String, Object> object(String text) {
+    static Map<String, Object> parseObject(String text) {
         Json json = new Json(text);
         Object value = json.readValue();
         json.skipBlanks();
         if (json.position < text.length() || !(value instanceof Map<?, ?>)) {
-            throw json.unexpected();
+            throw json.syntaxError();
         }
         @SuppressWarnings("unchecked") // The cast is safe, because this parser creates only maps with string keys.
         Map<String, Object> object = (Map<String, Object>) value;
@@ -44,7 +44,7 @@ final class Json {
     private @Nullable Object readValue() {
         skipBlanks();
         if (++depth > MAX_DEPTH || position == text.length()) {
-            throw unexpected();
+            throw syntaxError();
         }
         Object value =
                 switch (text.charAt(position)) {
@@ -95,7 +95,7 @@ final class Json {
 
     private String readString() {
         if (nextChar() != '"') {
-            throw unexpected();
+            throw syntaxError();
         }
         StringBuilder string = new StringBuilder();
         for (char c = nextChar(); c != '"'; c = nextChar()) {
@@ -112,14 +112,14 @@ final class Json {
         }
         int escape = ESCAPES.indexOf(c);
         if (escape < 0) {
-            throw unexpected();
+            throw syntaxError();
         }
         return ESCAPED.charAt(escape);
     }
 
     private @Nullable Object readLiteral(String word, @Nullable Object meaning) {
         if (!text.startsWith(word, position)) {
-            throw unexpected();
+            throw syntaxError();
         }
         position += word.length();
         return meaning;
@@ -135,14 +135,14 @@ final class Json {
 
     private char nextChar() {
         if (position == text.length()) {
-            throw unexpected();
+            throw syntaxError();
         }
         return text.charAt(position++);
     }
 
     private void expect(char expected) {
         if (!skipIfNext(expected)) {
-            throw unexpected();
+            throw syntaxError();
         }
     }
 
@@ -159,7 +159,7 @@ final class Json {
         }
     }
 
-    private IllegalArgumentException unexpected() {
+    private IllegalArgumentException syntaxError() {
         return new IllegalArgumentException("no JSON at character " + position);
     }
 }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** Sends checks to a freno node in this process. No connection can break, so a missing response indicates a bug. */
 record LocalTransport(CheckService service, Listeners listeners) implements CheckTransport {
     @Override
-    public CompletableFuture<Answer> ask(CheckRequest checkRequest, Duration wait) {
+    public CompletableFuture<Answer> sendCheck(CheckRequest checkRequest, Duration wait) {
         CompletableFuture<CheckService.Reply> reply = service.get(checkRequest.target(wait));
         CompletableFuture<Answer> answer = reply.handle((given, failure) -> toAnswer(checkRequest, given, failure));
         var unused = answer.whenComplete((given, failure) -> reply.cancel(true));
@@ -17,7 +17,7 @@ record LocalTransport(CheckService service, Listeners listeners) implements Chec
     private Answer toAnswer(
             CheckRequest checkRequest, CheckService.@Nullable Reply reply, @Nullable Throwable failure) {
         if (reply == null) {
-            Answer missing = Answer.missing(checkRequest, "the node fails: " + failure, false);
+            Answer missing = Answer.noResponse(checkRequest, "the node fails: " + failure, false);
             listeners.failed(missing);
             return missing;
         }

@@ -51,21 +51,21 @@ final class SharedCheck {
 
         /** Returns whether the response is fresh enough for a thread that began its check at {@code sinceNanos}. */
         boolean isFreshFor(long sinceNanos, Answer given) {
-            return sinceNanos - sentNanos <= (given.isWritable() ? validNanos(given) : MAX_REUSE_NANOS);
+            return sinceNanos - sentNanos <= (given.isWritable() ? reuseWindowNanos(given) : MAX_REUSE_NANOS);
         }
 
         boolean isPendingOrReusable(long sinceNanos) {
-            Answer permission = permission();
+            Answer permission = grantedAnswer();
             return !answer.isDone() || (permission != null && isFreshFor(sinceNanos, permission));
         }
 
         /** Returns the earliest time at which the next request may be sent to freno. */
         long nextSendNanos() {
             return sentNanos
-                    + (permission() == null ? GAP_NANOS : Math.min(GAP_NANOS, (threads - 1) * GAP_PER_THREAD_NANOS));
+                    + (grantedAnswer() == null ? GAP_NANOS : Math.min(GAP_NANOS, (threads - 1) * GAP_PER_THREAD_NANOS));
         }
 
-        private @Nullable Answer permission() {
+        private @Nullable Answer grantedAnswer() {
             Answer given = answer.isCompletedExceptionally() ? null : answer.getNow(null);
             return given != null && given.isWritable() ? given : null;
         }
@@ -77,21 +77,21 @@ final class SharedCheck {
     }
 
     /** Returns how long other threads may reuse a permission, measured from when its request was sent. */
-    static long validNanos(Answer permission) {
+    static long reuseWindowNanos(Answer permission) {
         long maxReuse = permission.load() > BUSY_LOAD ? BUSY_REUSE_NANOS : MAX_REUSE_NANOS;
-        return Math.max(0, Math.min(maxReuse, permission.provenNanos()));
+        return Math.max(0, Math.min(maxReuse, permission.guaranteedValidNanos()));
     }
 
     /** Returns freno's current answer to this check. Cancelling the future does not affect other threads. */
-    CompletableFuture<Answer> ask() {
-        return ask(System.nanoTime());
+    CompletableFuture<Answer> currentAnswer() {
+        return currentAnswer(System.nanoTime());
     }
 
-    private CompletableFuture<Answer> ask(long sinceNanos) {
+    private CompletableFuture<Answer> currentAnswer(long sinceNanos) {
         SentRequest request = joinOrSendRequest(sinceNanos);
         return request.answer.thenCompose(answer -> request.isFreshFor(sinceNanos, answer)
                 ? CompletableFuture.completedFuture(recordAnswer(answer))
-                : ask(sinceNanos));
+                : currentAnswer(sinceNanos));
     }
 
     private synchronized SentRequest joinOrSendRequest(long sinceNanos) {
@@ -107,12 +107,12 @@ final class SharedCheck {
 
     private SentRequest send(long now, long delayNanos) {
         if (delayNanos <= 0) {
-            return new SentRequest(now, transport.ask(checkRequest, Duration.ZERO));
+            return new SentRequest(now, transport.sendCheck(checkRequest, Duration.ZERO));
         }
         CompletableFuture<Void> pause =
                 new CompletableFuture<Void>().completeOnTimeout(null, delayNanos, TimeUnit.NANOSECONDS);
         return new SentRequest(
-                now + delayNanos, pause.thenComposeAsync(nothing -> transport.ask(checkRequest, Duration.ZERO)));
+                now + delayNanos, pause.thenComposeAsync(nothing -> transport.sendCheck(checkRequest, Duration.ZERO)));
     }
 
     /**
@@ -128,7 +128,7 @@ final class SharedCheck {
             wasAccepted = true;
         }
         if (!answer.isWritable()) {
-            cause = answer.cause();
+            cause = answer.refusalCause();
         }
         return answer;
     }
@@ -137,7 +137,7 @@ final class SharedCheck {
      * Waits until the app may write. One waiting thread receives the permission itself. The other threads receive an
      * empty result, one after another, and must check again. Cancel the future to stop waiting.
      */
-    synchronized CompletableFuture<Optional<Answer>> await() {
+    synchronized CompletableFuture<Optional<Answer>> awaitWritable() {
         if (wait == null || wait.isOver()) {
             wait = new SharedWait(checkRequest, transport, held, cause, this::isPermanentRefusal);
         }

@@ -39,7 +39,7 @@ final class SharedWait {
 
     private final CheckRequest checkRequest;
     private final CheckTransport transport;
-    private final WaitStatistics held;
+    private final WaitStatistics waitStatistics;
     private final Predicate<Answer> isPermanentRefusal;
     private final long beganNanos = System.nanoTime();
     private final List<CompletableFuture<Optional<Answer>>> waiting = new ArrayList<>();
@@ -55,19 +55,19 @@ final class SharedWait {
     /**
      * Creates a wait that no thread has joined yet.
      *
-     * @param held records the duration of this wait when it ends
+     * @param waitStatistics records the duration of this wait when it ends
      * @param cause the host or rule that the app is waiting for
      * @param isPermanentRefusal tests whether a refusal is permanent, which ends the wait
      */
     SharedWait(
             CheckRequest checkRequest,
             CheckTransport transport,
-            WaitStatistics held,
+            WaitStatistics waitStatistics,
             String cause,
             Predicate<Answer> isPermanentRefusal) {
         this.checkRequest = checkRequest;
         this.transport = transport;
-        this.held = held;
+        this.waitStatistics = waitStatistics;
         this.cause = cause;
         this.isPermanentRefusal = isPermanentRefusal;
     }
@@ -87,7 +87,7 @@ final class SharedWait {
         }
         var unused = waiter.whenComplete((answer, failure) -> {
             if (waiter.isCancelled()) {
-                leave();
+                removeCancelledWaiters();
             }
         });
         return waiter;
@@ -104,17 +104,17 @@ final class SharedWait {
             begun = true;
         }
         if (first) {
-            ask();
+            sendLongPoll();
         }
         return true;
     }
 
-    private void leave() {
+    private void removeCancelledWaiters() {
         synchronized (this) {
             waiting.removeIf(CompletableFuture::isDone);
             if (!over && waiting.isEmpty()) {
                 over = true;
-                held.add(beganNanos, System.nanoTime(), cause);
+                waitStatistics.recordWait(beganNanos, System.nanoTime(), cause);
             }
         }
         cancelIfOver();
@@ -127,13 +127,13 @@ final class SharedWait {
         }
     }
 
-    private void ask() {
+    private void sendLongPoll() {
         if (isOver()) {
             return;
         }
         try {
             long sentNanos = System.nanoTime();
-            CompletableFuture<Answer> request = transport.ask(checkRequest, LONG_POLL);
+            CompletableFuture<Answer> request = transport.sendCheck(checkRequest, LONG_POLL);
             pendingRequest = request;
             cancelIfOver();
             var unused = request.thenAccept(answer -> onAnswer(answer, sentNanos))
@@ -152,18 +152,18 @@ final class SharedWait {
      */
     private void onRequestFailed(Throwable failure) {
         if (!isOver()) {
-            release(Optional.empty());
+            releaseWaiters(Optional.empty());
             LOG.log(Level.WARNING, checkRequest.app() + " asks again: a question to freno failed", failure);
         }
     }
 
     private void onAnswer(Answer answer, long sentNanos) {
         if (answer.isWritable()) {
-            release(Optional.of(answer));
+            releaseWaiters(Optional.of(answer));
         } else if (isPermanentRefusal.test(answer)) {
-            release(Optional.empty());
+            releaseWaiters(Optional.empty());
         } else {
-            cause = answer.cause();
+            cause = answer.refusalCause();
             logRefusal(answer);
             scheduleRetry(sentNanos);
         }
@@ -173,24 +173,24 @@ final class SharedWait {
         long pause = ThreadLocalRandom.current().nextLong(pauseNanos / 2, pauseNanos);
         pauseNanos = Math.min(2 * pauseNanos, LONGEST_PAUSE_NANOS);
         long rest = sentNanos + pause - System.nanoTime();
-        delayedExecutor(rest).execute(this::ask);
+        delayedExecutor(rest).execute(this::sendLongPoll);
     }
 
     private static Executor delayedExecutor(long nanos) {
         return CompletableFuture.delayedExecutor(Math.max(0, nanos), TimeUnit.NANOSECONDS);
     }
 
-    private void release(Optional<Answer> answer) {
+    private void releaseWaiters(Optional<Answer> answer) {
         List<CompletableFuture<Optional<Answer>>> waiters;
         synchronized (this) {
             if (!over) {
-                held.add(beganNanos, System.nanoTime(), cause);
+                waitStatistics.recordWait(beganNanos, System.nanoTime(), cause);
             }
             over = true;
             waiters = List.copyOf(waiting);
             waiting.clear();
         }
-        logEnd(System.nanoTime());
+        logEndOfWait(System.nanoTime());
         long gap = Math.min(GAP_NANOS, RELEASE_NANOS / Math.max(1, waiters.size()));
         for (int i = 1; i < waiters.size(); i++) {
             CompletableFuture<Optional<Answer>> waiter = waiters.get(i);
@@ -210,8 +210,8 @@ final class SharedWait {
     }
 
     /** Logs the end of a wait whose start was logged. Otherwise logs an hourly summary if many short waits add up. */
-    private void logEnd(long nowNanos) {
-        boolean isSummaryDue = held.isSummaryDue(nowNanos);
+    private void logEndOfWait(long nowNanos) {
+        boolean isSummaryDue = waitStatistics.isSummaryDue(nowNanos);
         if (!loggedReason.isEmpty()) {
             LOG.log(
                     Level.INFO,
@@ -219,14 +219,14 @@ final class SharedWait {
                     checkRequest.app(),
                     checkRequest.store(),
                     elapsedSeconds(),
-                    held.summarize(nowNanos));
+                    waitStatistics.summarize(nowNanos));
         } else if (isSummaryDue) {
             LOG.log(
                     Level.INFO,
                     "{0} was held at {1} {2}",
                     checkRequest.app(),
                     checkRequest.store(),
-                    held.summarize(nowNanos));
+                    waitStatistics.summarize(nowNanos));
         }
     }
 

@@ -30,7 +30,7 @@ public final class Throttler {
     private final List<String> stores;
     private final Options options;
     private final List<SharedCheck> sharedChecks;
-    private final Pace pace = new Pace();
+    private final ChunkPacer pace = new ChunkPacer();
     private final ThreadLocal<Long> permittedNanos = new ThreadLocal<>();
 
     private record Options(boolean lowPriority, boolean paced, Duration longestWait) {
@@ -56,7 +56,7 @@ public final class Throttler {
         this.stores = stores;
         this.options = options;
         this.sharedChecks = stores.stream()
-                .map(store -> freno.sharedCheck(CheckRequest.write(app, store, options.lowPriority())))
+                .map(store -> freno.sharedCheck(CheckRequest.forWrite(app, store, options.lowPriority())))
                 .toList();
     }
 
@@ -132,13 +132,13 @@ public final class Throttler {
      * @param lastChunk the duration of the previous chunk, or zero before the first chunk
      */
     public CompletableFuture<Void> permission(Duration lastChunk) {
-        Permission permission = new Permission(
+        PendingPermission permission = new PendingPermission(
                 sharedChecks,
                 freno.listeners(),
                 options.paced() ? pace : null,
                 lastChunk.toNanos(),
                 options.longestWait().toNanos());
-        permission.ask();
+        permission.checkStores();
         return permission;
     }
 

@@ -18,11 +18,11 @@ final class WaitStatistics {
     private static final double MIN_LOGGED_SHARE = 0.1;
 
     private final long beganNanos;
-    private final Deque<Minute> minutes = new ArrayDeque<>();
+    private final Deque<MinuteBucket> minutes = new ArrayDeque<>();
     private long loggedNanos;
 
     /** The time that an app spent waiting during one minute, by cause (a host or a rule). */
-    private record Minute(long number, Map<String, Long> nanosByCause) {}
+    private record MinuteBucket(long number, Map<String, Long> nanosByCause) {}
 
     WaitStatistics(long nowNanos) {
         beganNanos = nowNanos;
@@ -34,14 +34,14 @@ final class WaitStatistics {
      *
      * @param cause the cause of the wait, such as a lagging host, or empty if unknown
      */
-    synchronized void add(long fromNanos, long toNanos, String cause) {
+    synchronized void recordWait(long fromNanos, long toNanos, String cause) {
         long from = Math.max(fromNanos - beganNanos, toNanos - beganNanos - MINUTES * MINUTE_NANOS);
         long to = toNanos - beganNanos;
         while (from < to) {
             long number = Math.floorDiv(from, MINUTE_NANOS);
             long end = Math.min(to, (number + 1) * MINUTE_NANOS);
             if (minutes.isEmpty() || minutes.getLast().number < number) {
-                minutes.add(new Minute(number, new HashMap<>()));
+                minutes.add(new MinuteBucket(number, new HashMap<>()));
             }
             minutes.getLast().nanosByCause.merge(cause, end - from, Long::sum);
             from = end;
@@ -66,20 +66,20 @@ final class WaitStatistics {
                 .orElse("");
         long observed = observedNanos(nowNanos);
         String time = observed < MINUTES * MINUTE_NANOS ? Math.max(1, observed / MINUTE_NANOS) + " min" : "hour";
-        return "for " + Math.round(100 * waitingShare(nowNanos)) + " % of the last " + time
+        return "for " + Math.round(100 * waitingFraction(nowNanos)) + " % of the last " + time
                 + (mainCause.isEmpty() ? "" : ", " + (causes.size() > 1 ? "mostly " : "") + "by " + mainCause);
     }
 
     /** Returns true at most once per hour, if the app has spent at least a tenth of the last hour waiting. */
     synchronized boolean isSummaryDue(long nowNanos) {
-        if (nowNanos - loggedNanos < MINUTES * MINUTE_NANOS || waitingShare(nowNanos) < MIN_LOGGED_SHARE) {
+        if (nowNanos - loggedNanos < MINUTES * MINUTE_NANOS || waitingFraction(nowNanos) < MIN_LOGGED_SHARE) {
             return false;
         }
         loggedNanos = nowNanos;
         return true;
     }
 
-    private double waitingShare(long nowNanos) {
+    private double waitingFraction(long nowNanos) {
         dropExpiredMinutes(nowNanos - beganNanos);
         long held = minutes.stream()
                 .flatMap(minute -> minute.nanosByCause.values().stream())

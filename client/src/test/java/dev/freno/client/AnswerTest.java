@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class AnswerTest {
-    private static final CheckRequest QUESTION = CheckRequest.write("archiver", "mysql/main1", false);
+    private static final CheckRequest QUESTION = CheckRequest.forWrite("archiver", "mysql/main1", false);
 
     private static Answer answer(int status, String body) {
         return Answer.of(QUESTION, status, body.replace('\'', '"'));
@@ -23,7 +23,7 @@ class AnswerTest {
                 .hasToString(
                         "archiver must wait on mysql/main1: Threshold exceeded, replica-2:3306 is at 2.71, the threshold is 1");
         assertThat(answer(200, FakeFreno.OK)).hasToString("archiver may write to mysql/main1");
-        assertThat(Answer.missing(QUESTION, "no answer for 3 s", false))
+        assertThat(Answer.noResponse(QUESTION, "no answer for 3 s", false))
                 .hasToString("archiver must wait on mysql/main1: no answer for 3 s");
         assertThat(answer(
                         417,
@@ -56,7 +56,8 @@ class AnswerTest {
         Answer answer = answer(
                 200, "{'StatusCode':200,'Value':" + value + ",'Threshold':" + threshold + ",'AgeMillis':" + age + "}");
 
-        assertThat(answer.provenNanos()).isCloseTo(Duration.ofMillis(millis).toNanos(), within(1000L));
+        assertThat(answer.guaranteedValidNanos())
+                .isCloseTo(Duration.ofMillis(millis).toNanos(), within(1000L));
     }
 
     @Test
@@ -65,7 +66,8 @@ class AnswerTest {
                 200,
                 "{'StatusCode':200,'Value':0,'Threshold':1,'Dependencies':[{'StatusCode':200,'Value':0.2,'Threshold':1,"
                         + "'Dependencies':[{'StatusCode':200,'Value':0.75,'Threshold':1}]}]}");
-        assertThat(answer.provenNanos()).isCloseTo(Duration.ofMillis(250).toNanos(), within(1000L));
+        assertThat(answer.guaranteedValidNanos())
+                .isCloseTo(Duration.ofMillis(250).toNanos(), within(1000L));
     }
 
     @Test
@@ -74,7 +76,7 @@ class AnswerTest {
                                 200,
                                 "{'StatusCode':200,'Value':35,'Threshold':40,'Reason':'OK','Metrics':"
                                         + "[{'Value':0.2,'Metric':'lag'},{'Value':35,'Metric':'threads'}]}")
-                        .firstValue())
+                        .firstMetricValue())
                 .hasValue(0.2);
     }
 }

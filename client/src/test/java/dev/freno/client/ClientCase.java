@@ -23,7 +23,7 @@ record ClientCase(int line, Map<String, String> cells) {
     static List<ClientCase> all() {
         List<ClientCase> cases = new ArrayList<>();
         List<String> columns = List.of();
-        List<String> lines = lines();
+        List<String> lines = readLines();
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i);
             if (!line.startsWith("|")) {
@@ -37,7 +37,7 @@ record ClientCase(int line, Map<String, String> cells) {
         return cases;
     }
 
-    private static List<String> lines() {
+    private static List<String> readLines() {
         try {
             return Files.readAllLines(TABLES);
         } catch (IOException e) {
@@ -87,18 +87,18 @@ record ClientCase(int line, Map<String, String> cells) {
     }
 
     /** What is wrong with how a job went; empty if nothing is. */
-    List<String> differences(String job, MockFreno mock, String text) {
+    List<String> findDifferences(String job, MockFreno mock, String text) {
         List<String> differences = new ArrayList<>();
         expect(differences, "job", job);
-        expect(differences, "asks", mock.paths());
-        expect(differences, "host", mock.hosts());
+        expect(differences, "asks", mock.requestedPaths());
+        expect(differences, "host", mock.requestedHosts());
         if (cells.containsKey("FRENO_URL") && !job.equals("ends") && !cells.containsKey("answer")) {
-            expect(differences, "login", mock.logins());
+            expect(differences, "login", mock.receivedLogins());
         }
         // Each file has its version. packaging/set-version changes all of them.
         String agent = UserAgent.TEXT.replaceFirst(" .*", "");
-        if (!Set.of(agent, "").contains(mock.agents())) {
-            differences.add("it is " + mock.agents() + " instead of " + agent);
+        if (!Set.of(agent, "").contains(mock.receivedUserAgents())) {
+            differences.add("it is " + mock.receivedUserAgents() + " instead of " + agent);
         }
         String says = cells.getOrDefault("says", "");
         String pattern = String.join(

@@ -3,7 +3,7 @@ package dev.freno.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.freno.lab.Program;
+import dev.freno.lab.ChildProcess;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ProxySelector;
@@ -97,7 +97,7 @@ class ClientsIT {
             MOCKS.add(new MockFreno(FIRST_PORT == 0 ? 0 : FIRST_PORT + i));
         }
         for (Client client : Client.values()) {
-            boolean isInstalled = Program.isInstalled(client.program, client.debianPackage);
+            boolean isInstalled = ChildProcess.isInstalled(client.program, client.debianPackage);
             if (isInstalled && client != Client.JAVA) {
                 copy(CLIENTS.resolve(client.file));
                 copy(JOBS.resolve(client.job));
@@ -123,8 +123,8 @@ class ClientsIT {
         Files.copy(JOBS.resolve("mock.go"), client.resolve("mock.go"));
         Files.writeString(directory.resolve("go.mod"), "module job\n\ngo 1.19\n");
         List<String> command = List.of("/usr/bin/env", "--chdir=" + directory, "CGO_ENABLED=0", "go", "build");
-        try (Program go = Program.start(command, directory.resolve("go.log"))) {
-            assertThat(go.awaitEnd(FIRST_BUILD)).as(go::log).isTrue();
+        try (ChildProcess go = ChildProcess.start(command, directory.resolve("go.log"))) {
+            assertThat(go.awaitSuccessfulExit(FIRST_BUILD)).as(go::logTail).isTrue();
         }
     }
 
@@ -142,7 +142,7 @@ class ClientsIT {
     private static List<String> play(Run run) throws IOException, InterruptedException {
         MockFreno mock = MOCKS.take();
         try {
-            mock.begin(run.played.answer());
+            mock.beginCase(run.played.answer());
             StringBuffer text = new StringBuffer();
             Optional<Boolean> writes = run.client == Client.JAVA
                     ? playInJava(run.played, mock.port(), text)
@@ -150,7 +150,7 @@ class ClientsIT {
             int questions = mock.questions.size();
             String job = writes.map(may -> may ? mock.hasPermitted() ? "waits" : "goes on" : "ends")
                     .orElse("hangs");
-            List<String> differences = run.played.differences(job, mock, text.toString());
+            List<String> differences = run.played.findDifferences(job, mock, text.toString());
             if (!differences.isEmpty()) {
                 differences.add("after " + questions + " questions it had said: " + text);
             }
@@ -178,10 +178,10 @@ class ClientsIT {
         command.addAll(List.of("HOME=" + directory, "/bin/sh", "-c", "cd \"$0\" && . \"$1\" && shift && exec \"$@\""));
         command.addAll(List.of(directory.toString(), variables.toString()));
         command.addAll(run.client.command);
-        try (Program job = Program.start(command, Path.of(variables + ".log"))) {
-            boolean writes = job.awaitEnd(LIMIT);
+        try (ChildProcess job = ChildProcess.start(command, Path.of(variables + ".log"))) {
+            boolean writes = job.awaitSuccessfulExit(LIMIT);
             boolean hasEnded = !job.isAlive();
-            text.append(job.log());
+            text.append(job.logTail());
             return hasEnded ? Optional.of(writes) : Optional.empty();
         }
     }

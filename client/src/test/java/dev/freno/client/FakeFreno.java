@@ -43,7 +43,7 @@ public final class FakeFreno implements AutoCloseable {
 
     /** What came. */
     public record Request(String target, String login, String agent) {
-        boolean waits() {
+        boolean isLongPoll() {
             return WAIT.matcher(target).find();
         }
     }
@@ -65,7 +65,7 @@ public final class FakeFreno implements AutoCloseable {
     }
 
     /** One that does not know {@code wait}. */
-    static FakeFreno ofOldTimes() {
+    static FakeFreno withoutLongPolling() {
         return new FakeFreno(false);
     }
 
@@ -74,14 +74,14 @@ public final class FakeFreno implements AutoCloseable {
     }
 
     /** Says this from now on, with the status that is in it. Simple quotes stand for double ones; a null is no answer at all. */
-    public synchronized FakeFreno says(String other) {
+    public synchronized FakeFreno respondWith(String other) {
         answer = other;
         notifyAll();
         return this;
     }
 
-    public long waiting() {
-        return requests.stream().filter(Request::waits).count();
+    public long longPollCount() {
+        return requests.stream().filter(Request::isLongPoll).count();
     }
 
     private void answer(HttpExchange exchange) throws IOException {
@@ -91,7 +91,7 @@ public final class FakeFreno implements AutoCloseable {
                 String.valueOf(exchange.getRequestHeaders().getFirst("Authorization")),
                 String.valueOf(exchange.getRequestHeaders().getFirst("User-Agent"))));
         try (exchange) {
-            String body = decided(target);
+            String body = awaitResponseBody(target);
             Matcher status = STATUS.matcher(body);
             byte[] bytes = (body.replace('\'', '"') + "\n").getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(status.find() ? Integer.parseInt(status.group(1)) : 200, bytes.length);
@@ -103,7 +103,7 @@ public final class FakeFreno implements AutoCloseable {
         }
     }
 
-    private synchronized String decided(String target) throws InterruptedException {
+    private synchronized String awaitResponseBody(String target) throws InterruptedException {
         Matcher wait = WAIT.matcher(target);
         long millis = waits && wait.find() ? Long.parseLong(wait.group(1)) + PATIENCE_MILLIS : 0;
         long until = System.nanoTime() + Duration.ofMillis(millis).toNanos();

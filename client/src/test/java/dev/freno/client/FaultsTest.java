@@ -16,16 +16,16 @@ class FaultsTest {
 
     static Stream<FaultyServer> faults() {
         return Stream.of(
-                FaultyServer.sends(""),
-                FaultyServer.sends("garbage\r\n\r\n"),
-                FaultyServer.sends(OK),
-                FaultyServer.sends(OK + "Content-Length: 1000\r\n\r\n" + BODY),
-                FaultyServer.sends(OK + "Content-Length: 0\r\n\r\n"),
-                FaultyServer.sends("HTTP/1.1 503 Service Unavailable\r\nContent-Length: 0\r\n\r\n"),
-                FaultyServer.sends("HTTP/1.1 302 Found\r\nLocation: /\r\nContent-Length: 0\r\n\r\n"),
-                FaultyServer.sends("HTTP/1.1 429 Too Many Requests\r\nConnection: close\r\n\r\n" + BODY),
-                FaultyServer.floods(OK + "\r\n" + BODY),
-                FaultyServer.floods(OK + "a: b\r\n"),
+                FaultyServer.sendingOnce(""),
+                FaultyServer.sendingOnce("garbage\r\n\r\n"),
+                FaultyServer.sendingOnce(OK),
+                FaultyServer.sendingOnce(OK + "Content-Length: 1000\r\n\r\n" + BODY),
+                FaultyServer.sendingOnce(OK + "Content-Length: 0\r\n\r\n"),
+                FaultyServer.sendingOnce("HTTP/1.1 503 Service Unavailable\r\nContent-Length: 0\r\n\r\n"),
+                FaultyServer.sendingOnce("HTTP/1.1 302 Found\r\nLocation: /\r\nContent-Length: 0\r\n\r\n"),
+                FaultyServer.sendingOnce("HTTP/1.1 429 Too Many Requests\r\nConnection: close\r\n\r\n" + BODY),
+                FaultyServer.sendingEndlessly(OK + "\r\n" + BODY),
+                FaultyServer.sendingEndlessly(OK + "a: b\r\n"),
                 FaultyServer.hangsAfter(""),
                 FaultyServer.hangsAfter(OK + "Content-Length: 1000\r\n\r\n" + BODY));
     }
@@ -60,7 +60,7 @@ class FaultsTest {
 
     @Test
     void permission_whileThereIsNoAnswer_doesNotCome_andIsAskedForLessAndLessOften() throws IOException {
-        try (FaultyServer server = FaultyServer.sends("garbage\r\n\r\n")) {
+        try (FaultyServer server = FaultyServer.sendingOnce("garbage\r\n\r\n")) {
             long began = System.nanoTime();
             CompletableFuture<Void> permission =
                     Freno.at(server.address()).throttler("a", "mysql/m").permission(Duration.ZERO);

@@ -31,12 +31,12 @@ final class FaultyServer implements AutoCloseable {
     }
 
     /** Sends this and closes the connection. */
-    static FaultyServer sends(String text) {
+    static FaultyServer sendingOnce(String text) {
         return new FaultyServer(text, false, false);
     }
 
     /** Sends this again and again. */
-    static FaultyServer floods(String text) {
+    static FaultyServer sendingEndlessly(String text) {
         return new FaultyServer(text, true, false);
     }
 

@@ -33,7 +33,7 @@ class FrenoTest {
     @Test
     void isWritable_isWhatFrenoSays() {
         assertThat(freno.isWritable("archiver", "mysql/main1")).isTrue();
-        server.says(FakeFreno.BEHIND);
+        server.respondWith(FakeFreno.BEHIND);
         assertThat(freno.isWritable("report", "mysql/main1")).isFalse();
 
         assertThat(server.requests)
@@ -44,18 +44,18 @@ class FrenoTest {
 
     @Test
     void check_afterARefusal_asksAgain() {
-        server.says(FakeFreno.BEHIND);
+        server.respondWith(FakeFreno.BEHIND);
         assertThat(freno.check("a", "mysql/m").reason()).isEqualTo("THRESHOLD_EXCEEDED");
-        server.says(FakeFreno.OK);
+        server.respondWith(FakeFreno.OK);
 
         assertThat(freno.check("a", "mysql/m").isWritable()).isTrue();
     }
 
     @Test
     void check_afterAPermissionThatProvesNothing_asksAgain() {
-        server.says("{'StatusCode':200,'Value':0.99,'Threshold':1,'Message':'','Reason':'OK','AgeMillis':20}");
+        server.respondWith("{'StatusCode':200,'Value':0.99,'Threshold':1,'Message':'','Reason':'OK','AgeMillis':20}");
         assertThat(freno.check("a", "mysql/m").isWritable()).isTrue();
-        server.says(FakeFreno.BEHIND);
+        server.respondWith(FakeFreno.BEHIND);
 
         assertThat(freno.check("a", "mysql/m").isWritable()).isFalse();
         assertThat(server.requests).hasSize(2);
@@ -63,11 +63,11 @@ class FrenoTest {
 
     @Test
     void lag_isThatOfTheStore() {
-        server.says(FakeFreno.BEHIND);
+        server.respondWith(FakeFreno.BEHIND);
         assertThat(freno.lag("a", "mysql/m")).hasValue(2.71);
         assertThat(server.requests.get(0).target()).isEqualTo("/check-read/a/mysql/m/1000000000");
 
-        server.says("{'StatusCode':404,'Value':0,'Threshold':1,'Message':'x','Reason':'NOT_COLLECTED_YET'}");
+        server.respondWith("{'StatusCode':404,'Value':0,'Threshold':1,'Message':'x','Reason':'NOT_COLLECTED_YET'}");
         assertThat(freno.lag("a", "mysql/m")).isEmpty();
     }
 
@@ -105,16 +105,16 @@ class FrenoTest {
     @Test
     void check_whenAServerKnowsNoLeader_asksTheNext() {
         Freno both = Freno.at(server.address(), other.address()).withTimeout(PATIENT);
-        server.says(FakeFreno.NO_LEADER);
+        server.respondWith(FakeFreno.NO_LEADER);
         assertThat(both.check("a", "mysql/m").isWritable()).isTrue();
-        other.says(FakeFreno.NO_LEADER);
+        other.respondWith(FakeFreno.NO_LEADER);
 
         assertThat(both.check("b", "mysql/m").reason()).isEqualTo(Answer.NO_ANSWER);
     }
 
     @Test
     void check_whenARefusalIsGiven_asksNobodyElse() {
-        server.says(FakeFreno.BEHIND);
+        server.respondWith(FakeFreno.BEHIND);
 
         assertThat(Freno.at(server.address(), other.address())
                         .withTimeout(PATIENT)
@@ -138,14 +138,14 @@ class FrenoTest {
                 news.add("recovered");
             }
         });
-        server.says("<html>200, whatever you ask</html>");
+        server.respondWith("<html>200, whatever you ask</html>");
 
         Answer none = listened.check("a", "mysql/m");
         assertThat(none.isWritable()).isFalse();
         assertThat(none.status()).isZero();
         assertThat(none.message()).isEqualTo(server.address() + " answers 200, and not as freno does");
 
-        server.says(FakeFreno.OK);
+        server.respondWith(FakeFreno.OK);
         Wait.until("an answer", () -> listened.isWritable("a", "mysql/m"));
         assertThat(news).startsWith("failed").endsWith("recovered").containsOnlyOnce("recovered");
     }
@@ -165,7 +165,7 @@ class FrenoTest {
     /** While freno was down for hours, a job that asked once a minute waited the full time before each chunk. */
     @Test
     void check_whenThereIsNoAnswer_isRepeatedUntilThereIsOne() {
-        server.says("It works!");
+        server.respondWith("It works!");
         Freno open = freno.withFailOpenAfter(Duration.ofHours(1));
 
         assertThat(open.isWritable("a", "mysql/m")).isFalse();
@@ -176,7 +176,7 @@ class FrenoTest {
 
     @Test
     void check_whenRefusedForLong_doesNotFailOpen() {
-        server.says(FakeFreno.BEHIND);
+        server.respondWith(FakeFreno.BEHIND);
         Freno open = freno.withFailOpenAfter(Duration.ZERO);
 
         assertThat(open.isWritable("a", "mysql/m")).isFalse();

@@ -13,12 +13,12 @@ class GateTest {
     })
     void validNanos_isShortWhereTheReplicaMayBeFallingBehind(double value, double load, long millis) {
         Answer permission = Answer.of(
-                CheckRequest.write("a", "mysql/m", false),
+                CheckRequest.forWrite("a", "mysql/m", false),
                 200,
                 "{\"StatusCode\":200,\"Value\":%s,\"Threshold\":1,\"Reason\":\"OK\",\"AgeMillis\":20,\"Load\":%s}"
                         .formatted(value, load));
 
-        assertThat(Duration.ofNanos(SharedCheck.validNanos(permission)).toMillis())
+        assertThat(Duration.ofNanos(SharedCheck.reuseWindowNanos(permission)).toMillis())
                 .isBetween(millis - 1, millis);
     }
 }

@@ -16,21 +16,21 @@ class HeldTimeTest {
 
     @Test
     void text_countsTheLastHourOnly() {
-        held.add(at(0), at(50), "replica-1:3306");
+        held.recordWait(at(0), at(50), "replica-1:3306");
         assertThat(held.summarize(at(50))).isEqualTo("for 100 % of the last 50 min, by replica-1:3306");
 
-        held.add(at(70), at(100), "replica-2:3306");
+        held.recordWait(at(70), at(100), "replica-2:3306");
         assertThat(held.summarize(at(100))).isEqualTo("for 65 % of the last hour, mostly by replica-2:3306");
         assertThat(held.summarize(at(300))).isEqualTo("for 0 % of the last hour");
     }
 
     @Test
     void isWorthTelling_onceAnHour_whereMuchTimeWasWaited() {
-        held.add(at(0), at(1), "");
+        held.recordWait(at(0), at(1), "");
         assertThat(held.isSummaryDue(at(61))).isFalse();
 
         for (int minute = 62; minute < 182; minute++) {
-            held.add(at(minute), at(minute) + Duration.ofSeconds(20).toNanos(), "replica-2:3306");
+            held.recordWait(at(minute), at(minute) + Duration.ofSeconds(20).toNanos(), "replica-2:3306");
             assertThat(held.isSummaryDue(at(minute + 1)))
                     .as("minute %s", minute)
                     .isEqualTo(minute == 79 || minute == 139);

@@ -17,7 +17,7 @@ class JsonTest {
         String text = " {\"n\": -1.5e1, \"s\": \"a\\\"\\u00e4\\n/\", \"t\": true, \"f\":false, \"no\": null,"
                 + " \"l\": [1, {\"x\": []}, null], \"o\": {}} \n";
 
-        assertThat(Json.object(text))
+        assertThat(Json.parseObject(text))
                 .isEqualTo(Map.of(
                         "n",
                         -15.0,
@@ -55,12 +55,12 @@ class JsonTest {
                 "{\"a\":[1 2]}"
             })
     void object_whenTheTextIsNone_isRefused(String text) {
-        assertThatIllegalArgumentException().isThrownBy(() -> Json.object(text));
+        assertThatIllegalArgumentException().isThrownBy(() -> Json.parseObject(text));
     }
 
     @Test
     void object_whenItIsNestedWithoutEnd_isRefused() {
-        assertThatIllegalArgumentException().isThrownBy(() -> Json.object("{\"a\":" + "[".repeat(100_000)));
+        assertThatIllegalArgumentException().isThrownBy(() -> Json.parseObject("{\"a\":" + "[".repeat(100_000)));
     }
 
     @Test
@@ -72,7 +72,7 @@ class JsonTest {
                 text.setCharAt(random.nextInt(text.length()), (char) (' ' + random.nextInt(95)));
             }
             try {
-                Json.object(text.toString());
+                Json.parseObject(text.toString());
             } catch (IllegalArgumentException refused) {
                 assertThat(refused).isNotNull();
             }

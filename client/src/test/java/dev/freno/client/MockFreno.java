@@ -39,13 +39,13 @@ final class MockFreno implements AutoCloseable {
     private static final int MILLIS_PER_BYTE = 80;
 
     /** A request, with the names of its headers in any case. */
-    record Question(String target, TreeMap<String, String> headers) {
+    record ReceivedRequest(String target, TreeMap<String, String> headers) {
         String header(String name) {
             return headers.getOrDefault(name, "");
         }
     }
 
-    final List<Question> questions = new CopyOnWriteArrayList<>();
+    final List<ReceivedRequest> questions = new CopyOnWriteArrayList<>();
     private final ServerSocket server;
     private volatile String answer = PERMISSION;
 
@@ -60,7 +60,7 @@ final class MockFreno implements AutoCloseable {
     }
 
     /** Begins a case. The one before must be over. */
-    void begin(String other) {
+    void beginCase(String other) {
         answer = other;
         questions.clear();
     }
@@ -95,7 +95,7 @@ final class MockFreno implements AutoCloseable {
                 for (String header = in.readLine(); !header.isEmpty(); header = in.readLine()) {
                     headers.put(header.replaceFirst(":.*", ""), header.replaceFirst("[^:]*: *", ""));
                 }
-                Question question = new Question(line.replaceFirst("^GET (.*) HTTP/1.1$", "$1"), headers);
+                ReceivedRequest question = new ReceivedRequest(line.replaceFirst("^GET (.*) HTTP/1.1$", "$1"), headers);
                 questions.add(question);
                 if (!answer(question, client.getOutputStream())) {
                     return;
@@ -109,12 +109,12 @@ final class MockFreno implements AutoCloseable {
     }
 
     /** Whether the connection can be used again. */
-    private boolean answer(Question question, OutputStream out) throws IOException, InterruptedException {
+    private boolean answer(ReceivedRequest question, OutputStream out) throws IOException, InterruptedException {
         String text = hasPermitted() || question.target().endsWith("/permission") ? PERMISSION : answer;
-        byte[] permission = http(PERMISSION, "");
+        byte[] permission = httpResponse(PERMISSION, "");
         Matcher redirect = REDIRECT.matcher(text);
         if (redirect.matches()) {
-            out.write(http(redirect.group(1), "Location: /permission\r\n"));
+            out.write(httpResponse(redirect.group(1), "Location: /permission\r\n"));
             return true;
         }
         switch (text) {
@@ -141,12 +141,12 @@ final class MockFreno implements AutoCloseable {
                 }
                 return true;
             default:
-                out.write(http(text, ""));
+                out.write(httpResponse(text, ""));
                 return true;
         }
     }
 
-    private static byte[] http(String answer, String headers) {
+    private static byte[] httpResponse(String answer, String headers) {
         Matcher parts = STATUS.matcher(answer);
         if (!parts.matches()) {
             throw new IllegalArgumentException("no answer: " + answer);
@@ -164,8 +164,8 @@ final class MockFreno implements AutoCloseable {
     }
 
     /** What was asked for, with the names as freno reads them. */
-    String paths() {
-        return all(question -> path(question.target()));
+    String requestedPaths() {
+        return describeRequests(question -> path(question.target()));
     }
 
     private static String path(String target) {
@@ -185,13 +185,13 @@ final class MockFreno implements AutoCloseable {
     }
 
     /** Who was asked. */
-    String hosts() {
-        return all(question -> question.header("Host").replaceFirst(":80$", ""));
+    String requestedHosts() {
+        return describeRequests(question -> question.header("Host").replaceFirst(":80$", ""));
     }
 
     /** As whom. */
-    String logins() {
-        return all(question -> {
+    String receivedLogins() {
+        return describeRequests(question -> {
             String login = question.header("Authorization");
             return login.startsWith("Basic ")
                     ? "Basic " + new String(Base64.getDecoder().decode(login.substring(6)), StandardCharsets.UTF_8)
@@ -199,11 +199,11 @@ final class MockFreno implements AutoCloseable {
         });
     }
 
-    String agents() {
-        return all(question -> question.header("User-Agent").replaceFirst(" .*", ""));
+    String receivedUserAgents() {
+        return describeRequests(question -> question.header("User-Agent").replaceFirst(" .*", ""));
     }
 
-    private String all(Function<Question, String> part) {
+    private String describeRequests(Function<ReceivedRequest, String> part) {
         return questions.stream().map(part).distinct().sorted().collect(Collectors.joining(" "));
     }
 

@@ -14,13 +14,14 @@ class QuestionTest {
 
     @Test
     void at_namesAppAndStore() {
-        assertThat(CheckRequest.write("archiver:orders", "mysql/main1", false).toUri(SERVER, Duration.ZERO))
+        assertThat(CheckRequest.forWrite("archiver:orders", "mysql/main1", false)
+                        .toUri(SERVER, Duration.ZERO))
                 .hasToString("http://freno:8087/behind/a/proxy/check/archiver:orders/mysql/main1");
-        assertThat(CheckRequest.write("ä b+?", "mysql/m%", true)
+        assertThat(CheckRequest.forWrite("ä b+?", "mysql/m%", true)
                         .toUri(SERVER, Duration.ofSeconds(5))
                         .getRawSchemeSpecificPart())
                 .endsWith("/check/%C3%A4%20b%2B%3F/mysql/m%25?p=low&wait=5000ms");
-        assertThat(CheckRequest.read("a", "mysql/m", 0.00001)
+        assertThat(CheckRequest.forRead("a", "mysql/m", 0.00001)
                         .toUri(SERVER, Duration.ofMillis(1))
                         .getRawSchemeSpecificPart())
                 .endsWith("/check-read/a/mysql/m/0.000010?wait=1ms");
@@ -30,7 +31,7 @@ class QuestionTest {
     @ValueSource(strings = {"", "/main1", "mysql/", "mysql/a/b"})
     void write_whenTheStoreIsNone_namesIt(String store) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> CheckRequest.write("a", store, false))
+                .isThrownBy(() -> CheckRequest.forWrite("a", store, false))
                 .withMessageContaining("'" + store + "'");
     }
 
@@ -38,7 +39,7 @@ class QuestionTest {
     @ValueSource(doubles = {-1, Double.NaN, Double.POSITIVE_INFINITY})
     void read_whenTheThresholdIsNone_namesIt(double threshold) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> CheckRequest.read("a", "mysql/m", threshold))
+                .isThrownBy(() -> CheckRequest.forRead("a", "mysql/m", threshold))
                 .withMessageContaining(Double.toString(threshold));
     }
 }

@@ -18,7 +18,8 @@ class ServersTest {
             InetAddress.getByName("127.0.0.1"), InetAddress.getByName("::1"), InetAddress.getByName("127.0.0.2")
         };
 
-        assertThat(IntStream.range(0, 5).mapToObj(failures -> HttpTransport.address(name, addresses, failures)))
+        assertThat(IntStream.range(0, 5)
+                        .mapToObj(failures -> HttpTransport.resolveServerUri(name, addresses, failures)))
                 .extracting(URI::toString)
                 .containsExactly(
                         "http://localhost:9777/freno",

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SharedWaitTest {
-    private static final CheckRequest QUESTION = CheckRequest.write("a", "mysql/m", false);
+    private static final CheckRequest QUESTION = CheckRequest.forWrite("a", "mysql/m", false);
     private static final Answer REFUSAL = Answer.of(QUESTION, 429, FakeFreno.BEHIND.replace('\'', '"'));
 
     /** Refuses once, and then has no memory. */
@@ -24,7 +24,7 @@ class SharedWaitTest {
         }
 
         @Override
-        public CompletableFuture<Answer> ask(CheckRequest question, Duration wait) {
+        public CompletableFuture<Answer> sendCheck(CheckRequest question, Duration wait) {
             if (!isAsked) {
                 isAsked = true;
                 return CompletableFuture.completedFuture(REFUSAL);

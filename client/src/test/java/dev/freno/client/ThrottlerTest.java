@@ -70,13 +70,13 @@ class ThrottlerTest {
 
     @Test
     void awaitPermission_whileTheStoreIsBehind_waitsWithOneQuestion() {
-        server.says(FakeFreno.BEHIND);
+        server.respondWith(FakeFreno.BEHIND);
         CompletableFuture<Boolean> permitted = new CompletableFuture<>();
         start(() -> permitted.complete(waits(throttler)));
-        Wait.until("a question that waits", () -> server.waiting() > 0);
+        Wait.until("a question that waits", () -> server.longPollCount() > 0);
         assertThat(permitted).isNotDone();
 
-        server.says(FakeFreno.OK);
+        server.respondWith(FakeFreno.OK);
 
         assertThat(permitted).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(true);
         assertThat(server.requests).hasSize(2);
@@ -85,7 +85,7 @@ class ThrottlerTest {
 
     @Test
     void awaitPermission_whereTheServerDoesNotWait_asksAgainAfterPauses() throws InterruptedException {
-        try (FakeFreno old = FakeFreno.ofOldTimes().says(FakeFreno.BEHIND)) {
+        try (FakeFreno old = FakeFreno.withoutLongPolling().respondWith(FakeFreno.BEHIND)) {
             Throttler waiting = Freno.at(old.address()).withTimeout(PATIENT).throttler("archiver", "mysql/main1");
             CompletableFuture<Boolean> permitted = new CompletableFuture<>();
             long began = System.nanoTime();
@@ -94,17 +94,17 @@ class ThrottlerTest {
 
             // 1 at once, then pauses of 125 ms, 250 ms and 500 ms at least.
             assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(Duration.ofSeconds(1));
-            old.says(FakeFreno.OK);
+            old.respondWith(FakeFreno.OK);
             assertThat(permitted).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(true);
         }
     }
 
     @Test
     void awaitPermission_whenInterrupted_endsAndTheRequestWithIt() throws InterruptedException {
-        server.says(FakeFreno.BEHIND);
+        server.respondWith(FakeFreno.BEHIND);
         CompletableFuture<Boolean> permitted = new CompletableFuture<>();
         Thread thread = start(() -> permitted.complete(waits(throttler)));
-        Wait.until("a question that waits", () -> server.waiting() > 0);
+        Wait.until("a question that waits", () -> server.longPollCount() > 0);
 
         thread.interrupt();
 
@@ -127,7 +127,7 @@ class ThrottlerTest {
 
     @Test
     void awaitPermission_ofManyThreadsNearTheThreshold_costsLittle() {
-        server.says(NEAR);
+        server.respondWith(NEAR);
 
         assertManyThreadsAskLessThan(12);
     }
@@ -161,22 +161,22 @@ class ThrottlerTest {
 
     @Test
     void awaitPermission_ofManyThreadsThatWait_letsAllGo() {
-        server.says(FakeFreno.BEHIND);
+        server.respondWith(FakeFreno.BEHIND);
         AtomicInteger permitted = new AtomicInteger();
         for (int i = 0; i < 50; i++) {
             start(() -> permitted.addAndGet(waits(throttler) ? 1 : 0));
         }
-        Wait.until("a question that waits", () -> server.waiting() > 0);
+        Wait.until("a question that waits", () -> server.longPollCount() > 0);
 
-        server.says(FakeFreno.OK);
+        server.respondWith(FakeFreno.OK);
 
         Wait.until("all", () -> permitted.get() == 50);
-        assertThat(server.waiting()).isLessThan(5);
+        assertThat(server.longPollCount()).isLessThan(5);
     }
 
     @Test
     void awaitPermission_nearTheThreshold_restsByTheTimeOfAChunk() throws InterruptedException {
-        server.says(NEAR);
+        server.respondWith(NEAR);
         long began = System.nanoTime();
         throttler.awaitPermission(Duration.ofMillis(50));
 
@@ -194,14 +194,14 @@ class ThrottlerTest {
     @Test
     void permission_afterTheStoreRefused_restsFromThenOn() {
         Duration chunk = Duration.ofMillis(50);
-        server.says(FakeFreno.BEHIND);
+        server.respondWith(FakeFreno.BEHIND);
         long asked = System.nanoTime();
         CompletableFuture<Void> permission = throttler.permission(chunk);
-        Wait.until("a question that waits", () -> server.waiting() == 1);
+        Wait.until("a question that waits", () -> server.longPollCount() == 1);
         Wait.until("a wait as long as the rest", () -> System.nanoTime() - asked > 9 * chunk.toNanos());
 
         long allowed = System.nanoTime();
-        server.says(NEAR);
+        server.respondWith(NEAR);
 
         assertThat(permission).succeedsWithin(PATIENT);
         assertThat(System.nanoTime() - allowed).isGreaterThanOrEqualTo(9 * chunk.toNanos());
@@ -209,13 +209,13 @@ class ThrottlerTest {
 
     @Test
     void awaitPermission_whileTheStoreIsAboutToRefuse_waits() {
-        server.says(NEAR.replace("'Load':0.95", "'Load':1.4"));
+        server.respondWith(NEAR.replace("'Load':0.95", "'Load':1.4"));
         CompletableFuture<Void> permission = throttler.permission(Duration.ZERO);
         Wait.until("a look at the load", () -> server.requests.size() > 2);
         assertThat(permission).isNotDone();
         assertThat(throttler.withoutPace().permission(Duration.ZERO)).succeedsWithin(Duration.ofMinutes(1));
 
-        server.says(NEAR);
+        server.respondWith(NEAR);
 
         assertThat(permission).succeedsWithin(Duration.ofMinutes(1));
     }
@@ -226,7 +226,7 @@ class ThrottlerTest {
      */
     @Test
     void awaitPermission_ofAnAppThatIsExempt_doesNotRest() {
-        server.says(
+        server.respondWith(
                 "{'StatusCode':200,'Value':2.71,'Threshold':1,'Message':'','Reason':'EXEMPT','AgeMillis':23,'Load':0,"
                         + "'Rule':'archiver','RuleUntil':'2026-01-02T03:34:05Z'}");
 
@@ -236,19 +236,19 @@ class ThrottlerTest {
 
     @Test
     void awaitPermission_whenTheLoadFalls_restsNoLonger() {
-        server.says(NEAR);
+        server.respondWith(NEAR);
         CompletableFuture<Void> permission = throttler.permission(Duration.ofMinutes(1));
         Wait.until("a look at the load", () -> server.requests.size() > 2);
         assertThat(permission).isNotDone();
 
-        server.says(FakeFreno.OK);
+        server.respondWith(FakeFreno.OK);
 
         assertThat(permission).succeedsWithin(Duration.ofMinutes(1));
     }
 
     @Test
     void awaitPermission_whenItTakesTooLong_givesUp() {
-        server.says(FakeFreno.BEHIND);
+        server.respondWith(FakeFreno.BEHIND);
 
         assertThatExceptionOfType(NotPermittedException.class)
                 .isThrownBy(
@@ -260,7 +260,7 @@ class ThrottlerTest {
 
     @Test
     void awaitPermission_whenNothingIsWaitedFor_asksOnce() {
-        server.says(FakeFreno.BEHIND);
+        server.respondWith(FakeFreno.BEHIND);
 
         assertThatExceptionOfType(NotPermittedException.class)
                 .isThrownBy(() -> throttler.withLongestWait(Duration.ZERO).awaitPermission());
@@ -269,12 +269,13 @@ class ThrottlerTest {
 
     @Test
     void awaitPermission_whenNoWaitingHelps_saysSoAtOnce() {
-        server.says("{'StatusCode':404,'Value':0,'Threshold':0,'Message':'No such metric','Reason':'NO_SUCH_STORE'}");
+        server.respondWith(
+                "{'StatusCode':404,'Value':0,'Threshold':0,'Message':'No such metric','Reason':'NO_SUCH_STORE'}");
         assertThatExceptionOfType(NotPermittedException.class)
                 .isThrownBy(throttler::awaitPermission)
                 .withMessageContaining("there is no such store");
 
-        server.says("{'StatusCode':401,'Message':'log in'}");
+        server.respondWith("{'StatusCode':401,'Message':'log in'}");
         assertThatExceptionOfType(NotPermittedException.class)
                 .isThrownBy(throttler::awaitPermission)
                 .withMessageContaining("log in");
@@ -283,10 +284,10 @@ class ThrottlerTest {
     /** A job with a wrong password waited forever if freno was too busy for its first login. */
     @Test
     void awaitPermission_whenTheLoginIsWrongAfterARefusalWithoutReason_saysSo() {
-        server.says("{'StatusCode':503,'Message':'too many logins at once: ask again'}");
+        server.respondWith("{'StatusCode':503,'Message':'too many logins at once: ask again'}");
         assertThat(freno.isWritable("archiver", "mysql/main1")).isFalse();
 
-        server.says("{'StatusCode':401,'Message':'wrong name, password or token'}");
+        server.respondWith("{'StatusCode':401,'Message':'wrong name, password or token'}");
         assertThatExceptionOfType(NotPermittedException.class)
                 .isThrownBy(throttler::awaitPermission)
                 .withMessageContaining("wrong name");
@@ -295,17 +296,18 @@ class ThrottlerTest {
     @Test
     void awaitPermission_whenAStoreVanishesWhileAJobRuns_waitsForIt() throws InterruptedException {
         throttler.awaitPermission();
-        server.says("{'StatusCode':404,'Value':0,'Threshold':0,'Message':'No such metric','Reason':'NO_SUCH_STORE'}");
+        server.respondWith(
+                "{'StatusCode':404,'Value':0,'Threshold':0,'Message':'No such metric','Reason':'NO_SUCH_STORE'}");
         CompletableFuture<Boolean> refused = new CompletableFuture<>();
         start(() -> {
-            while (server.waiting() == 0 && waits(throttler)) {
+            while (server.longPollCount() == 0 && waits(throttler)) {
                 Thread.onSpinWait();
             }
             refused.complete(waits(throttler));
         });
-        Wait.until("a question that waits", () -> server.waiting() > 1);
+        Wait.until("a question that waits", () -> server.longPollCount() > 1);
 
-        server.says(FakeFreno.OK);
+        server.respondWith(FakeFreno.OK);
 
         assertThat(refused).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(true);
     }

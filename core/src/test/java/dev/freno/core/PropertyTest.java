@@ -11,14 +11,14 @@ class PropertyTest {
     @Test
     void check_whenItHolds_runsAsOftenAsAsked() {
         List<Long> drawn = new ArrayList<>();
-        Property.check(20, random -> drawn.add(random.nextLong()));
+        RandomizedCheck.runWithSeeds(20, random -> drawn.add(random.nextLong()));
         assertThat(drawn).hasSize(20).doesNotHaveDuplicates();
     }
 
     @Test
     void check_whenItFails_namesTheSeedThatRepeatsIt() {
         List<Long> drawn = new ArrayList<>();
-        assertThatThrownBy(() -> Property.check(20, random -> {
+        assertThatThrownBy(() -> RandomizedCheck.runWithSeeds(20, random -> {
                     drawn.add(random.nextLong());
                     assertThat(drawn).hasSizeLessThan(7);
                 }))

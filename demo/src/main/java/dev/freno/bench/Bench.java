@@ -32,7 +32,7 @@ public abstract class Bench implements Callable<Integer> {
     HelpFlag help = new HelpFlag();
 
     /** The command line that starts a freno node. The path of a configuration file must be appended. */
-    List<String> serving = serveCommand();
+    List<String> serveCommandLine = serveCommandLine();
 
     /** The command line that starts freno as a user does. A subcommand and its arguments must be appended. */
     List<String> launcher = launcherCommand();
@@ -45,18 +45,18 @@ public abstract class Bench implements Callable<Integer> {
     /**
      * Runs the benchmark and prints its results.
      *
-     * @throws BrokenPromiseException if freno violated one of its guarantees, or a measured job failed
+     * @throws GuaranteeViolatedException if freno violated one of its guarantees, or a measured job failed
      */
     abstract void measure() throws Exception;
 
     @Override
     public final Integer call() {
         validateOptions();
-        LogLevels.quiet();
+        LogLevels.logErrorsOnly();
         try {
             measure();
             return 0;
-        } catch (BrokenPromiseException e) {
+        } catch (GuaranteeViolatedException e) {
             System.err.println("freno: " + e.getMessage());
             return 1;
         } catch (Exception e) {
@@ -77,14 +77,14 @@ public abstract class Bench implements Callable<Integer> {
         }
     }
 
-    final void requireOption(boolean holds, String message) {
-        if (!holds) {
+    final void requireOption(boolean condition, String message) {
+        if (!condition) {
             throw new ParameterException(spec.commandLine(), message);
         }
     }
 
     /** Builds the command line that starts a freno node with the same JVM options and classes as this process. */
-    public static List<String> serveCommand() {
+    public static List<String> serveCommandLine() {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
@@ -108,7 +108,7 @@ public abstract class Bench implements Callable<Integer> {
      */
     private static List<String> launcherCommand() {
         String script = System.getProperty("freno.command");
-        List<String> serve = serveCommand();
+        List<String> serve = serveCommandLine();
         return script == null ? serve.subList(0, serve.indexOf("serve")) : List.of(script);
     }
 
@@ -117,8 +117,8 @@ public abstract class Bench implements Callable<Integer> {
         @Option(names = "--rounds", description = "How many values are taken (default: ${DEFAULT-VALUE}).")
         int rounds;
 
-        RepeatedBench(int usual) {
-            rounds = usual;
+        RepeatedBench(int defaultRounds) {
+            rounds = defaultRounds;
         }
 
         @Override
@@ -136,17 +136,17 @@ public abstract class Bench implements Callable<Integer> {
                         + " appended, as in --beside '/path/to/freno --http --config'.")
         Optional<String> beside = Optional.empty();
 
-        ComparisonBench(int usual) {
-            super(usual);
+        ComparisonBench(int defaultRounds) {
+            super(defaultRounds);
         }
 
         /**
          * The running freno nodes that a benchmark compares, keyed by the names under which their results are printed.
          */
-        record Nodes(Map<String, GroupNode> all) implements AutoCloseable {
+        record ComparedNodes(Map<String, FrenoNodeProcess> all) implements AutoCloseable {
             @Override
             public void close() {
-                all.values().forEach(GroupNode::close);
+                all.values().forEach(FrenoNodeProcess::close);
             }
         }
 
@@ -154,14 +154,14 @@ public abstract class Bench implements Callable<Integer> {
          * Starts the freno nodes to compare, with the same stores: one node of this build and, if {@code --beside} is
          * given, one node of the freno program that the option names.
          */
-        final Nodes start(String own, Path directory, String... stores) throws IOException {
-            Map<String, GroupNode> nodes = new LinkedHashMap<>();
-            nodes.put(own, GroupNode.alone(serving, directory.resolve(own), stores));
+        final ComparedNodes startComparedNodes(String ownName, Path directory, String... stores) throws IOException {
+            Map<String, FrenoNodeProcess> nodes = new LinkedHashMap<>();
+            nodes.put(ownName, FrenoNodeProcess.startStandalone(serveCommandLine, directory.resolve(ownName), stores));
             if (beside.isPresent()) {
                 List<String> other = List.of(beside.get().strip().split("\\s+"));
-                nodes.put("beside", GroupNode.alone(other, directory.resolve("beside"), stores));
+                nodes.put("beside", FrenoNodeProcess.startStandalone(other, directory.resolve("beside"), stores));
             }
-            return new Nodes(nodes);
+            return new ComparedNodes(nodes);
         }
     }
 }

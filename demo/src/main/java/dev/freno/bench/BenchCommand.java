@@ -13,20 +13,20 @@ import picocli.CommandLine.Spec;
         description = "Measure nodes of its own on this machine, with real databases.",
         subcommands = {
             ChangeBench.class,
-            ChangeOracleBench.class,
+            ChangeCorrectnessBench.class,
             CheckBench.class,
             DeleteBench.class,
             FailoverBench.class,
             FaultsBench.class,
             LagBench.class,
-            OrphansBench.class,
+            OrphanPurgeBench.class,
             PostgresBench.class,
             ProbeBench.class,
-            ReactionBench.class,
+            ReactionTimeBench.class,
             SimulateBench.class,
             SoakBench.class,
-            StartBench.class,
-            UsersBench.class
+            StartupTimeBench.class,
+            UserLatencyBench.class
         })
 public final class BenchCommand implements ExtraCommand {
     @Spec

@@ -1,6 +1,6 @@
 package dev.freno.bench;
 
-import dev.freno.lab.Program;
+import dev.freno.lab.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +39,7 @@ final class ChangeBench extends Bench.RepeatedBench {
     /**
      * How many times each purge tool is run on an empty table to measure its startup time. The shortest time is used.
      */
-    private static final int STARTS = 3;
+    private static final int STARTUP_RUNS = 3;
 
     private static final Duration LIMIT = Duration.ofHours(2);
 
@@ -62,7 +62,7 @@ final class ChangeBench extends Bench.RepeatedBench {
             paramLabel = "SHARE",
             split = ",",
             description = "Which purges are measured: ${COMPLETION-CANDIDATES} (default: each of them).")
-    List<Share> shares = List.of(Share.values());
+    List<PurgeScenario> shares = List.of(PurgeScenario.values());
 
     @Option(names = "--scattered", description = "The dates do not follow the primary key.")
     boolean isScattered;
@@ -91,7 +91,7 @@ final class ChangeBench extends Bench.RepeatedBench {
     }
 
     /** The portion of the table that a benchmarked purge deletes. */
-    enum Share {
+    enum PurgeScenario {
         NIGHTLY,
         HALF,
         ALL,
@@ -102,12 +102,13 @@ final class ChangeBench extends Bench.RepeatedBench {
     /**
      * The measurements of one purge.
      *
-     * @param readForEach how many rows and index entries the server has read per deleted row
+     * @param rowsReadPerDeletedRow how many rows and index entries the server has read per deleted row
      * @param workSeconds the duration of the purge without the command's startup time
      * @param slowdown the time for the last third of the rows divided by the time for the second third; 0 if not
      *     measured
      */
-    private record Result(double readForEach, double wholeSeconds, double workSeconds, double slowdown) {}
+    private record PurgeResult(
+            double rowsReadPerDeletedRow, double wholeSeconds, double workSeconds, double slowdown) {}
 
     @Override
     void validateOptions() {
@@ -125,29 +126,29 @@ final class ChangeBench extends Bench.RepeatedBench {
         for (String server : servers) {
             try (PurgeBenchServer purged = PurgeBenchServer.start(server, mySql, mostRows)) {
                 for (int rows : sizes) {
-                    compare(purged, rows, tools(purged, directory.resolve("log")));
+                    comparePurgeTools(purged, rows, purgeTools(purged, directory.resolve("log")));
                 }
             }
         }
     }
 
-    private Map<String, PurgeTool> tools(PurgeBenchServer server, Path log) {
+    private Map<String, PurgeTool> purgeTools(PurgeBenchServer server, Path log) {
         Map<String, PurgeTool> tools = new LinkedHashMap<>();
         tools.put(
                 "freno change",
                 (table, condition) -> run(
                         log,
-                        Program.line(
+                        ChildProcess.appendArguments(
                                 launcher,
                                 "change",
                                 "--database",
-                                server.address(),
+                                server.databaseUrl(),
                                 "--delete-from",
                                 table,
                                 "--where",
                                 condition)));
-        Optional<Path> archiver = Program.find("pt-archiver");
-        if (archiver.isPresent() && server.address().startsWith("mysql")) {
+        Optional<Path> archiver = ChildProcess.findExecutable("pt-archiver");
+        if (archiver.isPresent() && server.databaseUrl().startsWith("mysql")) {
             tools.put(
                     "pt-archiver",
                     (table, condition) -> run(
@@ -171,9 +172,9 @@ final class ChangeBench extends Bench.RepeatedBench {
     }
 
     private static void run(Path log, List<String> command) throws InterruptedException {
-        try (Program program = Program.start(command, log)) {
-            if (!program.awaitEnd(LIMIT)) {
-                throw new IllegalStateException("it ended with an error:\n" + program.log());
+        try (ChildProcess program = ChildProcess.start(command, log)) {
+            if (!program.awaitSuccessfulExit(LIMIT)) {
+                throw new IllegalStateException("it ended with an error:\n" + program.logTail());
             }
         }
     }
@@ -181,7 +182,7 @@ final class ChangeBench extends Bench.RepeatedBench {
     private static void deleteInChunks(PurgeBenchServer server, String table, String condition) throws SQLException {
         try (Connection connection = server.connect();
                 Statement statement = connection.createStatement()) {
-            String chunk = server.chunk(table, condition, CHUNK);
+            String chunk = server.deleteChunkStatement(table, condition, CHUNK);
             int deleted;
             do {
                 deleted = statement.executeUpdate(chunk);
@@ -189,7 +190,7 @@ final class ChangeBench extends Bench.RepeatedBench {
         }
     }
 
-    private void compare(PurgeBenchServer server, int rows, Map<String, PurgeTool> tools)
+    private void comparePurgeTools(PurgeBenchServer server, int rows, Map<String, PurgeTool> tools)
             throws SQLException, InterruptedException {
         out.printf(Locale.ROOT, """
 
@@ -198,10 +199,10 @@ final class ChangeBench extends Bench.RepeatedBench {
                 | deleted | by | rows read for each | whole command | freno / this | without start | freno / this | slowdown |
                 |---|---|---|---|---|---|---|---|
                 """, server, rows);
-        for (Share share : shares) {
-            Map<String, List<Result>> results = new LinkedHashMap<>();
-            if (share == Share.NIGHTLY) {
-                server.fill(rows, isScattered);
+        for (PurgeScenario share : shares) {
+            Map<String, List<PurgeResult>> results = new LinkedHashMap<>();
+            if (share == PurgeScenario.NIGHTLY) {
+                server.fillOrdersTable(rows, isScattered);
             }
             for (int round = 1; round <= rounds; round++) {
                 for (Map.Entry<String, PurgeTool> tool : tools.entrySet()) {
@@ -209,89 +210,91 @@ final class ChangeBench extends Bench.RepeatedBench {
                             .add(run(server, rows, share, tool.getKey(), tool.getValue()));
                 }
             }
-            print(share, results);
+            printResults(share, results);
         }
     }
 
-    private void print(Share share, Map<String, List<Result>> results) {
-        List<Result> freno = results.values().iterator().next();
+    private void printResults(PurgeScenario share, Map<String, List<PurgeResult>> results) {
+        List<PurgeResult> freno = results.values().iterator().next();
         results.forEach((tool, runs) -> out.printf(
                 Locale.ROOT,
                 "| %s | %s | %.1f | %s | %s | %s |%n",
                 share.name().toLowerCase(Locale.ROOT).replace('_', ' '),
                 tool,
-                Percentiles.of(runs, Result::readForEach).median(),
-                timeAndRatio(runs, freno, Result::wholeSeconds),
-                timeAndRatio(runs, freno, Result::workSeconds),
-                ratio(Percentiles.of(runs, Result::slowdown).median())));
+                Percentiles.of(runs, PurgeResult::rowsReadPerDeletedRow).median(),
+                formatTimeAndRatio(runs, freno, PurgeResult::wholeSeconds),
+                formatTimeAndRatio(runs, freno, PurgeResult::workSeconds),
+                formatRatio(Percentiles.of(runs, PurgeResult::slowdown).median())));
     }
 
     /**
      * Formats two cells of the benchmark's result table: a purge tool's median time, and the median time of
      * {@code freno change} divided by that tool's time.
      */
-    private static String timeAndRatio(List<Result> runs, List<Result> freno, ToDoubleFunction<Result> time) {
+    private static String formatTimeAndRatio(
+            List<PurgeResult> runs, List<PurgeResult> freno, ToDoubleFunction<PurgeResult> time) {
         double seconds = Percentiles.of(runs, time).median();
         double frenoSeconds = Percentiles.of(freno, time).median();
         boolean isTooShort = Math.min(frenoSeconds, seconds) < LEAST_SECONDS;
-        return String.format(Locale.ROOT, "%.2f s | %s", seconds, ratio(isTooShort ? 0 : frenoSeconds / seconds));
+        return String.format(Locale.ROOT, "%.2f s | %s", seconds, formatRatio(isTooShort ? 0 : frenoSeconds / seconds));
     }
 
-    private static String ratio(double value) {
+    private static String formatRatio(double value) {
         return value == 0 ? "" : String.format(Locale.ROOT, "%.2f", value);
     }
 
-    private Result run(PurgeBenchServer server, int rows, Share share, String name, PurgeTool tool)
+    private PurgeResult run(PurgeBenchServer server, int rows, PurgeScenario share, String name, PurgeTool tool)
             throws SQLException {
-        if (share != Share.NIGHTLY) {
-            server.fill(rows, isScattered);
+        if (share != PurgeScenario.NIGHTLY) {
+            server.fillOrdersTable(rows, isScattered);
         }
-        if (share == Share.HALF_WITH_AN_OLD_TRANSACTION) {
+        if (share == PurgeScenario.HALF_WITH_AN_OLD_TRANSACTION) {
             try (Connection old = server.connect()) {
                 PurgeBenchServer.execute(old, server.openSnapshotStatements());
                 deleteInChunks(server, "orders", server.oldestRowsCondition(nightly));
                 return run(server, name, tool, server.oldestRowsCondition(rows / 2), true);
             }
         }
-        long deleted = share == Share.NIGHTLY ? nightly : share == Share.HALF ? rows / 2 : rows;
-        Result result = run(server, name, tool, server.oldestRowsCondition(deleted), false);
+        long deleted = share == PurgeScenario.NIGHTLY ? nightly : share == PurgeScenario.HALF ? rows / 2 : rows;
+        PurgeResult result = run(server, name, tool, server.oldestRowsCondition(deleted), false);
         server.cleanUpDeletedRows();
         return result;
     }
 
-    private static Result run(PurgeBenchServer server, String name, PurgeTool tool, String condition, boolean isWatched)
+    private static PurgeResult run(
+            PurgeBenchServer server, String name, PurgeTool tool, String condition, boolean isWatched)
             throws SQLException {
         String matching = "select count(*) from orders where " + condition;
-        double start = IntStream.range(0, STARTS)
-                .mapToDouble(_ -> seconds(name, tool, "no_orders", condition))
+        double start = IntStream.range(0, STARTUP_RUNS)
+                .mapToDouble(_ -> measurePurgeSeconds(name, tool, "no_orders", condition))
                 .min()
                 .orElseThrow();
-        long deleted = server.number(matching);
+        long deleted = server.queryLong(matching);
         long readBefore = server.rowsRead();
         double seconds;
         double slowdown = 0;
         if (isWatched) {
             try (PurgeProgressSampler work = new PurgeProgressSampler(server)) {
-                seconds = seconds(name, tool, "orders", condition);
-                slowdown = work.slowdown();
+                seconds = measurePurgeSeconds(name, tool, "orders", condition);
+                slowdown = work.slowdownFactor();
             }
         } else {
-            seconds = seconds(name, tool, "orders", condition);
+            seconds = measurePurgeSeconds(name, tool, "orders", condition);
         }
         long read = server.rowsRead() - readBefore;
-        long left = server.number(matching);
+        long left = server.queryLong(matching);
         if (left > 0) {
-            throw new BrokenPromiseException(name + " has left " + left + " rows");
+            throw new GuaranteeViolatedException(name + " has left " + left + " rows");
         }
-        return new Result((double) read / deleted, seconds, seconds - start, slowdown);
+        return new PurgeResult((double) read / deleted, seconds, seconds - start, slowdown);
     }
 
-    private static double seconds(String name, PurgeTool tool, String table, String condition) {
+    private static double measurePurgeSeconds(String name, PurgeTool tool, String table, String condition) {
         long beganNanos = System.nanoTime();
         try {
             tool.delete(table, condition);
         } catch (Exception e) {
-            throw new BrokenPromiseException(name + " failed: " + e.getMessage());
+            throw new GuaranteeViolatedException(name + " failed: " + e.getMessage());
         }
         return (System.nanoTime() - beganNanos) / 1e9;
     }

@@ -1,7 +1,7 @@
 package dev.freno.bench;
 
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.LabConfig;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.TestClusterConfig;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -45,7 +45,7 @@ final class CheckBench extends Bench.ComparisonBench {
             description = "The process of that server, whose CPU time is measured with its children's.")
     private long pid;
 
-    private record Server(String name, InetSocketAddress address, String path, long pid) {}
+    private record MeasuredServer(String name, InetSocketAddress address, String path, long pid) {}
 
     private record LoadPattern(String method, int connections) {}
 
@@ -53,7 +53,8 @@ final class CheckBench extends Bench.ComparisonBench {
      * The throughput, latency and CPU time of one HTTP server in one benchmark round. Refused checks are included in
      * throughput and latency.
      */
-    private record Sample(double perSecond, double medianMicros, double highMicros, double cpuMicros, long refused) {}
+    private record RoundResult(
+            double perSecond, double medianMicros, double p99Micros, double cpuMicros, long refused) {}
 
     CheckBench() {
         super(5);
@@ -73,40 +74,40 @@ final class CheckBench extends Bench.ComparisonBench {
 
     @Override
     void measure() throws IOException {
-        try (LabCluster lab = LabCluster.start(LabConfig.of(2));
-                Nodes nodes = start("ours", lab.directory(), stores(lab))) {
-            List<Server> servers = new ArrayList<>();
+        try (MariaDbCluster lab = MariaDbCluster.start(TestClusterConfig.ofReplicas(2));
+                ComparedNodes nodes = startComparedNodes("ours", lab.directory(), storesConfig(lab))) {
+            List<MeasuredServer> servers = new ArrayList<>();
             nodes.all().forEach((name, node) -> {
-                var _ = node.awaitHttp200(StoresJson.CHECK);
-                servers.add(new Server(name, node.http(), StoresJson.CHECK, node.pid()));
+                var _ = node.awaitHttp200(StoresConfigJson.CHECK_PATH);
+                servers.add(new MeasuredServer(name, node.httpAddress(), StoresConfigJson.CHECK_PATH, node.pid()));
             });
-            against.ifPresent(url -> servers.add(new Server(
+            against.ifPresent(url -> servers.add(new MeasuredServer(
                     url.toString(), new InetSocketAddress(url.getHost(), url.getPort()), url.getRawPath(), pid)));
-            compare(servers);
+            compareServers(servers);
         }
     }
 
     /** Configures a store with generous limits, so that probes delayed by the benchmark's load cause no refusals. */
-    private static String stores(LabCluster lab) {
-        return StoresJson.alone(
+    private static String storesConfig(MariaDbCluster lab) {
+        return StoresConfigJson.singleStoreSection(
                 "MySQL",
                 lab.probeUser(),
                 "\"ThrottleThreshold\": 60, \"ProbeDeadlineMillis\": 20000, \"FreshnessMillis\": 20000, ",
                 lab.replicas());
     }
 
-    private void compare(List<Server> servers) throws IOException {
+    private void compareServers(List<MeasuredServer> servers) throws IOException {
         // Warm up each server, so that JIT compilation happens before the measurement.
-        for (Server server : servers) {
+        for (MeasuredServer server : servers) {
             for (String method : List.of("HEAD", "GET")) {
                 var _ = sendChecks(server, new LoadPattern(method, 64), seconds * WARM_UP);
             }
         }
-        Map<LoadPattern, Map<Server, List<Sample>>> samples = new LinkedHashMap<>();
+        Map<LoadPattern, Map<MeasuredServer, List<RoundResult>>> samples = new LinkedHashMap<>();
         for (int round = 1; round <= rounds; round++) {
             for (String method : List.of("HEAD", "GET")) {
                 for (int connections : CONNECTIONS) {
-                    for (Server server : servers) {
+                    for (MeasuredServer server : servers) {
                         LoadPattern pattern = new LoadPattern(method, connections);
                         samples.computeIfAbsent(pattern, _ -> new LinkedHashMap<>())
                                 .computeIfAbsent(server, _ -> new ArrayList<>())
@@ -126,44 +127,44 @@ final class CheckBench extends Bench.ComparisonBench {
                 pattern.method,
                 pattern.connections,
                 server.name,
-                Percentiles.of(all, Sample::perSecond).median(),
-                Percentiles.of(all, Sample::medianMicros).median(),
-                Percentiles.of(all, Sample::highMicros).median(),
-                Percentiles.of(all, Sample::cpuMicros).median(),
-                all.stream().mapToLong(Sample::refused).sum())));
+                Percentiles.of(all, RoundResult::perSecond).median(),
+                Percentiles.of(all, RoundResult::medianMicros).median(),
+                Percentiles.of(all, RoundResult::p99Micros).median(),
+                Percentiles.of(all, RoundResult::cpuMicros).median(),
+                all.stream().mapToLong(RoundResult::refused).sum())));
     }
 
     /** Sends one request on every connection, waits for all responses, and repeats that for the given seconds. */
-    private static Sample sendChecks(Server server, LoadPattern pattern, int seconds) throws IOException {
-        List<NodeClient> connections = new ArrayList<>();
+    private static RoundResult sendChecks(MeasuredServer server, LoadPattern pattern, int seconds) throws IOException {
+        List<SimpleHttpClient> connections = new ArrayList<>();
         Histogram latencies = new Histogram(3);
         long refused = 0;
         try {
             for (int i = 0; i < pattern.connections; i++) {
-                connections.add(new NodeClient(server.address, LIMIT));
+                connections.add(new SimpleHttpClient(server.address, LIMIT));
             }
-            long cpu = ProcessUsage.cpu(server.pid).toNanos();
+            long cpu = ProcessUsage.cpuTime(server.pid).toNanos();
             long begin = System.nanoTime();
             long sent = begin;
             do {
-                for (NodeClient connection : connections) {
-                    connection.send(pattern.method, server.path);
+                for (SimpleHttpClient connection : connections) {
+                    connection.sendRequest(pattern.method, server.path);
                 }
-                for (NodeClient connection : connections) {
-                    refused += connection.receive() == 200 ? 0 : 1;
+                for (SimpleHttpClient connection : connections) {
+                    refused += connection.receiveResponse() == 200 ? 0 : 1;
                     latencies.recordValue(System.nanoTime() - sent);
                 }
                 sent = System.nanoTime();
             } while (sent < begin + seconds * 1_000_000_000L);
             double answers = latencies.getTotalCount();
-            return new Sample(
+            return new RoundResult(
                     answers * 1e9 / (sent - begin),
                     latencies.getValueAtPercentile(50) / 1e3,
                     latencies.getValueAtPercentile(99) / 1e3,
-                    (ProcessUsage.cpu(server.pid).toNanos() - cpu) / 1e3 / answers,
+                    (ProcessUsage.cpuTime(server.pid).toNanos() - cpu) / 1e3 / answers,
                     refused);
         } finally {
-            connections.forEach(NodeClient::close);
+            connections.forEach(SimpleHttpClient::close);
         }
     }
 }

@@ -2,10 +2,10 @@ package dev.freno.bench;
 
 import dev.freno.client.Freno;
 import dev.freno.client.jdbc.ChunkedJob;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.LabConfig;
-import dev.freno.lab.Program;
-import dev.freno.lab.TrueLag;
+import dev.freno.lab.ChildProcess;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.TestClusterConfig;
+import dev.freno.lab.TrueLagMonitor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -51,7 +51,7 @@ final class DeleteBench extends Bench.RepeatedBench {
      * Number of rows per INSERT when the benchmark's table is filled. The benchmark waits for the replica after each
      * INSERT, so that no single wait becomes long.
      */
-    private static final int FILLED_AT_ONCE = 50_000;
+    private static final int ROWS_PER_INSERT = 50_000;
 
     @Option(names = "--rows", description = "How many (default: ${DEFAULT-VALUE}).")
     int rows = 1_000_000;
@@ -69,21 +69,21 @@ final class DeleteBench extends Bench.RepeatedBench {
         super(3);
     }
 
-    private interface Job {
+    private interface DeleteJob {
         /** Deletes all rows of the table. Ends early if the thread is interrupted. */
         void run() throws Exception;
     }
 
-    private record Result(double worstLag, double highLag, double seconds, double requests) {
-        String row(String job) {
+    private record DeleteResult(double worstLag, double p99Lag, double seconds, double countChecksOfApp) {
+        String formatTableRow(String job) {
             return String.format(
                     Locale.ROOT,
                     "| %s | %.2f s | %.2f s | %.1f s | %,.0f |",
                     job,
                     worstLag,
-                    highLag,
+                    p99Lag,
                     seconds,
-                    requests);
+                    countChecksOfApp);
         }
     }
 
@@ -95,44 +95,46 @@ final class DeleteBench extends Bench.RepeatedBench {
 
     @Override
     void measure() throws IOException, InterruptedException {
-        try (LabCluster lab = LabCluster.start(LabConfig.of(1))) {
-            List<String> hosts = StoresJson.addresses(lab.replicas());
-            String stores = StoresJson.of(
+        try (MariaDbCluster lab = MariaDbCluster.start(TestClusterConfig.ofReplicas(1))) {
+            List<String> hosts = StoresConfigJson.addresses(lab.replicas());
+            String stores = StoresConfigJson.databaseTypeSection(
                     "MySQL",
                     lab.probeUser(),
                     "\"ThrottleThreshold\": 1, ",
                     List.of(
-                            StoresJson.store(StoresJson.NAME, "", hosts),
-                            StoresJson.store("foresight", "\"Foresight\": true, ", hosts)));
-            try (GroupNode node = GroupNode.alone(serving, lab.directory().resolve("node"), stores)) {
-                compare(lab, node);
+                            StoresConfigJson.storeSection(StoresConfigJson.DEFAULT_STORE, "", hosts),
+                            StoresConfigJson.storeSection("foresight", "\"Foresight\": true, ", hosts)));
+            try (FrenoNodeProcess node = FrenoNodeProcess.startStandalone(
+                    serveCommandLine, lab.directory().resolve("node"), stores)) {
+                compareDeleteJobs(lab, node);
             }
         }
     }
 
-    private void compare(LabCluster lab, GroupNode node) throws InterruptedException {
-        Map<String, Job> jobs = new LinkedHashMap<>();
+    private void compareDeleteJobs(MariaDbCluster lab, FrenoNodeProcess node) throws InterruptedException {
+        Map<String, DeleteJob> jobs = new LinkedHashMap<>();
         jobs.put("none", () -> deleteInChunks(lab, node, null));
-        jobs.put("naive", () -> deleteInChunks(lab, node, "/check/naive/mysql/" + StoresJson.NAME));
+        jobs.put("naive", () -> deleteInChunks(lab, node, "/check/naive/mysql/" + StoresConfigJson.DEFAULT_STORE));
         jobs.put("foresight", () -> deleteInChunks(lab, node, "/check/foresight/mysql/foresight"));
         jobs.put(
                 "client",
                 () -> ChunkedJob.on(
                                 TABLE,
                                 lab.primary()::connect,
-                                Freno.at(node.url()).throttler("client", "mysql/" + StoresJson.NAME))
+                                Freno.at(node.url()).throttler("client", "mysql/" + StoresConfigJson.DEFAULT_STORE))
                         .withListener(progress -> {})
                         .run("delete from " + TABLE + " where {chunk}"));
-        tools.forEach(tool -> jobs.put(programName(tool), () -> runTool(lab, node, tool)));
-        Map<String, List<Result>> results = new LinkedHashMap<>();
+        tools.forEach(tool -> jobs.put(programName(tool), () -> runExternalTool(lab, node, tool)));
+        Map<String, List<DeleteResult>> results = new LinkedHashMap<>();
         for (int round = 1; round <= rounds; round++) {
-            for (Map.Entry<String, Job> job : jobs.entrySet()) {
-                fill(lab);
-                node.awaitHttp200(StoresJson.CHECK);
-                double before = requests(node, job.getKey());
-                Result result = run(lab, job.getKey(), job.getValue(), () -> requests(node, job.getKey()) - before);
+            for (Map.Entry<String, DeleteJob> job : jobs.entrySet()) {
+                fillTable(lab);
+                node.awaitHttp200(StoresConfigJson.CHECK_PATH);
+                double before = countChecksOfApp(node, job.getKey());
+                DeleteResult result =
+                        run(lab, job.getKey(), job.getValue(), () -> countChecksOfApp(node, job.getKey()) - before);
                 results.computeIfAbsent(job.getKey(), _ -> new ArrayList<>()).add(result);
-                out.println("round " + round + ": " + result.row(job.getKey()));
+                out.println("round " + round + ": " + result.formatTableRow(job.getKey()));
             }
         }
         out.print("""
@@ -140,16 +142,16 @@ final class DeleteBench extends Bench.RepeatedBench {
                 | job | worst lag | p99 | time | requests |
                 |---|---|---|---|---|
                 """);
-        results.forEach((job, all) -> out.println(new Result(
-                        Percentiles.of(all, Result::worstLag).worst(),
-                        Percentiles.of(all, Result::highLag).median(),
-                        Percentiles.of(all, Result::seconds).median(),
-                        Percentiles.of(all, Result::requests).median())
-                .row(job)));
+        results.forEach((job, all) -> out.println(new DeleteResult(
+                        Percentiles.of(all, DeleteResult::worstLag).max(),
+                        Percentiles.of(all, DeleteResult::p99Lag).median(),
+                        Percentiles.of(all, DeleteResult::seconds).median(),
+                        Percentiles.of(all, DeleteResult::countChecksOfApp).median())
+                .formatTableRow(job)));
     }
 
     /** Runs one delete job, and samples the replica's lag until the job is done and the replica has caught up. */
-    private static Result run(LabCluster lab, String name, Job job, DoubleSupplier requests)
+    private static DeleteResult run(MariaDbCluster lab, String name, DeleteJob job, DoubleSupplier requests)
             throws InterruptedException {
         FutureTask<Long> work = new FutureTask<>(() -> {
             job.run();
@@ -157,7 +159,7 @@ final class DeleteBench extends Bench.RepeatedBench {
         });
         List<Double> lags = new ArrayList<>();
         Thread worker = Thread.ofPlatform().daemon().name(name).start(work);
-        try (TrueLag truth = new TrueLag(lab, INTERVAL)) {
+        try (TrueLagMonitor trueLag = new TrueLagMonitor(lab, INTERVAL)) {
             long begin = System.nanoTime();
             boolean slow = false;
             Duration lag = Duration.ZERO;
@@ -166,54 +168,54 @@ final class DeleteBench extends Bench.RepeatedBench {
                 if (slow != (elapsed.compareTo(SLOW_FROM) >= 0 && elapsed.compareTo(SLOW_UNTIL) < 0)) {
                     slow = !slow;
                     if (slow) {
-                        lab.slowReplica(0, SLOW_SPEED);
+                        lab.slowDownReplica(0, SLOW_SPEED);
                     } else {
-                        lab.releaseReplica(0);
+                        lab.restoreReplicaSpeed(0);
                     }
                 }
                 if (elapsed.compareTo(LIMIT) > 0) {
-                    throw new BrokenPromiseException(
+                    throw new GuaranteeViolatedException(
                             name + " takes longer than " + LIMIT.toMinutes() + " minutes, and the replica is " + lag
-                                    + " behind; its log:\n" + lab.replica(0).log());
+                                    + " behind; its log:\n" + lab.replica(0).logTail());
                 }
-                lag = truth.now(lab.replica(0));
+                lag = trueLag.currentLag(lab.replica(0));
                 lags.add(lag.toNanos() / 1e9);
                 Thread.sleep(INTERVAL);
             } while (!work.isDone() || lag.compareTo(CAUGHT_UP) > 0);
             double seconds = (work.get() - begin) / 1e9;
             long left = lab.primary().queryLong("select count(*) from " + TABLE);
             if (left > 0) {
-                throw new BrokenPromiseException(name + " has left " + left + " rows");
+                throw new GuaranteeViolatedException(name + " has left " + left + " rows");
             }
             Percentiles all = new Percentiles(lags);
-            return new Result(all.worst(), all.at(0.99), seconds, requests.getAsDouble());
+            return new DeleteResult(all.max(), all.percentile(0.99), seconds, requests.getAsDouble());
         } catch (ExecutionException e) {
-            throw new BrokenPromiseException(name + " failed: " + e.getCause());
+            throw new GuaranteeViolatedException(name + " failed: " + e.getCause());
         } finally {
             worker.interrupt();
-            lab.releaseReplica(0);
+            lab.restoreReplicaSpeed(0);
         }
     }
 
-    private void fill(LabCluster lab) {
+    private void fillTable(MariaDbCluster lab) {
         lab.primary()
                 .execute(
                         "create database if not exists bulk",
                         "drop table if exists " + TABLE,
                         "create table " + TABLE + " (id int not null primary key, created date not null)");
-        for (int done = 0; done < rows; done += FILLED_AT_ONCE) {
+        for (int done = 0; done < rows; done += ROWS_PER_INSERT) {
             lab.primary()
                     .execute("insert into %s select seq, '2020-01-01' from bulk.seq_%d_to_%d"
-                            .formatted(TABLE, done + 1, Math.min(rows, done + FILLED_AT_ONCE)));
-            lab.heal(0);
+                            .formatted(TABLE, done + 1, Math.min(rows, done + ROWS_PER_INSERT)));
+            lab.repairReplica(0);
         }
     }
 
     /** Returns how many checks the app has sent so far, according to the node's {@code /metrics}. */
-    private static double requests(GroupNode node, String app) {
+    private static double countChecksOfApp(FrenoNodeProcess node, String app) {
         Pattern line = Pattern.compile(
                 "^freno_checks_total\\{.*app=\"" + Pattern.quote(app) + "\".*} (\\S+)$", Pattern.MULTILINE);
-        return line.matcher(node.await("/metrics").body())
+        return line.matcher(node.awaitOkResponse("/metrics").body())
                 .results()
                 .mapToDouble(found -> Double.parseDouble(found.group(1)))
                 .sum();
@@ -223,9 +225,9 @@ final class DeleteBench extends Bench.RepeatedBench {
      * Deletes the rows with a typical hand-written loop, which sleeps before a chunk until the check returns HTTP 200.
      * If {@code check} is null, the loop is unthrottled.
      */
-    private static void deleteInChunks(LabCluster lab, GroupNode node, @Nullable String check)
+    private static void deleteInChunks(MariaDbCluster lab, FrenoNodeProcess node, @Nullable String check)
             throws SQLException, InterruptedException {
-        try (NodeClient client = new NodeClient(node.http(), Duration.ofSeconds(2));
+        try (SimpleHttpClient client = new SimpleHttpClient(node.httpAddress(), Duration.ofSeconds(2));
                 Connection connection = lab.primary().connect();
                 PreparedStatement delete =
                         connection.prepareStatement("delete from " + TABLE + " where id > ? and id <= ?")) {
@@ -250,12 +252,12 @@ final class DeleteBench extends Bench.RepeatedBench {
                 .orElse("command");
     }
 
-    private static void runTool(LabCluster lab, GroupNode node, String tool) {
+    private static void runExternalTool(MariaDbCluster lab, FrenoNodeProcess node, String tool) {
         Path log = lab.directory().resolve("tool.log");
         List<String> words = List.of(
                 "/usr/bin/env",
                 "FRENO_URL=" + node.url(),
-                "FRENO_STORE=" + StoresJson.NAME,
+                "FRENO_STORE=" + StoresConfigJson.DEFAULT_STORE,
                 "FRENO_APP=" + programName(tool),
                 "DB_HOST=" + lab.primary().host(),
                 "DB_PORT=" + lab.primary().port(),
@@ -264,12 +266,12 @@ final class DeleteBench extends Bench.RepeatedBench {
                 "/bin/sh",
                 "-c",
                 tool);
-        try (Program program = Program.start(words, log)) {
-            if (!program.awaitEnd(LIMIT)) {
+        try (ChildProcess program = ChildProcess.start(words, log)) {
+            if (!program.awaitSuccessfulExit(LIMIT)) {
                 ProcessHandle.of(program.pid()).stream()
                         .flatMap(ProcessHandle::descendants)
                         .forEach(ProcessHandle::destroyForcibly);
-                throw new IllegalStateException("it ended with an error, and has said:\n" + program.log());
+                throw new IllegalStateException("it ended with an error, and has said:\n" + program.logTail());
             }
         }
     }

@@ -1,8 +1,8 @@
 package dev.freno.bench;
 
 import dev.freno.bench.faults.FaultSuite;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.LabConfig;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.TestClusterConfig;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,21 +37,21 @@ final class FailoverBench extends Bench.RepeatedBench {
 
     @Override
     void measure() throws IOException {
-        try (LabCluster lab = LabCluster.start(LabConfig.of(2));
-                NodeGroup group =
-                        new NodeGroup(Collections.nCopies(3, serving), FaultSuite.stores(lab), lab.directory())) {
-            Map<String, Consumer<GroupNode>> faults = new LinkedHashMap<>();
-            faults.put("killed", GroupNode::kill);
-            faults.put("frozen", GroupNode::freeze);
+        try (MariaDbCluster lab = MariaDbCluster.start(TestClusterConfig.ofReplicas(2));
+                FrenoNodeGroup group = new FrenoNodeGroup(
+                        Collections.nCopies(3, serveCommandLine), FaultSuite.storesJson(lab), lab.directory())) {
+            Map<String, Consumer<FrenoNodeProcess>> faults = new LinkedHashMap<>();
+            faults.put("killed", FrenoNodeProcess::kill);
+            faults.put("frozen", FrenoNodeProcess::freezeProcess);
             faults.put(
                     "cut off",
-                    leader -> group.wires(leader.number())
-                            .forEach(wire -> wire.proxy().cut()));
-            faults.put("stopped in order", leader -> leader.end("TERM"));
+                    leader -> group.proxyLinksOf(leader.nodeNumber())
+                            .forEach(wire -> wire.proxy().closeAndRefuseConnections()));
+            faults.put("stopped in order", leader -> leader.sendShutdownSignal("TERM"));
             faults.forEach((name, fault) -> {
                 List<Double> millis = new ArrayList<>();
                 for (int round = 0; round < rounds; round++) {
-                    GroupNode leader = awaitStableLeader(group);
+                    FrenoNodeProcess leader = awaitStableLeader(group);
                     long begin = System.nanoTime();
                     fault.accept(leader);
                     millis.add((awaitAllowedCheckOnOtherNode(group, leader) - begin) / 1e6);
@@ -67,38 +67,38 @@ final class FailoverBench extends Bench.RepeatedBench {
      * Waits for a stable raft leader and returns that node. The wait has a random length, so that faults are not
      * synchronized with the raft group's timers.
      */
-    private static GroupNode awaitStableLeader(NodeGroup group) {
+    private static FrenoNodeProcess awaitStableLeader(FrenoNodeGroup group) {
         group.awaitLeader().awaitHttp200(CHECK);
         LockSupport.parkNanos(SETTLE_NANOS + ThreadLocalRandom.current().nextLong(SETTLE_NANOS));
         return group.awaitLeader();
     }
 
-    private static void restoreNode(GroupNode leader, NodeGroup group) {
-        group.healNetwork();
-        leader.thaw();
-        if (!leader.isWanted()) {
-            leader.awaitEnd();
-            leader.begin();
+    private static void restoreNode(FrenoNodeProcess leader, FrenoNodeGroup group) {
+        group.clearNetworkFaults();
+        leader.resumeProcess();
+        if (!leader.shouldBeRunning()) {
+            leader.awaitExit();
+            leader.startWithoutWaiting();
         }
-        group.awaitAll();
+        group.awaitAllNodesReady();
     }
 
     /**
      * After the leader has failed, sends checks to all other nodes, and returns the {@link System#nanoTime()} at which
      * the first check was allowed.
      */
-    private static long awaitAllowedCheckOnOtherNode(NodeGroup group, GroupNode leader) {
-        List<CompletableFuture<Long>> asking = new ArrayList<>();
+    private static long awaitAllowedCheckOnOtherNode(FrenoNodeGroup group, FrenoNodeProcess leader) {
+        List<CompletableFuture<Long>> pollers = new ArrayList<>();
         AtomicBoolean found = new AtomicBoolean();
-        for (GroupNode node : group.nodes()) {
+        for (FrenoNodeProcess node : group.nodes()) {
             for (int i = 0; i < CONNECTIONS && node != leader; i++) {
-                asking.add(
+                pollers.add(
                         CompletableFuture.supplyAsync(() -> pollUntilAllowed(node, found), Thread::startVirtualThread));
             }
         }
-        long first = asking.stream().mapToLong(CompletableFuture::join).min().orElseThrow();
+        long first = pollers.stream().mapToLong(CompletableFuture::join).min().orElseThrow();
         if (first == Long.MAX_VALUE) {
-            throw new IllegalStateException("no 200 within " + LIMIT + ":\n" + group.logs());
+            throw new IllegalStateException("no 200 within " + LIMIT + ":\n" + group.logTails());
         }
         return first;
     }
@@ -107,11 +107,11 @@ final class FailoverBench extends Bench.RepeatedBench {
      * Sends a check to one node every millisecond, until this or another polling thread gets HTTP 200. Returns the
      * {@link System#nanoTime()} of this thread's HTTP 200, or {@code Long.MAX_VALUE} if this thread got none.
      */
-    private static long pollUntilAllowed(GroupNode node, AtomicBoolean found) {
+    private static long pollUntilAllowed(FrenoNodeProcess node, AtomicBoolean found) {
         long deadline = System.nanoTime() + LIMIT.toNanos();
-        try (NodeClient client = new NodeClient(node.http(), ANSWER_LIMIT)) {
+        try (SimpleHttpClient client = new SimpleHttpClient(node.httpAddress(), ANSWER_LIMIT)) {
             while (!found.get() && System.nanoTime() < deadline) {
-                TimedAnswer answer = client.get(CHECK);
+                TimedResponse answer = client.get(CHECK);
                 if (answer.status() == 200) {
                     found.set(true);
                     return answer.endNanos();
@@ -126,19 +126,19 @@ final class FailoverBench extends Bench.RepeatedBench {
      * Restarts the leader gracefully while a client sends ten checks a second to the nodes in turn. The client retries
      * a refused check once, on the next node.
      */
-    private void measureGracefulRestarts(NodeGroup group) {
+    private void measureGracefulRestarts(FrenoNodeGroup group) {
         int checks = 0;
         int retried = 0;
         int failed = 0;
-        List<NodeClient> clients = group.nodes().stream()
-                .map(node -> new NodeClient(node.http(), Duration.ofSeconds(1)))
+        List<SimpleHttpClient> clients = group.nodes().stream()
+                .map(node -> new SimpleHttpClient(node.httpAddress(), Duration.ofSeconds(1)))
                 .toList();
         for (int round = 0; round < rounds; round++) {
-            GroupNode leader = awaitStableLeader(group);
+            FrenoNodeProcess leader = awaitStableLeader(group);
             CompletableFuture<Void> restart = CompletableFuture.runAsync(
                     () -> {
                         LockSupport.parkNanos(SETTLE_NANOS / 2);
-                        leader.end("TERM");
+                        leader.sendShutdownSignal("TERM");
                         restoreNode(leader, group);
                         LockSupport.parkNanos(SETTLE_NANOS / 2);
                     },
@@ -152,7 +152,7 @@ final class FailoverBench extends Bench.RepeatedBench {
             }
             restart.join();
         }
-        clients.forEach(NodeClient::close);
+        clients.forEach(SimpleHttpClient::close);
         out.printf(
                 "%d restarts in order: of %d checks %d were refused once, and %d twice%n",
                 rounds, checks, retried, failed);

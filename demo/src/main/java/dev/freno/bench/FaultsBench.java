@@ -1,8 +1,8 @@
 package dev.freno.bench;
 
 import dev.freno.bench.faults.FaultSuite;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.LabConfig;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.TestClusterConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,20 +45,21 @@ final class FaultsBench extends Bench {
     void measure() throws IOException {
         List<String> last = other.map(
                         launcher -> List.of(launcher.toAbsolutePath().toString(), "serve", "--config"))
-                .orElse(serving);
-        try (LabCluster lab = LabCluster.start(LabConfig.of(2))) {
+                .orElse(serveCommandLine);
+        try (MariaDbCluster lab = MariaDbCluster.start(TestClusterConfig.ofReplicas(2))) {
             int violations;
-            try (FaultSuite suite = new FaultSuite(lab, List.of(serving, serving, last), seed, lab.directory(), out)) {
+            try (FaultSuite suite = new FaultSuite(
+                    lab, List.of(serveCommandLine, serveCommandLine, last), seed, lab.directory(), out)) {
                 violations = suite.run(Duration.ofMinutes(minutes));
             }
             if (violations > 0) {
-                throw new BrokenPromiseException(
-                        violations + " violations; the last calls and the logs are in " + keepLogs(lab.directory()));
+                throw new GuaranteeViolatedException(
+                        violations + " violations; the last calls and the logs are in " + saveLogs(lab.directory()));
             }
         }
     }
 
-    private Path keepLogs(Path directory) throws IOException {
+    private Path saveLogs(Path directory) throws IOException {
         Path kept = Files.createDirectories(Path.of("freno-faults-" + seed).toAbsolutePath());
         try (Stream<Path> files = Files.walk(directory, 2)) {
             for (Path log :

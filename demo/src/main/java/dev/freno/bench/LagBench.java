@@ -1,9 +1,9 @@
 package dev.freno.bench;
 
 import dev.freno.lab.FaultProxy;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.LabConfig;
-import dev.freno.lab.TrueLag;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.TestClusterConfig;
+import dev.freno.lab.TrueLagMonitor;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 
 /**
- * Compares freno's default lag metric with the {@linkplain TrueLag true lag} under various replication faults. Reports
+ * Compares freno's default lag metric with the {@linkplain TrueLagMonitor true lag} under various replication faults. Reports
  * the measurement error, how many checks were allowed while the lag exceeded the threshold, and for how long checks
  * were refused needlessly. A second freno can be measured on the same servers at the same time.
  */
@@ -35,7 +35,7 @@ final class LagBench extends Bench.ComparisonBench {
      * One scenario of the lag benchmark, such as a stopped SQL thread: the action that causes it, and the store that is
      * checked meanwhile.
      */
-    private record Situation(String name, String store, Runnable action) {}
+    private record ReplicationScenario(String name, String store, Runnable action) {}
 
     LagBench() {
         super(3);
@@ -43,16 +43,19 @@ final class LagBench extends Bench.ComparisonBench {
 
     @Override
     void measure() throws IOException {
-        try (LabCluster lab = LabCluster.start(LabConfig.of(2));
-                FaultProxy link = FaultProxy.to(lab.primary().port());
-                TrueLag truth = new TrueLag(lab, INTERVAL);
-                Nodes nodes = start("freno", lab.directory(), stores(StoresJson.addresses(lab.servers()), lab))) {
-            Map<String, NodeClient> clients = new LinkedHashMap<>();
-            nodes.all().forEach((name, node) -> clients.put(name, new NodeClient(node.http(), Duration.ofMinutes(1))));
-            for (Situation event : situations(lab, link)) {
+        try (MariaDbCluster lab = MariaDbCluster.start(TestClusterConfig.ofReplicas(2));
+                FaultProxy link = FaultProxy.startForPort(lab.primary().port());
+                TrueLagMonitor trueLag = new TrueLagMonitor(lab, INTERVAL);
+                ComparedNodes nodes = startComparedNodes(
+                        "freno", lab.directory(), storesConfig(StoresConfigJson.addresses(lab.servers()), lab))) {
+            Map<String, SimpleHttpClient> clients = new LinkedHashMap<>();
+            nodes.all()
+                    .forEach((name, node) ->
+                            clients.put(name, new SimpleHttpClient(node.httpAddress(), Duration.ofMinutes(1))));
+            for (ReplicationScenario event : replicationScenarios(lab, link)) {
                 for (int round = 0; round < rounds; round++) {
                     nodes.all().values().forEach(node -> node.awaitHttp200(CHECK + "replicas"));
-                    Map<String, List<TimedAnswer>> answers = new LinkedHashMap<>();
+                    Map<String, List<TimedResponse>> answers = new LinkedHashMap<>();
                     CompletableFuture<Void> done = CompletableFuture.runAsync(event.action, Thread::startVirtualThread)
                             .thenRunAsync(LagBench::waitFourSeconds);
                     while (!done.isDone()) {
@@ -61,58 +64,62 @@ final class LagBench extends Bench.ComparisonBench {
                         LockSupport.parkNanos(INTERVAL.toNanos());
                     }
                     done.join();
-                    lab.healAll();
-                    truth.awaitKnown();
+                    lab.repairAllServers();
+                    trueLag.awaitFreshReadings();
                     answers.forEach((name, responses) ->
-                            out.printf("%s, %s: %s%n", event.name, name, compareWithTrueLag(responses, truth, lab)));
+                            out.printf("%s, %s: %s%n", event.name, name, compareWithTrueLag(responses, trueLag, lab)));
                 }
             }
         }
     }
 
-    private static String stores(List<String> all, LabCluster lab) {
-        return StoresJson.of(
+    private static String storesConfig(List<String> all, MariaDbCluster lab) {
+        return StoresConfigJson.databaseTypeSection(
                 "MySQL",
                 lab.probeUser(),
                 "\"ThrottleThreshold\": 1, ",
                 List.of(
-                        StoresJson.store("all", "", all),
-                        StoresJson.store("replicas", "", all.subList(1, 3)),
-                        StoresJson.store("last", "", all.subList(2, 3))));
+                        StoresConfigJson.storeSection("all", "", all),
+                        StoresConfigJson.storeSection("replicas", "", all.subList(1, 3)),
+                        StoresConfigJson.storeSection("last", "", all.subList(2, 3))));
     }
 
-    private static List<Situation> situations(LabCluster lab, FaultProxy link) {
+    private static List<ReplicationScenario> replicationScenarios(MariaDbCluster lab, FaultProxy link) {
         String channel = "change master 'old' to master_host='127.0.0.1', master_user='x', master_port=" + link.port();
         return List.of(
-                new Situation("normal writes", "replicas", () -> {}),
-                new Situation("nothing written", "replicas", lab.heartbeat()::pause),
-                new Situation(
+                new ReplicationScenario("normal writes", "replicas", () -> {}),
+                new ReplicationScenario("nothing written", "replicas", lab.heartbeat()::pause),
+                new ReplicationScenario(
                         "applier stopped",
                         "replicas",
-                        () -> executeAroundPause(lab, "stop slave sql_thread", "start slave")),
-                new Situation(
-                        "replication stopped", "replicas", () -> executeAroundPause(lab, "stop slave", "start slave")),
-                new Situation("delay of 1 s", "replicas", () -> lab.delayReplica(1, THRESHOLD)),
-                new Situation("slow link", "replicas", () -> lab.limitReplica(1, 5)),
-                new Situation("dead link", "replicas", () -> {
-                    link.heal();
-                    lab.redirectReplica(1, link.port());
+                        () -> injectFaultForFourSeconds(lab, "stop slave sql_thread", "start slave")),
+                new ReplicationScenario(
+                        "replication stopped",
+                        "replicas",
+                        () -> injectFaultForFourSeconds(lab, "stop slave", "start slave")),
+                new ReplicationScenario("delay of 1 s", "replicas", () -> lab.delayReplica(1, THRESHOLD)),
+                new ReplicationScenario("slow link", "replicas", () -> lab.limitReplicaBandwidth(1, 5)),
+                new ReplicationScenario("dead link", "replicas", () -> {
+                    link.clearFaults();
+                    lab.changeReplicationSource(1, link.port());
                     waitFourSeconds();
-                    link.hang();
+                    link.blockTraffic();
                 }),
-                new Situation("replica of a stopped one", "last", () -> {
-                    lab.redirectReplica(1, lab.replica(0).port());
+                new ReplicationScenario("replica of a stopped one", "last", () -> {
+                    lab.changeReplicationSource(1, lab.replica(0).port());
                     waitFourSeconds();
-                    lab.stallReplica(0);
+                    lab.stopReplicaSqlThread(0);
                 }),
-                new Situation("primary frozen", "replicas", lab::freezePrimary),
-                new Situation("primary listed", "all", () -> {}),
-                new Situation("replica promoted", "replicas", () -> lab.promote(0)),
-                new Situation(
-                        "unused channel", "replicas", () -> executeAroundPause(lab, channel, "reset slave 'old' all")));
+                new ReplicationScenario("primary frozen", "replicas", lab::freezePrimary),
+                new ReplicationScenario("primary listed", "all", () -> {}),
+                new ReplicationScenario("replica promoted", "replicas", () -> lab.promote(0)),
+                new ReplicationScenario(
+                        "unused channel",
+                        "replicas",
+                        () -> injectFaultForFourSeconds(lab, channel, "reset slave 'old' all")));
     }
 
-    private static void executeAroundPause(LabCluster lab, String before, String after) {
+    private static void injectFaultForFourSeconds(MariaDbCluster lab, String before, String after) {
         lab.replica(1).execute(before);
         waitFourSeconds();
         lab.replica(1).execute(after);
@@ -122,19 +129,19 @@ final class LagBench extends Bench.ComparisonBench {
         LockSupport.parkNanos(Duration.ofSeconds(4).toNanos());
     }
 
-    private static String compareWithTrueLag(List<TimedAnswer> answers, TrueLag truth, LabCluster lab) {
+    private static String compareWithTrueLag(List<TimedResponse> answers, TrueLagMonitor trueLag, MariaDbCluster lab) {
         int wrong = 0;
         long refusedNanos = 0;
         long sinceNanos = Long.MAX_VALUE;
         List<Double> errors = new ArrayList<>();
-        for (TimedAnswer answer : answers) {
+        for (TimedResponse answer : answers) {
             long sent = answer.sentNanos();
             long end = answer.endNanos();
-            Duration least = truth.atLeast(lab.replicas(), sent, end);
+            Duration least = trueLag.lagLowerBound(lab.replicas(), sent, end);
             // freno must refuse a check if the true lag exceeds the threshold, and also if the primary has been
             // unreachable for that long, because the primary may have committed writes that the replicas lack.
             boolean isBad = least.compareTo(THRESHOLD) > 0
-                    || truth.silence(lab.primary(), sent).compareTo(THRESHOLD) > 0;
+                    || trueLag.timeSinceLastReading(lab.primary(), sent).compareTo(THRESHOLD) > 0;
             wrong += answer.status() == 200 && isBad ? 1 : 0;
             sinceNanos = answer.status() == 200 || isBad ? Long.MAX_VALUE : Math.min(sinceNanos, sent);
             refusedNanos = Math.max(refusedNanos, end - sinceNanos);
@@ -142,7 +149,7 @@ final class LagBench extends Bench.ComparisonBench {
             if (reading.find()) {
                 double value = 1e9 * Double.parseDouble(reading.group(1));
                 long age = Duration.ofMillis(Long.parseLong(reading.group(2))).toNanos();
-                Duration most = truth.atMost(lab.replicas(), sent - age, end - age);
+                Duration most = trueLag.lagUpperBound(lab.replicas(), sent - age, end - age);
                 // freno's measurement is already some milliseconds old when a check returns it. So the reported lag
                 // counts as too low only if the true lag exceeds it by more than that age.
                 double below = Math.min(0, value + end - sent + age - least.toNanos());

@@ -22,7 +22,7 @@ public final class Percentiles {
     }
 
     /** Returns the nearest-rank percentile for a fraction between 0 and 1; for example, 0.99 gives the p99. */
-    public double at(double share) {
+    public double percentile(double share) {
         return sorted[Math.max(0, (int) Math.ceil(share * sorted.length) - 1)];
     }
 
@@ -31,11 +31,11 @@ public final class Percentiles {
     }
 
     public double median() {
-        return at(0.5);
+        return percentile(0.5);
     }
 
-    public double worst() {
-        return at(1);
+    public double max() {
+        return percentile(1);
     }
 
     @Override
@@ -44,9 +44,9 @@ public final class Percentiles {
                 Locale.ROOT,
                 "n %d  min %.1f  p50 %.1f  p90 %.1f  max %.1f ms",
                 sorted.length,
-                at(0),
+                percentile(0),
                 median(),
-                at(0.9),
-                worst());
+                percentile(0.9),
+                max());
     }
 }

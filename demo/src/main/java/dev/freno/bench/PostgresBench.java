@@ -2,13 +2,13 @@ package dev.freno.bench;
 
 import dev.freno.client.Freno;
 import dev.freno.client.Throttler;
+import dev.freno.lab.DatabaseAccount;
 import dev.freno.lab.Eventually;
-import dev.freno.lab.LabConfig;
-import dev.freno.lab.LabUser;
+import dev.freno.lab.LogicalSlotConsumer;
 import dev.freno.lab.PostgresCluster;
-import dev.freno.lab.PostgresReader;
+import dev.freno.lab.PostgresReplicationMonitor;
 import dev.freno.lab.PostgresServer;
-import dev.freno.lab.PostgresWatch;
+import dev.freno.lab.TestClusterConfig;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -37,7 +37,7 @@ import picocli.CommandLine.Option;
         description = "How a bulk DELETE on PostgreSQL treats a standby and a replication slot, by how it waits.")
 final class PostgresBench extends Bench.RepeatedBench {
     private static final int CHUNK = 5_000;
-    private static final Duration TIME = Duration.ofSeconds(40);
+    private static final Duration JOB_TIME_LIMIT = Duration.ofSeconds(40);
 
     /**
      * The benchmark injects each of its faults (a slow standby, a stalled consumer of a replication slot) once in this
@@ -45,7 +45,7 @@ final class PostgresBench extends Bench.RepeatedBench {
      */
     private static final Duration CYCLE = Duration.ofSeconds(40);
 
-    private static final Duration SLOW = Duration.ofSeconds(12);
+    private static final Duration SLOW_DURATION = Duration.ofSeconds(12);
 
     /**
      * While the benchmark slows down the standby, WAL replay runs for only this fraction of the time. In practice it
@@ -53,7 +53,7 @@ final class PostgresBench extends Bench.RepeatedBench {
      */
     private static final double REPLAY = 0.01;
 
-    private static final Duration STILL = Duration.ofSeconds(10);
+    private static final Duration STALL_DURATION = Duration.ofSeconds(10);
     private static final Duration BURST_EVERY = Duration.ofSeconds(7);
     private static final Duration BURST = Duration.ofSeconds(2);
     private static final Duration INTERVAL = Duration.ofMillis(10);
@@ -100,19 +100,19 @@ final class PostgresBench extends Bench.RepeatedBench {
     }
 
     /** The wait before each chunk of the delete job: a fixed sleep, or waiting for freno's permission. */
-    private interface Pause {
-        void take() throws InterruptedException;
+    private interface PauseBetweenChunks {
+        void waitBeforeChunk() throws InterruptedException;
     }
 
-    private record Job(String name, Pause pause, List<Result> results) {
-        Job(String name, Pause pause) {
+    private record DeleteJob(String name, PauseBetweenChunks pause, List<DeleteResult> results) {
+        DeleteJob(String name, PauseBetweenChunks pause) {
             this(name, pause, new ArrayList<>());
         }
     }
 
     private record JobThroughput(double rowsPerSecond, double waited) {}
 
-    private record Result(JobThroughput work, double worstLag, boolean isOverLimit, boolean isLost) {}
+    private record DeleteResult(JobThroughput work, double worstLag, boolean isOverLimit, boolean isLost) {}
 
     @Override
     void validateOptions() {
@@ -124,41 +124,46 @@ final class PostgresBench extends Bench.RepeatedBench {
 
     @Override
     void measure() throws IOException, InterruptedException, SQLException {
-        LabConfig config = LabConfig.of(1)
+        TestClusterConfig config = TestClusterConfig.ofReplicas(1)
                 .withVersion(VERSION)
-                .with("max_slot_wal_keep_size", slotLimit + "MB")
-                .with("checkpoint_timeout", "30s")
+                .withSetting("max_slot_wal_keep_size", slotLimit + "MB")
+                .withSetting("checkpoint_timeout", "30s")
                 // Turn off autovacuum, which would run during only some of the measured jobs, and write as much WAL as
                 // the job.
-                .with("autovacuum", "off");
+                .withSetting("autovacuum", "off");
         try (PostgresCluster lab = PostgresCluster.start(config)) {
-            List<String> hosts = StoresJson.addresses(lab.servers());
-            List<String> stores = new ArrayList<>(List.of(StoresJson.store("usual", "", hosts)));
-            settings.forEach(keys -> stores.add(StoresJson.store("settings-" + stores.size(), keys + ", ", hosts)));
-            String all = StoresJson.of("PostgreSQL", lab.probeUser(), "\"Database\": \"template1\", ", stores);
-            try (GroupNode node = GroupNode.alone(serving, lab.directory().resolve("node"), all)) {
-                compare(lab, node);
+            List<String> hosts = StoresConfigJson.addresses(lab.servers());
+            List<String> stores = new ArrayList<>(List.of(StoresConfigJson.storeSection("usual", "", hosts)));
+            settings.forEach(
+                    keys -> stores.add(StoresConfigJson.storeSection("settings-" + stores.size(), keys + ", ", hosts)));
+            String all = StoresConfigJson.databaseTypeSection(
+                    "PostgreSQL", lab.probeUser(), "\"Database\": \"template1\", ", stores);
+            try (FrenoNodeProcess node = FrenoNodeProcess.startStandalone(
+                    serveCommandLine, lab.directory().resolve("node"), all)) {
+                compareThrottlingMethods(lab, node);
             }
         }
     }
 
-    private void compare(PostgresCluster lab, GroupNode node) throws InterruptedException, SQLException {
-        List<Job> jobs = new ArrayList<>();
-        sleeps.forEach(millis -> jobs.add(new Job("sleeps " + millis + " ms", () -> Thread.sleep(millis))));
-        jobs.add(new Job("asks", createThrottler(node, "asks", "usual").withoutPace()::awaitPermission));
-        jobs.add(new Job("asks, and rests by the load", createThrottler(node, "rests", "usual")::awaitPermission));
+    private void compareThrottlingMethods(PostgresCluster lab, FrenoNodeProcess node)
+            throws InterruptedException, SQLException {
+        List<DeleteJob> jobs = new ArrayList<>();
+        sleeps.forEach(millis -> jobs.add(new DeleteJob("sleeps " + millis + " ms", () -> Thread.sleep(millis))));
+        jobs.add(new DeleteJob("asks", createThrottler(node, "asks", "usual").withoutPace()::awaitPermission));
+        jobs.add(
+                new DeleteJob("asks, and rests by the load", createThrottler(node, "rests", "usual")::awaitPermission));
         for (int i = 0; i < settings.size(); i++) {
             Throttler throttler =
                     createThrottler(node, "asks", "settings-" + (i + 1)).withoutPace();
-            jobs.add(new Job("asks, " + settings.get(i), throttler::awaitPermission));
+            jobs.add(new DeleteJob("asks, " + settings.get(i), throttler::awaitPermission));
         }
         createTemplateDatabase(lab);
-        List<Job> order = new ArrayList<>(jobs);
+        List<DeleteJob> order = new ArrayList<>(jobs);
         for (int round = 1; round <= rounds; round++) {
-            for (Job job : order) {
-                Result result = run(lab, node, round, job.pause);
+            for (DeleteJob job : order) {
+                DeleteResult result = run(lab, node, round, job.pause);
                 job.results.add(result);
-                out.println("round " + round + ": " + row(job.name, List.of(result)));
+                out.println("round " + round + ": " + formatTableRow(job.name, List.of(result)));
             }
             Collections.rotate(order, 1);
         }
@@ -167,31 +172,31 @@ final class PostgresBench extends Bench.RepeatedBench {
                 | before each chunk | 1,000 rows/s: mean (range) | worst lag: median, worst | waited | slot over its limit | lost |
                 |---|---|---|---|---|---|
                 """);
-        jobs.forEach(job -> out.println(row(job.name, job.results)));
+        jobs.forEach(job -> out.println(formatTableRow(job.name, job.results)));
     }
 
-    private static Throttler createThrottler(GroupNode node, String app, String store) {
+    private static Throttler createThrottler(FrenoNodeProcess node, String app, String store) {
         return Freno.at(node.url()).throttler(app, "postgresql/" + store);
     }
 
-    private static String row(String name, List<Result> all) {
+    private static String formatTableRow(String name, List<DeleteResult> all) {
         Percentiles speeds = Percentiles.of(all, result -> result.work.rowsPerSecond / 1_000);
-        Percentiles lags = Percentiles.of(all, Result::worstLag);
+        Percentiles lags = Percentiles.of(all, DeleteResult::worstLag);
         return String.format(
                 Locale.ROOT,
                 "| %s | %.0f (%.0f–%.0f) | %.1f s, %.1f s | %.0f %% | %d | %d |",
                 name,
                 speeds.mean(),
-                speeds.at(0),
-                speeds.worst(),
+                speeds.percentile(0),
+                speeds.max(),
                 lags.median(),
-                lags.worst(),
+                lags.max(),
                 100 * Percentiles.of(all, result -> result.work.waited).median(),
-                count(all, Result::isOverLimit),
-                count(all, Result::isLost));
+                countMatching(all, DeleteResult::isOverLimit),
+                countMatching(all, DeleteResult::isLost));
     }
 
-    private static long count(List<Result> all, Predicate<Result> which) {
+    private static long countMatching(List<DeleteResult> all, Predicate<DeleteResult> which) {
         return all.stream().filter(which).count();
     }
 
@@ -210,7 +215,7 @@ final class PostgresBench extends Bench.RepeatedBench {
                 commit;
                 alter table old_rows add primary key (id)
                 """.formatted(rows, file, file));
-        lab.primary().hangUp();
+        lab.primary().closeIdleConnection();
         executeOnTemplate1(lab, "alter database postgres rename to old");
         executeOnTemplate1(
                 lab,
@@ -219,14 +224,14 @@ final class PostgresBench extends Bench.RepeatedBench {
     }
 
     /** Recreates the job's database from the template by file copy, and waits until the standby has caught up. */
-    private static void fill(PostgresCluster lab) throws SQLException {
+    private static void recreateDatabase(PostgresCluster lab) throws SQLException {
         executeOnTemplate1(lab, "drop database if exists postgres with (force)");
         executeOnTemplate1(lab, "create database postgres template old strategy file_copy");
         lab.awaitCaughtUp(lab.standby(0), lab.primary());
     }
 
     private static void executeOnTemplate1(PostgresCluster lab, String sql) throws SQLException {
-        LabUser user = lab.rootUser();
+        DatabaseAccount user = lab.rootUser();
         String url = "jdbc:postgresql://" + lab.primary().address() + "/template1";
         try (Connection connection = DriverManager.getConnection(url, user.name(), user.password());
                 Statement statement = connection.createStatement()) {
@@ -238,15 +243,16 @@ final class PostgresBench extends Bench.RepeatedBench {
      * Runs and measures one delete job. The round number is the random seed for the timing of the injected faults, so
      * all jobs of a benchmark round meet the same faults.
      */
-    private Result run(PostgresCluster lab, GroupNode node, int round, Pause pause)
+    private DeleteResult run(PostgresCluster lab, FrenoNodeProcess node, int round, PauseBetweenChunks pause)
             throws InterruptedException, SQLException {
-        fill(lab);
-        SplittableRandom chance = new SplittableRandom(round);
-        long slowFrom = chance.nextLong(CYCLE.toNanos());
-        long stillFrom = chance.nextLong(CYCLE.toNanos());
-        FutureTask<JobThroughput> job = new FutureTask<>(() -> delete(lab, pause));
-        try (PostgresReader reader = PostgresReader.startPublished(lab.primary(), lab.rootUser(), "changes", "shop");
-                PostgresWatch watch = new PostgresWatch(lab)) {
+        recreateDatabase(lab);
+        SplittableRandom random = new SplittableRandom(round);
+        long slowFrom = random.nextLong(CYCLE.toNanos());
+        long stallFrom = random.nextLong(CYCLE.toNanos());
+        FutureTask<JobThroughput> job = new FutureTask<>(() -> deleteInChunks(lab, pause));
+        try (LogicalSlotConsumer reader =
+                        LogicalSlotConsumer.startForPublication(lab.primary(), lab.rootUser(), "changes", "shop");
+                PostgresReplicationMonitor watch = new PostgresReplicationMonitor(lab)) {
             node.awaitHttp200("/check/bench/postgresql/usual");
             Thread shop =
                     Thread.ofPlatform().daemon().name("shop").start(new FutureTask<>(() -> runApplicationWrites(lab)));
@@ -257,31 +263,31 @@ final class PostgresBench extends Bench.RepeatedBench {
                 boolean isOverLimit = false;
                 boolean isLost = false;
                 boolean isSlow = false;
-                boolean isStill = false;
+                boolean isStalled = false;
                 for (long begin = System.nanoTime(); !job.isDone() || lag.compareTo(CAUGHT_UP) > 0; ) {
                     long elapsed = System.nanoTime() - begin;
-                    if (elapsed > TIME.toNanos()) {
+                    if (elapsed > JOB_TIME_LIMIT.toNanos()) {
                         worker.interrupt();
                     }
                     boolean hasTroubles = !calm && !job.isDone();
-                    if (isSlow != (hasTroubles && isFaultActive(elapsed, slowFrom, SLOW))) {
+                    if (isSlow != (hasTroubles && isFaultActive(elapsed, slowFrom, SLOW_DURATION))) {
                         isSlow = !isSlow;
                         setStandbySlow(lab, isSlow);
                     }
-                    if (isStill != (hasTroubles && isFaultActive(elapsed, stillFrom, STILL))) {
-                        isStill = !isStill;
-                        reader.limit(isStill ? 0 : Long.MAX_VALUE);
+                    if (isStalled != (hasTroubles && isFaultActive(elapsed, stallFrom, STALL_DURATION))) {
+                        isStalled = !isStalled;
+                        reader.limitMessageRate(isStalled ? 0 : Long.MAX_VALUE);
                     }
-                    PostgresWatch.State state = watch.now();
+                    PostgresReplicationMonitor.ReplicationState state = watch.measure();
                     lag = state.lags().getFirst();
                     worst = worst.compareTo(lag) >= 0 ? worst : lag;
-                    isLost |= state.lost();
-                    isOverLimit |= state.lost() || state.room() < 0;
+                    isLost |= state.isSlotLost();
+                    isOverLimit |= state.isSlotLost() || state.safeWalSize() < 0;
                     Thread.sleep(INTERVAL);
                 }
-                return new Result(job.get(), worst.toNanos() / 1e9, isOverLimit, isLost);
+                return new DeleteResult(job.get(), worst.toNanos() / 1e9, isOverLimit, isLost);
             } catch (ExecutionException e) {
-                throw new BrokenPromiseException("the job failed: " + e.getCause());
+                throw new GuaranteeViolatedException("the job failed: " + e.getCause());
             } finally {
                 shop.interrupt();
                 shop.join();
@@ -294,9 +300,9 @@ final class PostgresBench extends Bench.RepeatedBench {
 
     private static void setStandbySlow(PostgresCluster lab, boolean isSlow) {
         if (isSlow) {
-            lab.standby(0).slowReplay(REPLAY);
+            lab.standby(0).slowDownReplay(REPLAY);
         } else {
-            lab.standby(0).thaw();
+            lab.standby(0).resumeProcess();
         }
     }
 
@@ -309,7 +315,7 @@ final class PostgresBench extends Bench.RepeatedBench {
     }
 
     /** Deletes chunk after chunk, until the thread is interrupted or no row is left. */
-    private JobThroughput delete(PostgresCluster lab, Pause pause) throws SQLException {
+    private JobThroughput deleteInChunks(PostgresCluster lab, PauseBetweenChunks pause) throws SQLException {
         long begin = System.nanoTime();
         long deleted = 0;
         long waited = 0;
@@ -317,11 +323,11 @@ final class PostgresBench extends Bench.RepeatedBench {
                 PreparedStatement delete =
                         connection.prepareStatement("delete from old_rows where id > ? and id <= ?")) {
             while (deleted < rows) {
-                long asked = System.nanoTime();
+                long pauseStartNanos = System.nanoTime();
                 try {
-                    pause.take();
+                    pause.waitBeforeChunk();
                 } finally {
-                    waited += System.nanoTime() - asked;
+                    waited += System.nanoTime() - pauseStartNanos;
                 }
                 delete.setLong(1, deleted);
                 delete.setLong(2, deleted + CHUNK);

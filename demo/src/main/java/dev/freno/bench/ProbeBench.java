@@ -1,9 +1,9 @@
 package dev.freno.bench;
 
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.LabConfig;
-import dev.freno.lab.LabServer;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.MariaDbTestServer;
 import dev.freno.lab.PostgresCluster;
+import dev.freno.lab.TestClusterConfig;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,13 +62,14 @@ final class ProbeBench extends Bench.ComparisonBench {
             description = "A store for each host, and as many stores of PostgreSQL beside them.")
     private boolean postgresql;
 
-    private record Round(double allowed, double probesPerSecond, double cores, double mebibytes, double threads) {
+    private record RoundResult(
+            double measureAllowedFraction, double probesPerSecond, double cores, double mebibytes, double threads) {
         @Override
         public String toString() {
             return String.format(
                     Locale.ROOT,
                     "%.0f %% of the checks allowed, %.0f probes/s, CPU %.1f %% of a core and %.1f µs a probe, resident %.0f MiB, %.0f threads",
-                    100 * allowed,
+                    100 * measureAllowedFraction,
                     probesPerSecond,
                     100 * cores,
                     cores * 1e6 / probesPerSecond,
@@ -93,90 +94,95 @@ final class ProbeBench extends Bench.ComparisonBench {
         List<String> addresses = IntStream.range(0, Math.min(hosts, MAX_ADDRESSES))
                 .mapToObj(i -> "127.0." + (1 + i / 250) + '.' + (1 + i % 250))
                 .toList();
-        LabConfig config = LabConfig.of(usualMetric ? 1 : 0)
+        TestClusterConfig config = TestClusterConfig.ofReplicas(usualMetric ? 1 : 0)
                 .withExtraAddresses(addresses)
-                .with("max-connections", "" + Math.max(100, CONNECTIONS_PER_HOST * hosts));
-        LabConfig other = LabConfig.of(0).with("max_connections", "" + (100 + hosts));
-        try (LabCluster lab = LabCluster.start(config);
+                .withSetting("max-connections", "" + Math.max(100, CONNECTIONS_PER_HOST * hosts));
+        TestClusterConfig other = TestClusterConfig.ofReplicas(0).withSetting("max_connections", "" + (100 + hosts));
+        try (MariaDbCluster lab = MariaDbCluster.start(config);
                 PostgresCluster postgres = postgresql ? PostgresCluster.start(other) : null) {
-            lab.heartbeat().every(HEARTBEAT);
-            LabServer server = usualMetric ? lab.replica(0) : lab.primary();
-            List<String> stores = new ArrayList<>(List.of(stores(lab, server.port(), addresses)));
+            lab.heartbeat().setInterval(HEARTBEAT);
+            MariaDbTestServer server = usualMetric ? lab.replica(0) : lab.primary();
+            List<String> stores = new ArrayList<>(List.of(storesConfig(lab, server.port(), addresses)));
             if (postgres != null) {
                 // One PostgreSQL server is enough to simulate many: each store probes the server separately, even if
                 // other stores list the same host.
                 List<String> all = IntStream.range(0, hosts)
-                        .mapToObj(store ->
-                                StoresJson.store(StoresJson.NAME + store, "", StoresJson.addresses(postgres.servers())))
+                        .mapToObj(store -> StoresConfigJson.storeSection(
+                                StoresConfigJson.DEFAULT_STORE + store,
+                                "",
+                                StoresConfigJson.addresses(postgres.servers())))
                         .toList();
-                stores.add(StoresJson.of("PostgreSQL", postgres.probeUser(), "", all));
+                stores.add(StoresConfigJson.databaseTypeSection("PostgreSQL", postgres.probeUser(), "", all));
             }
-            try (Nodes nodes = start("freno", lab.directory(), stores.toArray(String[]::new))) {
-                nodes.all().values().forEach(GroupNode::freeze);
-                for (GroupNode node : nodes.all().values()) {
-                    node.thaw();
-                    node.awaitHttp200(StoresJson.CHECK);
+            try (ComparedNodes nodes = startComparedNodes("freno", lab.directory(), stores.toArray(String[]::new))) {
+                nodes.all().values().forEach(FrenoNodeProcess::freezeProcess);
+                for (FrenoNodeProcess node : nodes.all().values()) {
+                    node.resumeProcess();
+                    node.awaitHttp200(StoresConfigJson.CHECK_PATH);
                     Thread.sleep(WARM_UP);
-                    node.freeze();
+                    node.freezeProcess();
                 }
-                compare(nodes, server, postgres);
+                compareNodes(nodes, server, postgres);
             }
         }
     }
 
-    private void compare(Nodes nodes, LabServer server, @Nullable PostgresCluster postgres)
+    private void compareNodes(ComparedNodes nodes, MariaDbTestServer server, @Nullable PostgresCluster postgres)
             throws IOException, InterruptedException {
-        Map<String, List<Round>> measured = new LinkedHashMap<>();
+        Map<String, List<RoundResult>> measured = new LinkedHashMap<>();
         for (int round = 0; round < rounds; round++) {
-            for (Map.Entry<String, GroupNode> node : nodes.all().entrySet()) {
-                Round one = measure(server, postgres, node.getValue());
+            for (Map.Entry<String, FrenoNodeProcess> node : nodes.all().entrySet()) {
+                RoundResult one = measure(server, postgres, node.getValue());
                 measured.computeIfAbsent(node.getKey(), _ -> new ArrayList<>()).add(one);
                 out.println(node.getKey() + ": " + one);
             }
         }
         measured.forEach((name, all) -> out.println(name + ", medians: "
-                + new Round(
-                        Percentiles.of(all, Round::allowed).median(),
-                        Percentiles.of(all, Round::probesPerSecond).median(),
-                        Percentiles.of(all, Round::cores).median(),
-                        Percentiles.of(all, Round::mebibytes).median(),
-                        Percentiles.of(all, Round::threads).median())));
+                + new RoundResult(
+                        Percentiles.of(all, RoundResult::measureAllowedFraction).median(),
+                        Percentiles.of(all, RoundResult::probesPerSecond).median(),
+                        Percentiles.of(all, RoundResult::cores).median(),
+                        Percentiles.of(all, RoundResult::mebibytes).median(),
+                        Percentiles.of(all, RoundResult::threads).median())));
     }
 
-    private String stores(LabCluster lab, int port, List<String> addresses) {
+    private String storesConfig(MariaDbCluster lab, int port, List<String> addresses) {
         Map<Integer, List<String>> stores = new LinkedHashMap<>();
         for (int host = 0; host < hosts; host++) {
             stores.computeIfAbsent(postgresql ? host : host / addresses.size(), _ -> new ArrayList<>())
                     .add(addresses.get(host % addresses.size()) + ":" + port);
         }
         String keys = "\"ThrottleThreshold\": 1, \"ProbeIntervalMillis\": 50, ";
-        return StoresJson.of(
+        return StoresConfigJson.databaseTypeSection(
                 "MySQL",
                 lab.probeUser(),
-                keys + (usualMetric ? "" : StoresJson.HEARTBEATS),
+                keys + (usualMetric ? "" : StoresConfigJson.HEARTBEAT_METRIC_KEYS),
                 stores.entrySet().stream()
-                        .map(store -> StoresJson.store(
-                                StoresJson.NAME + (store.getKey() == 0 ? "" : store.getKey()), "", store.getValue()))
+                        .map(store -> StoresConfigJson.storeSection(
+                                StoresConfigJson.DEFAULT_STORE + (store.getKey() == 0 ? "" : store.getKey()),
+                                "",
+                                store.getValue()))
                         .toList());
     }
 
-    private static Round measure(LabServer server, @Nullable PostgresCluster postgres, GroupNode node)
+    private static RoundResult measure(
+            MariaDbTestServer server, @Nullable PostgresCluster postgres, FrenoNodeProcess node)
             throws IOException, InterruptedException {
-        node.thaw();
-        node.awaitHttp200(StoresJson.CHECK);
+        node.resumeProcess();
+        node.awaitHttp200(StoresConfigJson.CHECK_PATH);
         Thread.sleep(SETTLE);
         long begin = System.nanoTime();
-        long cpu = ProcessUsage.cpu(node.pid()).toNanos();
+        long cpu = ProcessUsage.cpuTime(node.pid()).toNanos();
         long probes = countProbes(server, postgres);
-        double allowed = allowed(node);
+        double allowed = measureAllowedFraction(node);
         double nanos = System.nanoTime() - begin;
-        Round round = new Round(
+        RoundResult round = new RoundResult(
                 allowed,
                 (countProbes(server, postgres) - probes) * 1e9 / nanos,
-                (ProcessUsage.cpu(node.pid()).toNanos() - cpu) / nanos,
-                ProcessUsage.status(node.pid(), "VmRSS") / 1024.0,
-                ProcessUsage.status(node.pid(), "Threads"));
-        node.freeze();
+                (ProcessUsage.cpuTime(node.pid()).toNanos() - cpu) / nanos,
+                ProcessUsage.readProcStatusField(node.pid(), "VmRSS") / 1024.0,
+                ProcessUsage.readProcStatusField(node.pid(), "Threads"));
+        node.freezeProcess();
         return round;
     }
 
@@ -184,19 +190,19 @@ final class ProbeBench extends Bench.ComparisonBench {
      * Sends checks for the length of a round, and returns the fraction that was allowed. The checks use HEAD, because
      * GET would make freno probe the hosts more often.
      */
-    private static double allowed(GroupNode node) throws IOException, InterruptedException {
-        try (NodeClient client = new NodeClient(node.http(), ROUND)) {
+    private static double measureAllowedFraction(FrenoNodeProcess node) throws IOException, InterruptedException {
+        try (SimpleHttpClient client = new SimpleHttpClient(node.httpAddress(), ROUND)) {
             int allowed = 0;
             for (int i = 0; i < CHECKS; i++) {
                 Thread.sleep(ROUND.dividedBy(CHECKS));
-                client.send("HEAD", StoresJson.CHECK);
-                allowed += client.receive() == 200 ? 1 : 0;
+                client.sendRequest("HEAD", StoresConfigJson.CHECK_PATH);
+                allowed += client.receiveResponse() == 200 ? 1 : 0;
             }
             return (double) allowed / CHECKS;
         }
     }
 
-    private static long countProbes(LabServer server, @Nullable PostgresCluster postgres) {
+    private static long countProbes(MariaDbTestServer server, @Nullable PostgresCluster postgres) {
         return server.queryLong("select sum(variable_value) from information_schema.global_status"
                         + " where variable_name in ('COM_SELECT', 'COM_SHOW_SLAVE_STATUS')")
                 + (postgres == null

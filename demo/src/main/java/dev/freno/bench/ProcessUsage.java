@@ -13,7 +13,7 @@ public final class ProcessUsage {
     private ProcessUsage() {}
 
     /** Returns the CPU time that a process and its children have used so far, with a resolution of 10 ms. */
-    static Duration cpu(long pid) {
+    static Duration cpuTime(long pid) {
         return ProcessHandle.of(pid).stream()
                 .flatMap(process -> Stream.concat(Stream.of(process), process.descendants()))
                 .flatMap(process -> process.info().totalCpuDuration().stream())
@@ -23,18 +23,18 @@ public final class ProcessUsage {
     /**
      * Returns the CPU time used so far by all processes except this JVM and its children, with a resolution of 10 ms.
      */
-    public static Duration cpuOfOthers() throws IOException {
+    public static Duration cpuTimeOfOtherProcesses() throws IOException {
         try (Scanner all = new Scanner(Path.of("/proc/stat"), StandardCharsets.US_ASCII)) {
             all.next();
             // Add the columns user, nice and system of /proc/stat.
             long busy = all.nextLong() + all.nextLong() + all.nextLong();
             return Duration.ofMillis(10 * busy)
-                    .minus(cpu(ProcessHandle.current().pid()));
+                    .minus(cpuTime(ProcessHandle.current().pid()));
         }
     }
 
     /** Returns a numeric field of {@code /proc/PID/status}, such as {@code VmRSS} in KiB. */
-    static long status(long pid, String name) throws IOException {
+    static long readProcStatusField(long pid, String name) throws IOException {
         return Files.readAllLines(Path.of("/proc/" + pid + "/status")).stream()
                 .filter(line -> line.startsWith(name + ":"))
                 .mapToLong(line -> Long.parseLong(line.replaceAll("[^0-9]", "")))

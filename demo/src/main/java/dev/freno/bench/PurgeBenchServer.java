@@ -2,10 +2,10 @@ package dev.freno.bench;
 
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.Eventually;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.LabConfig;
+import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.MySqlServer;
 import dev.freno.lab.PostgresCluster;
+import dev.freno.lab.TestClusterConfig;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -26,7 +26,7 @@ abstract sealed class PurgeBenchServer implements AutoCloseable {
     static final String DATABASE = "bulk";
 
     /** The timeout for the server's background cleanup, such as InnoDB's purge of deleted rows. */
-    private static final Duration CLEAN = Duration.ofMinutes(10);
+    private static final Duration CLEANUP_TIMEOUT = Duration.ofMinutes(10);
 
     private static final int LEAST_MEGABYTES = 256;
     private static final int ROWS_PER_MEGABYTE = 3_000;
@@ -52,37 +52,38 @@ abstract sealed class PurgeBenchServer implements AutoCloseable {
     static PurgeBenchServer start(String server, Path mySqlRoot, int rows) throws SQLException {
         int megabytes = LEAST_MEGABYTES + rows / ROWS_PER_MEGABYTE;
         return switch (server) {
-            case "mariadb" -> mariaDb(megabytes);
-            case "mysql" -> mySql(mySqlRoot, megabytes);
-            default -> postgreSql(megabytes);
+            case "mariadb" -> startMariaDb(megabytes);
+            case "mysql" -> startMySql(mySqlRoot, megabytes);
+            default -> startPostgreSql(megabytes);
         };
     }
 
-    private static PurgeBenchServer mariaDb(int megabytes) throws SQLException {
-        LabCluster cluster = LabCluster.start(
-                LabConfig.of(0).with("innodb-buffer-pool-size", megabytes + "M").with("innodb-log-file-size", "1G"));
+    private static PurgeBenchServer startMariaDb(int megabytes) throws SQLException {
+        MariaDbCluster cluster = MariaDbCluster.start(TestClusterConfig.ofReplicas(0)
+                .withSetting("innodb-buffer-pool-size", megabytes + "M")
+                .withSetting("innodb-log-file-size", "1G"));
         // Pause the heartbeat writer, whose UPDATEs also read rows and would distort the count of rows that the purge
         // reads.
         cluster.heartbeat().pause();
-        return new MySql("MariaDB", cluster.primary(), cluster);
+        return new MySqlPurgeServer("MariaDB", cluster.primary(), cluster);
     }
 
-    private static PurgeBenchServer mySql(Path root, int megabytes) throws SQLException {
+    private static PurgeBenchServer startMySql(Path root, int megabytes) throws SQLException {
         MySqlServer server = MySqlServer.start(
                 root, 1, "--innodb-buffer-pool-size=" + megabytes + "M", "--innodb-redo-log-capacity=1G");
-        return new MySql("MySQL", server, server);
+        return new MySqlPurgeServer("MySQL", server, server);
     }
 
-    private static PurgeBenchServer postgreSql(int megabytes) throws SQLException {
-        PostgresCluster cluster = PostgresCluster.start(LabConfig.of(0)
-                .with("shared_buffers", megabytes + "MB")
-                .with("max_wal_size", "8GB")
+    private static PurgeBenchServer startPostgreSql(int megabytes) throws SQLException {
+        PostgresCluster cluster = PostgresCluster.start(TestClusterConfig.ofReplicas(0)
+                .withSetting("shared_buffers", megabytes + "MB")
+                .withSetting("max_wal_size", "8GB")
                 // Turn off full-page writes, so that the WAL grows evenly with each deleted row and can measure a
                 // purge's progress.
-                .with("full_page_writes", "off")
+                .withSetting("full_page_writes", "off")
                 // Turn off autovacuum, which would run during only some of the measured purges and distort the
                 // comparison.
-                .with("autovacuum", "off"));
+                .withSetting("autovacuum", "off"));
         cluster.primary()
                 .execute(
                         "create role job superuser login",
@@ -90,16 +91,16 @@ abstract sealed class PurgeBenchServer implements AutoCloseable {
                         "copy (select 'host all all 127.0.0.1/32 trust') to '"
                                 + cluster.primary().queryText("show hba_file") + "'",
                         "select pg_reload_conf()");
-        return new Postgres(cluster);
+        return new PostgresPurgeServer(cluster);
     }
 
     /** Returns the server's URL for the option {@code --database} of {@code freno change}. */
-    abstract String address();
+    abstract String databaseUrl();
 
-    abstract String driverUrl();
+    abstract String jdbcUrl();
 
     /** Returns an SQL expression for the timestamp that is the given number of minutes after 2020-01-01. */
-    abstract String date(String minutes);
+    abstract String timestampExpression(String minutes);
 
     /** Waits until InnoDB's purge or VACUUM has removed the deleted rows, and updates the table's statistics. */
     abstract void cleanUpDeletedRows() throws SQLException;
@@ -117,7 +118,7 @@ abstract sealed class PurgeBenchServer implements AutoCloseable {
     abstract String progressQuery();
 
     /** Returns the DELETE statement for one chunk of a typical hand-written purge loop, with ORDER BY and LIMIT. */
-    abstract String chunk(String table, String condition, int rows);
+    abstract String deleteChunkStatement(String table, String condition, int rows);
 
     /** Returns the statements that open a transaction with a snapshot, which prevents the cleanup of deleted rows. */
     abstract String[] openSnapshotStatements();
@@ -136,7 +137,7 @@ abstract sealed class PurgeBenchServer implements AutoCloseable {
     }
 
     final Connection connect() throws SQLException {
-        return DriverManager.getConnection(driverUrl(), USER, "");
+        return DriverManager.getConnection(jdbcUrl(), USER, "");
     }
 
     final void execute(String... statements) throws SQLException {
@@ -154,7 +155,7 @@ abstract sealed class PurgeBenchServer implements AutoCloseable {
     }
 
     /** Executes a query and returns the first column of the first row. */
-    final String text(String query) throws SQLException {
+    final String queryText(String query) throws SQLException {
         try (Connection connection = connect();
                 Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(query)) {
@@ -164,7 +165,7 @@ abstract sealed class PurgeBenchServer implements AutoCloseable {
     }
 
     /** Executes a query and returns the first column of all rows. */
-    final List<String> column(String query) throws SQLException {
+    final List<String> queryColumn(String query) throws SQLException {
         List<String> values = new ArrayList<>();
         try (Connection connection = connect();
                 Statement statement = connection.createStatement();
@@ -176,14 +177,14 @@ abstract sealed class PurgeBenchServer implements AutoCloseable {
         return values;
     }
 
-    final long number(String query) throws SQLException {
-        return Long.parseLong(text(query));
+    final long queryLong(String query) throws SQLException {
+        return Long.parseLong(queryText(query));
     }
 
     /** Recreates and fills the table {@code orders}. Dates ascend with the primary key unless {@code isScattered}. */
-    final void fill(int rows, boolean isScattered) throws SQLException {
-        String columns = " (id bigint not null primary key, created " + dateType() + " not null, customer int not null,"
-                + " note varchar(60) not null)";
+    final void fillOrdersTable(int rows, boolean isScattered) throws SQLException {
+        String columns = " (id bigint not null primary key, created " + dateColumnType()
+                + " not null, customer int not null," + " note varchar(60) not null)";
         execute(
                 "drop table if exists orders",
                 "drop table if exists no_orders",
@@ -194,28 +195,29 @@ abstract sealed class PurgeBenchServer implements AutoCloseable {
         StringBuilder first = new StringBuilder();
         for (int id = 1; id <= Math.min(rows, FIRST_ROWS); id++) {
             first.append(id == 1 ? "" : ", ")
-                    .append("(" + id + ", " + created("" + id, rows, isScattered) + ", " + id % 1_000
+                    .append("(" + id + ", " + createdDateExpression("" + id, rows, isScattered) + ", " + id % 1_000
                             + ", 'two shirts and a pair of shoes, sent by mail')");
         }
         execute("insert into orders values " + first);
         for (int filled = FIRST_ROWS; filled < rows; filled *= 2) {
             String id = "(id + " + filled + ")";
-            execute("insert into orders select " + id + ", " + created(id, rows, isScattered)
+            execute("insert into orders select " + id + ", " + createdDateExpression(id, rows, isScattered)
                     + ", customer, note from orders where id <= " + (rows - filled));
         }
         cleanUpDeletedRows();
     }
 
-    abstract String dateType();
+    abstract String dateColumnType();
 
-    private String created(String id, int rows, boolean isScattered) {
-        return date(
+    private String createdDateExpression(String id, int rows, boolean isScattered) {
+        return timestampExpression(
                 (isScattered ? "floor(" + id + " * 7919 % " + rows : "floor(" + id) + " / " + ROWS_PER_MINUTE + ")");
     }
 
     /** Returns a WHERE condition that matches approximately the given number of oldest rows. */
     final String oldestRowsCondition(long rows) throws SQLException {
-        return "created <= '" + text("select created from orders order by created limit 1 offset " + (rows - 1)) + "'";
+        return "created <= '" + queryText("select created from orders order by created limit 1 offset " + (rows - 1))
+                + "'";
     }
 
     @Override
@@ -233,17 +235,17 @@ abstract sealed class PurgeBenchServer implements AutoCloseable {
     }
 
     /** The purge benchmark's SQL for MySQL and MariaDB. */
-    private static final class MySql extends PurgeBenchServer {
+    private static final class MySqlPurgeServer extends PurgeBenchServer {
         /**
          * InnoDB's purge of deleted rows counts as finished once the history list length has fallen to this value,
          * because the length may never reach 0.
          */
-        private static final int CLEAN_ENTRIES = 100;
+        private static final int MAX_HISTORY_LIST_LENGTH = 100;
 
         private final boolean isMariaDb;
         private int firstRecordedLog;
 
-        MySql(String name, DatabaseServer server, AutoCloseable end) throws SQLException {
+        MySqlPurgeServer(String name, DatabaseServer server, AutoCloseable end) throws SQLException {
             super(name, server, end);
             isMariaDb = name.equals("MariaDB");
             server.execute(
@@ -252,22 +254,22 @@ abstract sealed class PurgeBenchServer implements AutoCloseable {
         }
 
         @Override
-        String address() {
+        String databaseUrl() {
             return "mysql://" + USER + "@127.0.0.1:" + port() + "/" + DATABASE;
         }
 
         @Override
-        String driverUrl() {
+        String jdbcUrl() {
             return "jdbc:mariadb://127.0.0.1:" + port() + "/" + DATABASE + "?allowPublicKeyRetrieval=true";
         }
 
         @Override
-        String dateType() {
+        String dateColumnType() {
             return "datetime";
         }
 
         @Override
-        String date(String minutes) {
+        String timestampExpression(String minutes) {
             return "timestamp '2020-01-01 00:00:00' + interval " + minutes + " minute";
         }
 
@@ -276,7 +278,8 @@ abstract sealed class PurgeBenchServer implements AutoCloseable {
             String history = isMariaDb
                     ? "select variable_value from information_schema.global_status where variable_name = 'innodb_history_list_length'"
                     : "select count from information_schema.innodb_metrics where name = 'trx_rseg_history_len'";
-            Eventually.eventually("deleted rows are removed", CLEAN, () -> number(history) <= CLEAN_ENTRIES);
+            Eventually.eventually(
+                    "deleted rows are removed", CLEANUP_TIMEOUT, () -> queryLong(history) <= MAX_HISTORY_LIST_LENGTH);
             execute("analyze table orders");
         }
 
@@ -299,7 +302,7 @@ abstract sealed class PurgeBenchServer implements AutoCloseable {
         }
 
         @Override
-        String chunk(String table, String condition, int rows) {
+        String deleteChunkStatement(String table, String condition, int rows) {
             return "delete from " + table + " where " + condition + " order by created limit " + rows;
         }
 
@@ -311,13 +314,13 @@ abstract sealed class PurgeBenchServer implements AutoCloseable {
         @Override
         void recordTransactions() throws SQLException {
             execute("set global binlog_expire_logs_seconds = 0", "flush binary logs");
-            firstRecordedLog = column("show binary logs").size() - 1;
+            firstRecordedLog = queryColumn("show binary logs").size() - 1;
         }
 
         @Override
         LongSummaryStatistics transactionSizes() throws SQLException {
             LongSummaryStatistics sizes = new LongSummaryStatistics();
-            List<String> logs = column("show binary logs");
+            List<String> logs = queryColumn("show binary logs");
             try (Connection connection = connect();
                     Statement statement = connection.createStatement()) {
                 for (String log : logs.subList(firstRecordedLog, logs.size())) {
@@ -338,28 +341,28 @@ abstract sealed class PurgeBenchServer implements AutoCloseable {
         }
     }
 
-    private static final class Postgres extends PurgeBenchServer {
-        Postgres(PostgresCluster cluster) {
+    private static final class PostgresPurgeServer extends PurgeBenchServer {
+        PostgresPurgeServer(PostgresCluster cluster) {
             super("PostgreSQL", cluster.primary(), cluster);
         }
 
         @Override
-        String address() {
+        String databaseUrl() {
             return "postgresql://" + USER + "@127.0.0.1:" + port() + "/" + DATABASE;
         }
 
         @Override
-        String driverUrl() {
+        String jdbcUrl() {
             return "jdbc:postgresql://127.0.0.1:" + port() + "/" + DATABASE;
         }
 
         @Override
-        String dateType() {
+        String dateColumnType() {
             return "timestamp";
         }
 
         @Override
-        String date(String minutes) {
+        String timestampExpression(String minutes) {
             return "timestamp '2020-01-01' + " + minutes + " * interval '1 minute'";
         }
 
@@ -376,11 +379,11 @@ abstract sealed class PurgeBenchServer implements AutoCloseable {
         long rowsRead() throws SQLException {
             Eventually.eventually(
                     "other sessions have ended",
-                    CLEAN,
-                    () -> number("select count(*) from pg_stat_activity where datname = current_database()"
+                    CLEANUP_TIMEOUT,
+                    () -> queryLong("select count(*) from pg_stat_activity where datname = current_database()"
                                     + " and state <> 'idle in transaction'")
                             == 1);
-            return number("select (select sum(seq_tup_read) from pg_stat_user_tables)"
+            return queryLong("select (select sum(seq_tup_read) from pg_stat_user_tables)"
                     + " + (select sum(idx_tup_read) from pg_stat_user_indexes)");
         }
 
@@ -390,7 +393,7 @@ abstract sealed class PurgeBenchServer implements AutoCloseable {
         }
 
         @Override
-        String chunk(String table, String condition, int rows) {
+        String deleteChunkStatement(String table, String condition, int rows) {
             return "delete from " + table + " where id = any(array(select id from " + table + " where " + condition
                     + " order by created limit " + rows + "))";
         }
@@ -407,8 +410,9 @@ abstract sealed class PurgeBenchServer implements AutoCloseable {
 
         @Override
         LongSummaryStatistics transactionSizes() throws SQLException {
-            List<String> sizes = column("select sum(length(data)) from pg_logical_slot_get_changes('recorded', null,"
-                    + " null, 'skip-empty-xacts', 'on') group by xid::text");
+            List<String> sizes =
+                    queryColumn("select sum(length(data)) from pg_logical_slot_get_changes('recorded', null,"
+                            + " null, 'skip-empty-xacts', 'on') group by xid::text");
             execute("select pg_drop_replication_slot('recorded')");
             return sizes.stream().mapToLong(Long::parseLong).summaryStatistics();
         }

@@ -12,24 +12,24 @@ import java.util.List;
 final class PurgeProgressSampler implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofMillis(20);
 
-    private record ProgressSample(long nanos, long work) {}
+    private record ProgressSample(long nanos, long progress) {}
 
     private final PurgeBenchServer server;
-    private final List<ProgressSample> moments = new ArrayList<>();
-    private final Thread watching = Thread.ofVirtual().unstarted(this::watch);
+    private final List<ProgressSample> samples = new ArrayList<>();
+    private final Thread samplingThread = Thread.ofVirtual().unstarted(this::sampleUntilClosed);
 
     PurgeProgressSampler(PurgeBenchServer server) {
         this.server = server;
-        watching.start();
+        samplingThread.start();
     }
 
-    private void watch() {
+    private void sampleUntilClosed() {
         try (Connection connection = server.connect();
                 Statement statement = connection.createStatement()) {
             while (true) {
                 try (ResultSet row = statement.executeQuery(server.progressQuery())) {
                     row.next();
-                    add(new ProgressSample(
+                    addSample(new ProgressSample(
                             System.nanoTime(), row.getLong(row.getMetaData().getColumnCount())));
                 }
                 Thread.sleep(INTERVAL);
@@ -44,26 +44,26 @@ final class PurgeProgressSampler implements AutoCloseable {
         }
     }
 
-    private synchronized void add(ProgressSample moment) {
-        moments.add(moment);
+    private synchronized void addSample(ProgressSample sample) {
+        samples.add(sample);
     }
 
     /**
      * Returns how much the purge slowed down towards its end: the time for the last third of the rows divided by the
      * time for the second third. Returns 0 if the purge was too fast to be sampled.
      */
-    synchronized double slowdown() {
-        long firstThird = nanosAtFraction(1 / 3.0);
-        long secondThird = nanosAtFraction(2 / 3.0);
-        return secondThird == firstThird ? 0 : (double) (nanosAtFraction(1) - secondThird) / (secondThird - firstThird);
+    synchronized double slowdownFactor() {
+        long firstThird = nanosAtProgress(1 / 3.0);
+        long secondThird = nanosAtProgress(2 / 3.0);
+        return secondThird == firstThird ? 0 : (double) (nanosAtProgress(1) - secondThird) / (secondThird - firstThird);
     }
 
     /** Returns the {@code nanoTime} at which the given fraction of the purge was done. */
-    private long nanosAtFraction(double share) {
-        long first = moments.getFirst().work();
-        long wanted = first + (long) (share * (moments.getLast().work() - first));
-        return moments.stream()
-                .filter(moment -> moment.work() >= wanted)
+    private long nanosAtProgress(double share) {
+        long first = samples.getFirst().progress();
+        long wanted = first + (long) (share * (samples.getLast().progress() - first));
+        return samples.stream()
+                .filter(sample -> sample.progress() >= wanted)
                 .findFirst()
                 .orElseThrow()
                 .nanos();
@@ -71,6 +71,6 @@ final class PurgeProgressSampler implements AutoCloseable {
 
     @Override
     public void close() {
-        watching.interrupt();
+        samplingThread.interrupt();
     }
 }

@@ -37,23 +37,23 @@ final class SimulateBench extends Bench {
     void measure() throws InterruptedException {
         try (Simulation simulation = new Simulation(seed)) {
             long beganNanos = System.nanoTime();
-            Simulation.Failure failure =
+            Simulation.WrongAnswer failure =
                     simulation.run(histories.orElse(Long.MAX_VALUE - seed), Duration.ofMinutes(minutes));
             double seconds = (System.nanoTime() - beganNanos) / 1e9;
             out.printf(
                     Locale.ROOT,
                     "%,d histories from seed %d on, %.0f a second; %,d times a replica was too far behind, and writes were refused%n",
-                    simulation.histories(),
+                    simulation.completedRuns(),
                     seed,
-                    simulation.histories() / seconds,
-                    simulation.refusals());
+                    simulation.completedRuns() / seconds,
+                    simulation.correctRefusals());
             if (failure != null) {
                 out.println(failure.events());
-                throw new BrokenPromiseException(
+                throw new GuaranteeViolatedException(
                         failure.what() + "; repeat it with --histories 1 --seed " + failure.seed());
             }
             out.println("no check was answered wrongly; refused although all was well, by what had happened last:");
-            out.println(simulation.needlessRefusals());
+            out.println(simulation.describeNeedlessRefusals());
         }
     }
 }

@@ -1,7 +1,7 @@
 package dev.freno.bench;
 
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.LabConfig;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.TestClusterConfig;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -37,27 +37,30 @@ final class SoakBench extends Bench {
     void measure() throws IOException {
         List<String> addresses =
                 IntStream.rangeClosed(1, HOSTS).mapToObj(i -> "127.0.1." + i).toList();
-        LabConfig config = LabConfig.of(0).withExtraAddresses(addresses).with("max-connections", "" + 4 * HOSTS);
-        try (LabCluster lab = LabCluster.start(config)) {
+        TestClusterConfig config = TestClusterConfig.ofReplicas(0)
+                .withExtraAddresses(addresses)
+                .withSetting("max-connections", "" + 4 * HOSTS);
+        try (MariaDbCluster lab = MariaDbCluster.start(config)) {
             List<String> hosts = addresses.stream()
                     .map(address -> address + ":" + lab.primary().port())
                     .toList();
-            String stores = StoresJson.of(
+            String stores = StoresConfigJson.databaseTypeSection(
                     "MySQL",
                     lab.probeUser(),
-                    StoresJson.HEARTBEATS,
-                    List.of(StoresJson.store(StoresJson.NAME, "", hosts)));
-            try (GroupNode node = GroupNode.alone(serving, lab.directory().resolve("node"), stores)) {
-                node.awaitHttp200(StoresJson.CHECK);
+                    StoresConfigJson.HEARTBEAT_METRIC_KEYS,
+                    List.of(StoresConfigJson.storeSection(StoresConfigJson.DEFAULT_STORE, "", hosts)));
+            try (FrenoNodeProcess node = FrenoNodeProcess.startStandalone(
+                    serveCommandLine, lab.directory().resolve("node"), stores)) {
+                node.awaitHttp200(StoresConfigJson.CHECK_PATH);
                 long first = 0;
                 long last = 0;
                 for (long period = 1; period <= minutes / PERIOD.toMinutes(); period++) {
-                    Duration cpu = ProcessUsage.cpu(node.pid());
+                    Duration cpu = ProcessUsage.cpuTime(node.pid());
                     sendChecks(node);
-                    last = ProcessUsage.status(node.pid(), "VmRSS") / 1024;
+                    last = ProcessUsage.readProcStatusField(node.pid(), "VmRSS") / 1024;
                     first = period == 1 ? last : first;
                     double share =
-                            (double) ProcessUsage.cpu(node.pid()).minus(cpu).toMillis() / PERIOD.toMillis();
+                            (double) ProcessUsage.cpuTime(node.pid()).minus(cpu).toMillis() / PERIOD.toMillis();
                     out.printf(
                             Locale.ROOT,
                             "after %d min: resident %d MiB, CPU %.1f %% of one core%n",
@@ -66,20 +69,22 @@ final class SoakBench extends Bench {
                             100 * share);
                 }
                 if (last > BOUND * first) {
-                    throw new BrokenPromiseException("memory has grown from " + first + " to " + last + " MiB");
+                    throw new GuaranteeViolatedException("memory has grown from " + first + " to " + last + " MiB");
                 }
             }
         }
     }
 
-    private static void sendChecks(GroupNode node) throws IOException {
+    private static void sendChecks(FrenoNodeProcess node) throws IOException {
         long end = System.nanoTime() + PERIOD.toNanos();
         long next = System.nanoTime();
         for (int check = 0; next < end; ) {
-            try (NodeClient connection = new NodeClient(node.http(), PERIOD)) {
+            try (SimpleHttpClient connection = new SimpleHttpClient(node.httpAddress(), PERIOD)) {
                 for (int i = 0; i < CHECKS_PER_CONNECTION; i++) {
-                    connection.send("GET", "/check/app-%06d/mysql/%s".formatted(check++ % APPS, StoresJson.NAME));
-                    var _ = connection.receive();
+                    connection.sendRequest(
+                            "GET",
+                            "/check/app-%06d/mysql/%s".formatted(check++ % APPS, StoresConfigJson.DEFAULT_STORE));
+                    var _ = connection.receiveResponse();
                     next += INTERVAL_NANOS;
                     LockSupport.parkNanos(next - System.nanoTime());
                 }

@@ -1,8 +1,8 @@
 package dev.freno.demo;
 
 import dev.freno.bench.Bench;
-import dev.freno.bench.GroupNode;
-import dev.freno.bench.StoresJson;
+import dev.freno.bench.FrenoNodeProcess;
+import dev.freno.bench.StoresConfigJson;
 import dev.freno.cli.change.Change;
 import dev.freno.cli.change.ChangeRun;
 import dev.freno.cli.terminal.Colour;
@@ -11,7 +11,7 @@ import dev.freno.client.Freno;
 import dev.freno.client.change.plan.Task;
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.FreePorts;
-import dev.freno.lab.LabServer;
+import dev.freno.lab.MariaDbTestServer;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.sql.Connection;
@@ -28,7 +28,7 @@ final class Demo {
     static final double THRESHOLD = 0.5;
     static final String APP = "bulk-job";
 
-    private static final long WELL_NANOS = 45_000_000_000L;
+    private static final long HEALTHY_NANOS = 45_000_000_000L;
     private static final long STALLED_NANOS = 8_000_000_000L;
 
     private final Terminal terminal;
@@ -45,33 +45,33 @@ final class Demo {
      */
     void run(boolean postgresql, int wantedPort, boolean keep) throws IOException, SQLException, InterruptedException {
         try (DemoScenario scenario = postgresql ? PostgresScenario.open(terminal) : MariaDbScenario.open(terminal);
-                GroupNode node = GroupNode.alone(
-                        Bench.serveCommand(),
-                        isPortFree(wantedPort) ? wantedPort : FreePorts.next(),
+                FrenoNodeProcess node = FrenoNodeProcess.startStandalone(
+                        Bench.serveCommandLine(),
+                        isPortFree(wantedPort) ? wantedPort : FreePorts.allocate(),
                         scenario.lab.directory().resolve("freno"),
-                        StoresJson.of(
+                        StoresConfigJson.databaseTypeSection(
                                 scenario.kind,
                                 scenario.lab.probeUser(),
                                 "\"ThrottleThreshold\": " + THRESHOLD + ", ",
-                                List.of(StoresJson.store(
-                                        "demo", "", StoresJson.addresses(scenario.monitoredServers())))))) {
-            node.awaitHttp200("/check/demo/" + scenario.store());
+                                List.of(StoresConfigJson.storeSection(
+                                        "demo", "", StoresConfigJson.addresses(scenario.monitoredServers())))))) {
+            node.awaitHttp200("/check/demo/" + scenario.storeName());
             // Warm up /explain, because the first request takes longer than one frame of the live chart.
-            node.awaitHttp200("/explain/demo/" + scenario.store());
+            node.awaitHttp200("/explain/demo/" + scenario.storeName());
             String url = node.url();
             Freno freno = Freno.at(url);
-            scenario.describeThresholds().forEach(terminal::say);
-            terminal.say("Watch it in a browser: " + url + "/");
+            scenario.describeThresholds().forEach(terminal::printLine);
+            terminal.printLine("Watch it in a browser: " + url + "/");
             printTitle("1. The job asks nobody, and works as fast as it can.");
-            JobRun.Result without =
-                    new JobRun(scenario, freno, new RunView(terminal, scenario, node, null), false).run();
+            DemoJobRun.Result without =
+                    new DemoJobRun(scenario, freno, new DemoProgressView(terminal, scenario, node, null), false).run();
             printResult(without, scenario);
             printTitle(String.format(
                     Locale.ROOT,
                     "2. The job asks freno before every %,d rows, and waits when it is told to.",
                     scenario.chunk));
-            RunView view = new RunView(terminal, scenario, node, without.lags());
-            JobRun.Result asking = new JobRun(scenario, freno, view, true).run();
+            DemoProgressView view = new DemoProgressView(terminal, scenario, node, without.lags());
+            DemoJobRun.Result asking = new DemoJobRun(scenario, freno, view, true).run();
             printResult(asking, scenario);
             printTitle("How far a " + scenario.replica + " was behind");
             view.printComparison(List.of(without, asking));
@@ -88,17 +88,18 @@ final class Demo {
     private void demonstratePurge(DemoScenario scenario) throws IOException {
         Task.Delete work = scenario.purgeTask();
         printTitle("And a job as one command. It finds the replicas and watches them itself:");
-        terminal.say("$ freno change --database " + scenario.database() + " \\");
-        terminal.say("    --delete-from " + work.table() + " --where '" + work.where() + "'");
+        terminal.printLine("$ freno change --database " + scenario.databaseUrl() + " \\");
+        terminal.printLine("    --delete-from " + work.table() + " --where '" + work.where() + "'");
         Duration limit = Duration.ofMillis((long) (THRESHOLD * 1e3));
-        Change.Guard guard = new Change.Guard(null, "", APP, limit, List.of(), false, List.of(), null);
-        Change.Pace pace = new Change.Pace(Duration.ofMillis(50), limit, null, false, false);
+        Change.ThrottleOptions guard =
+                new Change.ThrottleOptions(null, "", APP, limit, List.of(), false, List.of(), null);
+        Change.TimingOptions pace = new Change.TimingOptions(Duration.ofMillis(50), limit, null, false, false);
         new ChangeRun(
                         new Change(work, "", guard, pace),
-                        scenario.database(),
+                        scenario.databaseUrl(),
                         Duration.ZERO,
                         false,
-                        ChangeRun.Output.to(terminal))
+                        ChangeRun.OutputSettings.toTerminal(terminal))
                 .run();
     }
 
@@ -111,32 +112,33 @@ final class Demo {
     }
 
     private void printTitle(String text) {
-        terminal.say("");
-        terminal.say(terminal.paint(Colour.BOLD, text));
+        terminal.printLine("");
+        terminal.printLine(terminal.colourize(Colour.BOLD, text));
     }
 
-    private void printResult(JobRun.Result result, DemoScenario scenario) {
-        terminal.say(String.format(
+    private void printResult(DemoJobRun.Result result, DemoScenario scenario) {
+        terminal.printLine(String.format(
                 Locale.ROOT,
                 "   Done after %.1f s. A %s was up to %.1f s behind.",
                 result.time(),
                 scenario.replica,
-                result.lags().worst()));
-        result.rest().stream().skip(1).forEach(line -> terminal.say("   " + line));
+                result.lags().maxLag()));
+        result.rest().stream().skip(1).forEach(line -> terminal.printLine("   " + line));
     }
 
-    private void printTable(List<JobRun.Result> results, int rows) {
-        terminal.say("");
-        terminal.say(String.format("%-16s %9s %10s %12s %10s", "the job ran", "rows", "time", "worst lag", "waited")
-                + (results.getFirst().rest().isEmpty() ? "" : "  the reader"));
-        for (JobRun.Result result : results) {
-            terminal.say(String.format(
+    private void printTable(List<DemoJobRun.Result> results, int rows) {
+        terminal.printLine("");
+        terminal.printLine(
+                String.format("%-16s %9s %10s %12s %10s", "the job ran", "rows", "time", "worst lag", "waited")
+                        + (results.getFirst().rest().isEmpty() ? "" : "  the reader"));
+        for (DemoJobRun.Result result : results) {
+            terminal.printLine(String.format(
                             Locale.ROOT,
                             "%-16s %,9d %8.2f s %10.2f s %9.0f%%  %s",
                             result.name(),
                             rows,
                             result.time(),
-                            result.lags().worst(),
+                            result.lags().maxLag(),
                             100 * result.waited() / result.time(),
                             result.rest().isEmpty() ? "" : result.rest().getFirst())
                     .stripTrailing());
@@ -144,7 +146,7 @@ final class Demo {
     }
 
     /** Prints commands that the user can try against the running freno node. */
-    private void printCommandsToTry(String url, DemoScenario scenario, GroupNode node) {
+    private void printCommandsToTry(String url, DemoScenario scenario, FrenoNodeProcess node) {
         String freno = "  " + System.getProperty("freno.command", "freno");
         DatabaseServer first = scenario.lab.replica(0);
         List.of(
@@ -155,15 +157,15 @@ final class Demo {
                         "Or try, in another terminal:",
                         "  export FRENO_URL=" + url,
                         freno + " watch",
-                        freno + " explain --app my-job --store " + scenario.store(),
+                        freno + " explain --app my-job --store " + scenario.storeName(),
                         freno + " throttle my-job --for 5m --ratio 0.5",
                         freno + " skip-host " + first.address(),
-                        "  curl -i " + url + "/check/my-job/" + scenario.store(),
-                        "The configuration is " + node.config())
-                .forEach(terminal::say);
+                        "  curl -i " + url + "/check/my-job/" + scenario.storeName(),
+                        "The configuration is " + node.configFile())
+                .forEach(terminal::printLine);
         // Only for MariaDB: PostgreSQL has a process per connection, so one SIGSTOP would not freeze the server.
-        if (first instanceof LabServer) {
-            terminal.say("To freeze " + scenario.replica + " 1: kill -STOP " + first.pid() + "; then kill -CONT "
+        if (first instanceof MariaDbTestServer) {
+            terminal.printLine("To freeze " + scenario.replica + " 1: kill -STOP " + first.pid() + "; then kill -CONT "
                     + first.pid());
         }
     }
@@ -178,14 +180,14 @@ final class Demo {
                 Statement statement = connection.createStatement()) {
             for (long begin = System.nanoTime(); ; Thread.sleep(250)) {
                 for (String app : List.of("archiver", "backfill:users")) {
-                    if (freno.isWritable(app, scenario.store())) {
+                    if (freno.isWritable(app, scenario.storeName())) {
                         statement.executeUpdate(scenario.insertRowStatement());
                     }
                 }
-                if ((System.nanoTime() - begin) % (WELL_NANOS + STALLED_NANOS) > WELL_NANOS) {
-                    scenario.link.back().hang();
+                if ((System.nanoTime() - begin) % (HEALTHY_NANOS + STALLED_NANOS) > HEALTHY_NANOS) {
+                    scenario.link.serverToClient().blockTraffic();
                 } else {
-                    scenario.link.heal();
+                    scenario.link.clearFaults();
                 }
             }
         }

@@ -37,8 +37,8 @@ public final class DemoCommand implements ExtraCommand {
 
     @Override
     public Integer call() throws IOException, SQLException, InterruptedException {
-        LogLevels.quiet();
-        try (Terminal terminal = Terminal.standard(plain, System.getenv())) {
+        LogLevels.logErrorsOnly();
+        try (Terminal terminal = Terminal.forStandardOutput(plain, System.getenv())) {
             new Demo(terminal).run(postgresql, port, keep);
         }
         return 0;

@@ -50,7 +50,7 @@ abstract class DemoScenario implements AutoCloseable {
 
     DemoScenario(DatabaseCluster<?> lab, String kind, String replica, int rows, int chunk, double pace) {
         this.lab = lab;
-        this.link = FaultProxy.to(lab.primary().port());
+        this.link = FaultProxy.startForPort(lab.primary().port());
         this.kind = kind;
         this.replica = replica;
         this.rows = rows;
@@ -58,15 +58,15 @@ abstract class DemoScenario implements AutoCloseable {
         this.pace = pace;
     }
 
-    final String store() {
+    final String storeName() {
         return kind.toLowerCase(Locale.ROOT) + "/demo";
     }
 
-    final DatabaseUrl database(String schema) {
+    final DatabaseUrl databaseUrl(String schema) {
         return DatabaseUrl.parse(
                         kind.toLowerCase(Locale.ROOT) + "://" + lab.primary().address() + "/" + schema)
-                .with("user", lab.rootUser().name())
-                .with("password", lab.rootUser().password());
+                .withSetting("user", lab.rootUser().name())
+                .withSetting("password", lab.rootUser().password());
     }
 
     /** Returns the database servers to list as hosts in freno's configuration. */
@@ -84,11 +84,12 @@ abstract class DemoScenario implements AutoCloseable {
 
     /** Returns the faults to inject into each run. The first fault must be the slow replication link. */
     List<ScheduledFault> scheduledFaults() {
-        return List.of(slowLink(10));
+        return List.of(slowLinkFault(10));
     }
 
-    final ScheduledFault slowLink(double until) {
-        return new ScheduledFault(replica + " 2 is slow", SLOW_FROM, until, this::limitLinkBandwidth, link::heal);
+    final ScheduledFault slowLinkFault(double until) {
+        return new ScheduledFault(
+                replica + " 2 is slow", SLOW_FROM, until, this::limitLinkBandwidth, link::clearFaults);
     }
 
     /**
@@ -101,7 +102,7 @@ abstract class DemoScenario implements AutoCloseable {
             linkSpeed = (long) (perSecond * SLOW_SHARE) + 1;
             onWriteRateMeasured(perSecond);
         }
-        link.back().limit(linkSpeed);
+        link.serverToClient().limitBandwidth(linkSpeed);
     }
 
     /** Called once, during the first run, with the job's measured write rate in bytes per second. */
@@ -114,7 +115,7 @@ abstract class DemoScenario implements AutoCloseable {
     abstract String chunkStatement(int done);
 
     /** Returns the URL of the database that holds the job's tables, for {@code freno change}. */
-    abstract DatabaseUrl database();
+    abstract DatabaseUrl databaseUrl();
 
     /** Returns the task for {@code freno change} that deletes half of the rows that remain after the two runs. */
     abstract Task.Delete purgeTask();

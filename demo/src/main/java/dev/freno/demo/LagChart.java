@@ -50,9 +50,9 @@ final class LagChart {
 
     /** Returns the text lines that plot the lag of one run, top line first, without the time axis. */
     List<String> plot(LagSeries lags) {
-        double[] heights = lags.highest(columns, span);
+        double[] heights = lags.maxLagPerBucket(columns, span);
         return IntStream.iterate(rows - 1, row -> row >= 0, row -> row - 1)
-                .mapToObj(row -> (label(row) + row(row, heights)).stripTrailing())
+                .mapToObj(row -> (axisLabel(row) + renderRow(row, heights)).stripTrailing())
                 .toList();
     }
 
@@ -60,30 +60,30 @@ final class LagChart {
         return (int) (threshold / top * rows);
     }
 
-    private String label(int row) {
+    private String axisLabel(int row) {
         if (row == thresholdRow()) {
             return painter.apply(Colour.YELLOW, String.format(Locale.ROOT, "%5.1f s ", threshold));
         }
         return row == rows - 1 ? String.format(Locale.ROOT, "%5.0f s ", top) : " ".repeat(MARGIN);
     }
 
-    private String row(int row, double[] heights) {
+    private String renderRow(int row, double[] heights) {
         StringBuilder line = new StringBuilder();
         StringBuilder run = new StringBuilder();
         boolean over = false;
         for (double height : heights) {
             int eighths = height <= threshold ? 0 : (int) Math.round((height / top * rows - row) * 8);
             if (over != eighths > 0) {
-                line.append(painted(over, run));
+                line.append(colourize(over, run));
                 run.setLength(0);
                 over = !over;
             }
             run.append(over ? EIGHTHS.charAt(Math.min(8, eighths)) : row == thresholdRow() ? '╌' : ' ');
         }
-        return line.append(painted(over, run)).toString();
+        return line.append(colourize(over, run)).toString();
     }
 
-    private String painted(boolean over, StringBuilder run) {
+    private String colourize(boolean over, StringBuilder run) {
         String text = run.toString();
         return text.isBlank() ? text : painter.apply(over ? Colour.RED : Colour.YELLOW, text);
     }
@@ -96,24 +96,25 @@ final class LagChart {
                 .orElse(TICK_SECONDS.getLast());
         StringBuilder axis = new StringBuilder("─".repeat(columns));
         StringBuilder labels = new StringBuilder();
-        for (int second = 0; column(second) < columns; second += every) {
-            axis.setCharAt(column(second), '┴');
+        for (int second = 0; columnAtSecond(second) < columns; second += every) {
+            axis.setCharAt(columnAtSecond(second), '┴');
             String label = second + " s";
-            if (column(second) + label.length() <= columns) {
-                labels.append(" ".repeat(column(second) - labels.length())).append(label);
+            if (columnAtSecond(second) + label.length() <= columns) {
+                labels.append(" ".repeat(columnAtSecond(second) - labels.length()))
+                        .append(label);
             }
         }
         return List.of(" ".repeat(MARGIN) + axis, " ".repeat(MARGIN) + labels);
     }
 
-    private int column(double second) {
+    private int columnAtSecond(double second) {
         return (int) (second / span * columns);
     }
 
     /** Returns a labelled bracket that marks a time interval, to be printed below the time axis. */
     String intervalBracket(double from, double until, String text) {
-        int begin = column(from);
-        int length = Math.min(columns, column(until)) - begin;
+        int begin = columnAtSecond(from);
+        int length = Math.min(columns, columnAtSecond(until)) - begin;
         int spare = length - text.length() - 4;
         String line =
                 spare < 0 ? text : "├" + "─".repeat(spare / 2) + " " + text + " " + "─".repeat(spare - spare / 2) + "┤";

@@ -12,11 +12,11 @@ record LagSeries(List<Point> points) {
     }
 
     /** Returns the time of the latest lag measurement, in seconds since the start of the run. */
-    double end() {
+    double lastMeasurementTime() {
         return points.isEmpty() ? 0 : points.getLast().at();
     }
 
-    double worst() {
+    double maxLag() {
         return points.stream().mapToDouble(Point::lag).max().orElse(0);
     }
 
@@ -24,7 +24,7 @@ record LagSeries(List<Point> points) {
      * Divides a time span into equal buckets, and returns the highest lag in each bucket. A bucket without a
      * measurement repeats the previous bucket; buckets after the last measurement are 0.
      */
-    double[] highest(int parts, double span) {
+    double[] maxLagPerBucket(int parts, double span) {
         double[] highest = new double[parts];
         for (Point point : points) {
             int index = (int) (point.at() / span * parts);
@@ -32,7 +32,7 @@ record LagSeries(List<Point> points) {
                 highest[index] = Math.max(highest[index], point.lag());
             }
         }
-        for (int i = 1; i < parts && i * span / parts <= end(); i++) {
+        for (int i = 1; i < parts && i * span / parts <= lastMeasurementTime(); i++) {
             highest[i] = highest[i] == 0 ? highest[i - 1] : highest[i];
         }
         return highest;

@@ -3,30 +3,30 @@ package dev.freno.demo;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.terminal.Terminal;
 import dev.freno.client.change.plan.Task;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.LabConfig;
-import dev.freno.lab.TrueLag;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.TestClusterConfig;
+import dev.freno.lab.TrueLagMonitor;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 
 /** The demo on MariaDB: a bulk job executes many small INSERTs while one replica is slow. */
 final class MariaDbScenario extends DemoScenario {
-    private final LabCluster servers;
-    private final TrueLag truth;
+    private final MariaDbCluster servers;
+    private final TrueLagMonitor truth;
 
-    private MariaDbScenario(LabCluster servers) {
+    private MariaDbScenario(MariaDbCluster servers) {
         super(servers, "MySQL", "replica", 130_000, 100, 0.008);
         this.servers = servers;
-        servers.redirectReplica(SLOW, link.port());
+        servers.changeReplicationSource(SLOW, link.port());
         servers.primary().execute("create database demo");
-        truth = new TrueLag(servers, Duration.ofMillis(50));
+        truth = new TrueLagMonitor(servers, Duration.ofMillis(50));
     }
 
     static MariaDbScenario open(Terminal terminal) {
-        terminal.say("A job writes 130,000 rows into a database, while one of its replicas is slow.");
-        terminal.say("Starting a MariaDB primary with two replicas, and freno, on this machine …");
-        return new MariaDbScenario(LabCluster.start(LabConfig.of(2)));
+        terminal.printLine("A job writes 130,000 rows into a database, while one of its replicas is slow.");
+        terminal.printLine("Starting a MariaDB primary with two replicas, and freno, on this machine …");
+        return new MariaDbScenario(MariaDbCluster.start(TestClusterConfig.ofReplicas(2)));
     }
 
     @Override
@@ -58,8 +58,8 @@ final class MariaDbScenario extends DemoScenario {
     }
 
     @Override
-    DatabaseUrl database() {
-        return database("demo");
+    DatabaseUrl databaseUrl() {
+        return databaseUrl("demo");
     }
 
     @Override
@@ -75,7 +75,7 @@ final class MariaDbScenario extends DemoScenario {
     @Override
     List<Double> measureLags() {
         return servers.replicas().stream()
-                .map(replica -> truth.now(replica).toNanos() / 1e9)
+                .map(replica -> truth.currentLag(replica).toNanos() / 1e9)
                 .toList();
     }
 

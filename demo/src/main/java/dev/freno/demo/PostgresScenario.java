@@ -4,12 +4,12 @@ import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.terminal.Terminal;
 import dev.freno.client.change.plan.Task;
 import dev.freno.lab.Eventually;
-import dev.freno.lab.LabConfig;
 import dev.freno.lab.LabException;
+import dev.freno.lab.LogicalSlotConsumer;
 import dev.freno.lab.PostgresCluster;
-import dev.freno.lab.PostgresReader;
+import dev.freno.lab.PostgresReplicationMonitor;
 import dev.freno.lab.PostgresServer;
-import dev.freno.lab.PostgresWatch;
+import dev.freno.lab.TestClusterConfig;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -32,10 +32,10 @@ final class PostgresScenario extends DemoScenario {
     private static final int ROOM_SECONDS = 4;
 
     private final PostgresCluster servers;
-    private final PostgresWatch watch;
-    private PostgresWatch.State state;
+    private final PostgresReplicationMonitor watch;
+    private PostgresReplicationMonitor.ReplicationState state;
     private int runs;
-    private @Nullable PostgresReader reader;
+    private @Nullable LogicalSlotConsumer reader;
 
     /** PostgreSQL's error message when the slot's consumer reconnected; empty if the consumer could resume. */
     private String error = "";
@@ -48,31 +48,31 @@ final class PostgresScenario extends DemoScenario {
                         "CREATE TABLE events (id int PRIMARY KEY, payload text)",
                         "INSERT INTO events SELECT n, repeat('x', 100) FROM generate_series(1, " + 5 * rows / 2
                                 + ") n");
-        servers.standby(SLOW).follow(link.port());
+        servers.standby(SLOW).replicateFrom(link.port());
         servers.checkpoint();
-        Thread.ofPlatform().daemon().name("checkpoints").start(this::checkpoint);
-        watch = new PostgresWatch(servers);
-        state = watch.now();
+        Thread.ofPlatform().daemon().name("checkpoints").start(this::runCheckpointsForever);
+        watch = new PostgresReplicationMonitor(servers);
+        state = watch.measure();
     }
 
     static PostgresScenario open(Terminal terminal) throws SQLException {
-        terminal.say("A job deletes 340,000 rows from PostgreSQL. Meanwhile a standby is slow, and");
-        terminal.say("then the reader of changes, which feeds Kafka or a search index, is away.");
-        terminal.say("PostgreSQL keeps its log for that reader, but only up to a limit.");
-        terminal.say("Starting a primary with two standbys, and freno, on this machine …");
+        terminal.printLine("A job deletes 340,000 rows from PostgreSQL. Meanwhile a standby is slow, and");
+        terminal.printLine("then the reader of changes, which feeds Kafka or a search index, is away.");
+        terminal.printLine("PostgreSQL keeps its log for that reader, but only up to a limit.");
+        terminal.printLine("Starting a primary with two standbys, and freno, on this machine …");
         // Small WAL segments let the replication slot exceed max_slot_wal_keep_size within seconds.
-        return new PostgresScenario(PostgresCluster.start(LabConfig.of(2)
-                .with("wal_segment_size", "1")
-                .with("max_wal_size", "1GB")
-                .with("wal_keep_size", "1GB")
-                .with("autovacuum", "off")));
+        return new PostgresScenario(PostgresCluster.start(TestClusterConfig.ofReplicas(2)
+                .withSetting("wal_segment_size", "1")
+                .withSetting("max_wal_size", "1GB")
+                .withSetting("wal_keep_size", "1GB")
+                .withSetting("autovacuum", "off")));
     }
 
     /**
      * Executes CHECKPOINT twice a second until the server stops. The small demo database thereby imitates, within
      * seconds, a large database that has a checkpoint every few minutes.
      */
-    private void checkpoint() {
+    private void runCheckpointsForever() {
         try (Connection connection = servers.primary().connect();
                 Statement statement = connection.createStatement()) {
             while (true) {
@@ -101,16 +101,16 @@ final class PostgresScenario extends DemoScenario {
     void beginRun() throws SQLException {
         runs++;
         error = "";
-        PostgresReader.slot(servers.primary(), SLOT);
+        LogicalSlotConsumer.createSlot(servers.primary(), SLOT);
         connectSlotConsumer();
-        state = watch.now();
+        state = watch.measure();
         super.beginRun();
     }
 
     @Override
     List<ScheduledFault> scheduledFaults() {
         return List.of(
-                slowLink(6),
+                slowLinkFault(6),
                 new ScheduledFault(
                         "the reader is away", 7, 14, this::disconnectSlotConsumer, this::connectSlotConsumer));
     }
@@ -118,19 +118,19 @@ final class PostgresScenario extends DemoScenario {
     @Override
     void onWriteRateMeasured(double perSecond) {
         String room = Math.max(8, (int) (perSecond * ROOM_SECONDS / MEGABYTE)) + "MB";
-        servers.primary().set("max_slot_wal_keep_size", room);
+        servers.primary().alterSystemSetting("max_slot_wal_keep_size", room);
         // Standby 2 is slow, so the primary must retain WAL for that standby too.
-        servers.primary().set("wal_keep_size", room);
+        servers.primary().alterSystemSetting("wal_keep_size", room);
     }
 
     @Override
     long logBytesWritten() {
-        return state.written();
+        return state.writtenWalBytes();
     }
 
     private void connectSlotConsumer() {
         try {
-            reader = PostgresReader.start(servers.primary(), servers.rootUser(), SLOT);
+            reader = LogicalSlotConsumer.start(servers.primary(), servers.rootUser(), SLOT);
         } catch (LabException e) {
             error = String.valueOf(
                     e.getCause() == null ? e.getMessage() : e.getCause().getMessage());
@@ -151,8 +151,8 @@ final class PostgresScenario extends DemoScenario {
     }
 
     @Override
-    DatabaseUrl database() {
-        return database("postgres");
+    DatabaseUrl databaseUrl() {
+        return databaseUrl("postgres");
     }
 
     @Override
@@ -167,16 +167,18 @@ final class PostgresScenario extends DemoScenario {
 
     @Override
     List<Double> measureLags() throws SQLException {
-        state = watch.now();
+        state = watch.measure();
         return state.lags().stream().map(lag -> lag.toNanos() / 1e9).toList();
     }
 
     @Override
     List<StatusLine> statusLines() {
-        String limit = state.room() == 0 ? "" : " of " + Math.round((state.kept() + state.room()) / MEGABYTE);
-        String kept = Math.round(state.kept() / MEGABYTE) + limit + " MB";
+        String limit = state.safeWalSize() == 0
+                ? ""
+                : " of " + Math.round((state.retainedWalBytes() + state.safeWalSize()) / MEGABYTE);
+        String kept = Math.round(state.retainedWalBytes() / MEGABYTE) + limit + " MB";
         return List.of(new StatusLine(
-                "unread", !state.lost(), state.lost() ? "LOST" : kept + (reader == null ? ", away" : "")));
+                "unread", !state.isSlotLost(), state.isSlotLost() ? "LOST" : kept + (reader == null ? ", away" : "")));
     }
 
     @Override
@@ -184,7 +186,8 @@ final class PostgresScenario extends DemoScenario {
         disconnectSlotConsumer();
         // Retry, because the slot stays active for a moment after its consumer has disconnected.
         Eventually.eventually(
-                Eventually.LIMIT, () -> servers.primary().execute("SELECT pg_drop_replication_slot('" + SLOT + "')"));
+                Eventually.DEFAULT_TIMEOUT,
+                () -> servers.primary().execute("SELECT pg_drop_replication_slot('" + SLOT + "')"));
         if (error.isEmpty()) {
             return List.of("missed nothing", "The reader of changes came back, and went on where it had been.");
         }

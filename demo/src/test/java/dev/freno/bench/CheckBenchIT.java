@@ -17,8 +17,8 @@ class CheckBenchIT {
     void check_besideAnother_printsATableInWhichAllIsAnswered() throws Exception {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         CheckBench bench = new CheckBench();
-        bench.serving = BuiltFreno.serveCommand();
-        bench.beside = Optional.of(String.join(" ", bench.serving));
+        bench.serveCommandLine = BuiltFreno.serveCommand();
+        bench.beside = Optional.of(String.join(" ", bench.serveCommandLine));
         bench.rounds = 1;
         bench.seconds = 0;
         bench.out = new PrintStream(out, true, StandardCharsets.UTF_8);

@@ -17,7 +17,7 @@ class DeleteBenchIT {
     void delete_withACommandThatLeavesRows_measuresOursAndNamesIt() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         DeleteBench bench = new DeleteBench();
-        bench.serving = BuiltFreno.serveCommand();
+        bench.serveCommandLine = BuiltFreno.serveCommand();
         bench.rounds = 1;
         bench.rows = 3_000;
         bench.tools = List.of("NO=1 /bin/true $FRENO_URL");

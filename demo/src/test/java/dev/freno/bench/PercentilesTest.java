@@ -10,10 +10,10 @@ final class PercentilesTest {
     @Test
     void at_isTheSmallestValueThatCoversTheShare() {
         Percentiles four = new Percentiles(List.of(4.0, 1.0, 3.0, 2.0));
-        assertThat(four.at(0.5)).isEqualTo(2.0);
-        assertThat(four.at(0.51)).isEqualTo(3.0);
-        assertThat(four.at(1)).isEqualTo(4.0);
-        assertThat(four.at(0)).isEqualTo(1.0);
+        assertThat(four.percentile(0.5)).isEqualTo(2.0);
+        assertThat(four.percentile(0.51)).isEqualTo(3.0);
+        assertThat(four.percentile(1)).isEqualTo(4.0);
+        assertThat(four.percentile(0)).isEqualTo(1.0);
     }
 
     @Test

@@ -10,12 +10,12 @@ final class ProcessUsageTest {
 
     @Test
     void ofThisProcess_isThatOfAJvm() throws IOException {
-        assertThat(ProcessUsage.cpu(OWN)).isPositive();
-        assertThat(ProcessUsage.status(OWN, "VmRSS")).isGreaterThan(1_000);
+        assertThat(ProcessUsage.cpuTime(OWN)).isPositive();
+        assertThat(ProcessUsage.readProcStatusField(OWN, "VmRSS")).isGreaterThan(1_000);
     }
 
     @Test
     void cpuOfOthers_onARunningSystem_isPositive() throws IOException {
-        assertThat(ProcessUsage.cpuOfOthers()).isPositive();
+        assertThat(ProcessUsage.cpuTimeOfOtherProcesses()).isPositive();
     }
 }

@@ -23,8 +23,8 @@ final class DemoOutput {
     /** Runs it with these options, and its log in a directory. */
     static String of(Path directory, String... options) throws Exception {
         Path log = directory.resolve("log");
-        List<String> command =
-                new ArrayList<>(BuiltFreno.command("demo", "--plain", "--port", Integer.toString(FreePorts.next())));
+        List<String> command = new ArrayList<>(
+                BuiltFreno.command("demo", "--plain", "--port", Integer.toString(FreePorts.allocate())));
         command.addAll(List.of(options));
         Process demo = new ProcessBuilder(command)
                 .redirectErrorStream(true)

@@ -6,8 +6,8 @@ import dev.freno.client.Freno;
 import dev.freno.client.Throttler;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FaultProxy;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.SharedTestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,16 +29,17 @@ class ClientIT {
     @TempDir
     private static Path directory;
 
-    private static LabCluster lab;
+    private static MariaDbCluster lab;
     private static List<RealNode> group;
     private static List<FaultProxy> proxies;
     private static Throttler throttler;
 
     @BeforeAll
     static void start() {
-        lab = SharedLab.reset();
+        lab = SharedTestCluster.reset();
         group = RealNode.group(lab, directory, 3);
-        proxies = group.stream().map(node -> FaultProxy.to(node.port())).toList();
+        proxies =
+                group.stream().map(node -> FaultProxy.startForPort(node.port())).toList();
         throttler = Freno.at(proxies.stream()
                         .map(proxy -> "http://127.0.0.1:" + proxy.port())
                         .toArray(String[]::new))
@@ -47,14 +48,14 @@ class ClientIT {
 
     @BeforeEach
     void heal() {
-        proxies.forEach(FaultProxy::heal);
-        lab = SharedLab.reset();
+        proxies.forEach(FaultProxy::clearFaults);
+        lab = SharedTestCluster.reset();
         assertThat(throttler.permission(Duration.ZERO)).succeedsWithin(SOON);
     }
 
     @AfterAll
     static void stop() {
-        SharedLab.reset();
+        SharedTestCluster.reset();
         proxies.forEach(FaultProxy::close);
         group.forEach(RealNode::close);
     }
@@ -75,18 +76,18 @@ class ClientIT {
     void permission_whateverTheNetworkDoes_comesWhenTheStoreIsFineAndNotBefore() {
         CompletableFuture<Void> permission = held();
         List<Runnable> troubles = List.of(
-                () -> proxies.get(0).cut(),
-                () -> proxies.get(1).hang(),
-                () -> proxies.get(2).reset(),
-                () -> proxies.get(2).back().delay(Duration.ofMillis(500)),
-                () -> proxies.get(2).cut(),
-                () -> proxies.forEach(FaultProxy::heal));
+                () -> proxies.get(0).closeAndRefuseConnections(),
+                () -> proxies.get(1).blockTraffic(),
+                () -> proxies.get(2).resetConnections(),
+                () -> proxies.get(2).serverToClient().setLatency(Duration.ofMillis(500)),
+                () -> proxies.get(2).closeAndRefuseConnections(),
+                () -> proxies.forEach(FaultProxy::clearFaults));
         for (Runnable trouble : troubles) {
             trouble.run();
             assertThat(permission).failsWithin(Duration.ofMillis(700));
         }
 
-        lab.heal(0);
+        lab.repairReplica(0);
 
         assertThat(permission).succeedsWithin(SOON);
     }
@@ -97,7 +98,7 @@ class ClientIT {
 
         leader().close();
         assertThat(permission).isNotDone();
-        lab.heal(0);
+        lab.repairReplica(0);
 
         assertThat(permission).succeedsWithin(SOON);
     }

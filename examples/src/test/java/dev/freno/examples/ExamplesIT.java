@@ -2,14 +2,14 @@ package dev.freno.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.freno.lab.DatabaseAccount;
 import dev.freno.lab.Eventually;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.LabConfig;
-import dev.freno.lab.LabServer;
-import dev.freno.lab.LabUser;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.MariaDbTestServer;
 import dev.freno.lab.PostgresCluster;
 import dev.freno.lab.PostgresServer;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.SharedTestCluster;
+import dev.freno.lab.TestClusterConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,13 +37,13 @@ class ExamplesIT {
     @TempDir
     private static Path directory;
 
-    private static LabCluster lab;
-    private static LabServer database;
+    private static MariaDbCluster lab;
+    private static MariaDbTestServer database;
     private static RealNode node;
 
     @BeforeAll
     static void start() {
-        lab = SharedLab.reset();
+        lab = SharedTestCluster.reset();
         database = lab.primary();
         node = RealNode.start(lab, directory);
     }
@@ -51,7 +51,7 @@ class ExamplesIT {
     @AfterAll
     static void stop() {
         node.close();
-        SharedLab.reset();
+        SharedTestCluster.reset();
         database.execute("DROP DATABASE IF EXISTS shop");
     }
 
@@ -71,10 +71,10 @@ class ExamplesIT {
     /** Runs a program to its end, having held it back first, and returns what it printed. */
     private static String run(String... arguments) throws IOException, InterruptedException {
         RealNode.fallBehind(lab);
-        LabUser root = lab.rootUser();
+        DatabaseAccount root = lab.rootUser();
         String url = "jdbc:mariadb://%s/shop?user=%s&password=%s"
                 .formatted(database.address(), root.name(), root.password());
-        return run(node, "mysql/main1", url, ExamplesIT::untouched, () -> lab.heal(0), arguments);
+        return run(node, "mysql/main1", url, ExamplesIT::untouched, () -> lab.repairReplica(0), arguments);
     }
 
     private static long untouched() {
@@ -143,7 +143,7 @@ class ExamplesIT {
 
     @Test
     void archiveInChunks_onPostgreSql_movesWhatIsOld() throws Exception {
-        try (PostgresCluster postgres = PostgresCluster.start(LabConfig.of(1));
+        try (PostgresCluster postgres = PostgresCluster.start(TestClusterConfig.ofReplicas(1));
                 RealNode watching = RealNode.start(postgres, directory)) {
             PostgresServer primary = postgres.primary();
             primary.execute(

@@ -2,16 +2,16 @@ package dev.freno.examples;
 
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FreePorts;
-import dev.freno.lab.Heartbeat;
-import dev.freno.lab.LabCluster;
+import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.PostgresCluster;
+import dev.freno.lab.PrimaryHeartbeatWriter;
 import dev.freno.server.Features;
 import dev.freno.server.FrenoServer;
 import dev.freno.server.FrenoServer.StartException;
 import dev.freno.server.config.ConfigLoader;
 import dev.freno.server.config.ConfigLoader.ConfigResult;
 import dev.freno.server.config.ConfigLoader.ConfigSources;
-import dev.freno.server.config.ConfigLoader.Overrides;
+import dev.freno.server.config.ConfigLoader.FlagOverrides;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -39,13 +39,13 @@ final class RealNode implements AutoCloseable {
     }
 
     /** One that is alone. */
-    static RealNode start(LabCluster lab, Path directory) {
+    static RealNode start(MariaDbCluster lab, Path directory) {
         return group(lab, directory, 1).get(0);
     }
 
     /** One that is alone. */
     static RealNode start(PostgresCluster lab, Path directory) {
-        String member = "127.0.0.1:" + FreePorts.next();
+        String member = "127.0.0.1:" + FreePorts.allocate();
         return start(directory, member, List.of(member), """
                 "PostgreSQL": {"User": "%s", "Password": "%s", "Clusters": {"orders": {"StaticHostsSettings": {"Hosts": ["%s", "%s"]}}}}
                 """.formatted(
@@ -56,17 +56,17 @@ final class RealNode implements AutoCloseable {
     }
 
     /** So many that are a group; none leads yet. */
-    static List<RealNode> group(LabCluster lab, Path directory, int size) {
+    static List<RealNode> group(MariaDbCluster lab, Path directory, int size) {
         String stores = """
                 "MySQL": {"User": "%s", "Password": "%s", "MetricQuery": "%s", "ThrottleThreshold": 1,
                           "Clusters": {"main1": {"StaticHostsSettings": {"Hosts": ["%s"]}}}}
                 """.formatted(
                         lab.probeUser().name(),
                         lab.probeUser().password(),
-                        Heartbeat.LAG_QUERY,
+                        PrimaryHeartbeatWriter.LAG_QUERY,
                         lab.replica(0).address());
         List<String> members = IntStream.range(0, size)
-                .mapToObj(member -> "127.0.0.1:" + FreePorts.next())
+                .mapToObj(member -> "127.0.0.1:" + FreePorts.allocate())
                 .toList();
         return members.stream()
                 .map(member -> start(directory, member, members, stores))
@@ -79,12 +79,13 @@ final class RealNode implements AutoCloseable {
                     {"ListenPort": %d, "RaftBind": "%s", "RaftNodes": ["%s"], "RaftDataDir": "%s.raft",
                      "Stores": {%s}}
                     """.formatted(
-                            FreePorts.next(),
+                            FreePorts.allocate(),
                             member,
                             String.join("\", \"", members),
                             Files.createTempFile(directory, "data", ""),
                             stores));
-            return switch (ConfigLoader.load(ConfigSources.only(file), Overrides.NONE, Map.of(), Features.PLUGINS)) {
+            return switch (ConfigLoader.load(
+                    ConfigSources.singleFile(file), FlagOverrides.NONE, Map.of(), Features.PLUGINS)) {
                 case ConfigResult.Loaded loaded -> new RealNode(FrenoServer.start(loaded.config(), failure -> {}));
                 case ConfigResult.Invalid invalid -> throw new AssertionError(invalid.problems());
             };
@@ -96,8 +97,8 @@ final class RealNode implements AutoCloseable {
     }
 
     /** Stalls the store's replica, and returns when even the oldest reading that counts is above the threshold. */
-    static void fallBehind(LabCluster lab) {
-        lab.stallReplica(0);
+    static void fallBehind(MariaDbCluster lab) {
+        lab.stopReplicaSqlThread(0);
         Eventually.eventually(
                 "the replica is far behind", () -> lab.replica(0).heartbeatLag().toSeconds() >= 3);
     }

@@ -17,20 +17,20 @@ import java.util.function.Consumer;
  * SIGKILL, the same cleanup happens within seconds.
  */
 public abstract class DatabaseCluster<S extends DatabaseServer> implements AutoCloseable {
-    final LabDirectory files;
+    final TemporaryDirectory files;
 
     /**
      * The test cluster's servers: the primary, then the replicas. Filled once, before other threads see the cluster.
      */
     final List<S> servers = new ArrayList<>();
 
-    private final LabUser root;
-    private final LabUser probe = LabUser.named("freno");
+    private final DatabaseAccount root;
+    private final DatabaseAccount probe = DatabaseAccount.withRandomPassword("freno");
     private final Optional<LabCertificates> certificates;
 
-    DatabaseCluster(LabDirectory files, String root, boolean tls) {
+    DatabaseCluster(TemporaryDirectory files, String root, boolean tls) {
         this.files = files;
-        this.root = LabUser.named(root);
+        this.root = DatabaseAccount.withRandomPassword(root);
         this.certificates = tls ? Optional.of(LabCertificates.create(files.path())) : Optional.empty();
     }
 
@@ -53,12 +53,12 @@ public abstract class DatabaseCluster<S extends DatabaseServer> implements AutoC
     }
 
     /** Returns the database account for freno, which has only the privileges that freno's probes need. */
-    public final LabUser probeUser() {
+    public final DatabaseAccount probeUser() {
         return probe;
     }
 
     /** Returns the superuser account of all servers, which {@link DatabaseServer#connect()} uses. */
-    public final LabUser rootUser() {
+    public final DatabaseAccount rootUser() {
         return root;
     }
 

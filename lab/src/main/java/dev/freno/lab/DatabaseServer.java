@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public abstract class DatabaseServer extends ServerProcess {
     private static final Duration SHORT_LIMIT = Duration.ofSeconds(2);
 
-    private final LabUser root;
+    private final DatabaseAccount root;
 
     /** An idle connection for the next query, because tests poll often and a login costs far more than a query. */
     private final AtomicReference<@Nullable Connection> idleConnection = new AtomicReference<>();
@@ -27,13 +27,13 @@ public abstract class DatabaseServer extends ServerProcess {
      *
      * @param root the superuser account of the database server
      */
-    DatabaseServer(String name, LabUser root) {
+    DatabaseServer(String name, DatabaseAccount root) {
         super(name, 0);
         this.root = root;
     }
 
     /** Returns the server's JDBC URL, including the given connect timeout and other driver options. */
-    abstract String url(Duration connectLimit);
+    abstract String jdbcUrl(Duration connectLimit);
 
     /** Opens a connection as the superuser. The caller must close the connection. */
     public final Connection connect() throws SQLException {
@@ -45,13 +45,13 @@ public abstract class DatabaseServer extends ServerProcess {
      *
      * @param options additional JDBC URL options, each preceded by {@code &}
      */
-    public final Connection connect(LabUser user, String options) throws SQLException {
-        String url = url(isFrozen() ? SHORT_LIMIT : Eventually.LIMIT);
+    public final Connection connect(DatabaseAccount user, String options) throws SQLException {
+        String url = jdbcUrl(isFrozen() ? SHORT_LIMIT : Eventually.DEFAULT_TIMEOUT);
         return DriverManager.getConnection(url + options, user.name(), user.password());
     }
 
     @Override
-    protected final boolean answers() {
+    protected final boolean isReady() {
         try (Connection connection = connect()) {
             return connection.isValid(1);
         } catch (SQLException e) {
@@ -87,7 +87,7 @@ public abstract class DatabaseServer extends ServerProcess {
 
     /** Converts the current row of a result set to a value. */
     interface RowMapper<T> {
-        T from(ResultSet row) throws SQLException;
+        T mapRow(ResultSet row) throws SQLException;
     }
 
     /** Runs a query, and returns the converted first row, or empty if there are no rows. */
@@ -108,7 +108,7 @@ public abstract class DatabaseServer extends ServerProcess {
     }
 
     /** Closes the cached idle connection, for tests that count connections or rename the database. */
-    public final void hangUp() {
+    public final void closeIdleConnection() {
         Connection idle = idleConnection.getAndSet(null);
         try {
             if (idle != null) {
@@ -125,7 +125,7 @@ public abstract class DatabaseServer extends ServerProcess {
         Optional<T> row;
         try (Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery(sql)) {
-            row = rows.next() ? Optional.of(mapper.from(rows)) : Optional.empty();
+            row = rows.next() ? Optional.of(mapper.mapRow(rows)) : Optional.empty();
         } catch (SQLException e) {
             connection.close();
             throw e;

@@ -14,7 +14,7 @@ import java.util.function.Predicate;
  */
 public final class Eventually {
     /** The default time limit for waiting on a condition, which is long enough for a busy machine. */
-    public static final Duration LIMIT = Duration.ofSeconds(60);
+    public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
 
     private static final long MIN_PAUSE_NANOS = Duration.ofMillis(10).toNanos();
     private static final long MAX_PAUSE_NANOS = Duration.ofMillis(50).toNanos();
@@ -23,7 +23,7 @@ public final class Eventually {
 
     /** A test assertion that is retried until it passes. It throws as long as the expected condition does not hold. */
     @FunctionalInterface
-    public interface Check {
+    public interface RetriedAssertion {
         void run() throws Exception;
     }
 
@@ -32,7 +32,7 @@ public final class Eventually {
      *
      * @throws AssertionError after the time limit, with the message and cause of the last failure
      */
-    public static void eventually(Duration limit, Check check) {
+    public static void eventually(Duration limit, RetriedAssertion check) {
         long begin = System.nanoTime();
         long deadline = begin + limit.toNanos();
         while (true) {
@@ -55,15 +55,15 @@ public final class Eventually {
     /**
      * Polls a value until the value matches the predicate, and returns that value.
      *
-     * @param what describes the value in the failure message
+     * @param description describes the value in the failure message
      * @throws AssertionError after the time limit, with the last value or the last error in the message
      */
-    public static <T> T eventually(String what, Duration limit, Callable<T> value, Predicate<? super T> wanted) {
+    public static <T> T eventually(String description, Duration limit, Callable<T> value, Predicate<? super T> wanted) {
         List<T> found = new ArrayList<>();
         eventually(limit, () -> {
             T current = value.call();
             if (!wanted.test(current)) {
-                throw new AssertionError(what + ", last seen: " + current);
+                throw new AssertionError(description + ", last seen: " + current);
             }
             found.add(current);
         });
@@ -71,14 +71,14 @@ public final class Eventually {
     }
 
     /** Polls until the condition is true, and throws an {@link AssertionError} after the time limit. */
-    public static void eventually(String what, Duration limit, Callable<Boolean> condition) {
-        var _ = eventually(what, limit, condition, (Boolean holds) -> holds);
+    public static void eventually(String description, Duration limit, Callable<Boolean> condition) {
+        var _ = eventually(description, limit, condition, (Boolean holds) -> holds);
     }
 
     /**
      * Polls until the condition is true, and throws an {@link AssertionError} after the default limit of one minute.
      */
-    public static void eventually(String what, Callable<Boolean> condition) {
-        eventually(what, LIMIT, condition);
+    public static void eventually(String description, Callable<Boolean> condition) {
+        eventually(description, DEFAULT_TIMEOUT, condition);
     }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A TCP proxy that injects network faults between two programs. Each fault applies at once to existing and new
- * connections, and lasts until {@link #heal()}. Faults can be combined: one {@link Flow} (direction) may be slow while
+ * connections, and lasts until {@link #clearFaults()}. Faults can be combined: one {@link TrafficDirection} (direction) may be slow while
  * the other hangs.
  *
  * <p>The proxy buffers at most 1 MiB per connection and direction, and then stops reading from the sender. Thread-safe.
@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 public final class FaultProxy implements AutoCloseable {
     private final InetSocketAddress address;
     private volatile InetSocketAddress target;
-    private final Flow forth = new Flow();
-    private final Flow back = new Flow();
+    private final TrafficDirection clientToServer = new TrafficDirection();
+    private final TrafficDirection serverToClient = new TrafficDirection();
     private final Set<ProxiedConnection> connections = ConcurrentHashMap.newKeySet();
     private final AtomicInteger accepted = new AtomicInteger();
     private @Nullable ServerSocket listener;
@@ -44,14 +44,14 @@ public final class FaultProxy implements AutoCloseable {
      */
     public static FaultProxy start(InetSocketAddress address, InetSocketAddress target) {
         FaultProxy proxy = new FaultProxy(address, target);
-        proxy.heal();
+        proxy.clearFaults();
         return proxy;
     }
 
     /** Starts a proxy on a free port of 127.0.0.1 that forwards to the given local port. */
-    public static FaultProxy to(int port) {
+    public static FaultProxy startForPort(int port) {
         InetAddress localhost = InetAddress.ofLiteral(ServerProcess.LOCALHOST);
-        return start(new InetSocketAddress(localhost, FreePorts.next()), new InetSocketAddress(localhost, port));
+        return start(new InetSocketAddress(localhost, FreePorts.allocate()), new InetSocketAddress(localhost, port));
     }
 
     public int port() {
@@ -59,45 +59,45 @@ public final class FaultProxy implements AutoCloseable {
     }
 
     /** Returns the number of connections that are open in the proxy, even if a fault currently blocks their traffic. */
-    public int connections() {
+    public int openConnectionCount() {
         return connections.size();
     }
 
     /** Returns the total number of connections that the proxy has accepted. */
-    public int accepted() {
+    public int acceptedConnectionCount() {
         return accepted.get();
     }
 
     /** Forwards new connections to another port of 127.0.0.1. Existing connections keep their target. */
-    public void leadTo(int port) {
+    public void redirectToPort(int port) {
         target = new InetSocketAddress(target.getAddress(), port);
     }
 
     /** Returns the client-to-server direction of the proxy, so that a test can delay or drop only that traffic. */
-    public Flow forth() {
-        return forth;
+    public TrafficDirection clientToServer() {
+        return clientToServer;
     }
 
     /** Returns the server-to-client direction of the proxy, so that a test can delay or drop only that traffic. */
-    public Flow back() {
-        return back;
+    public TrafficDirection serverToClient() {
+        return serverToClient;
     }
 
     /** Holds back all traffic in both directions, without closing any connection. */
-    public void hang() {
-        forth.hang();
-        back.hang();
+    public void blockTraffic() {
+        clientToServer.blockTraffic();
+        serverToClient.blockTraffic();
     }
 
-    /** Closes all proxied connections, and refuses new connections until {@link #heal()}. */
-    public synchronized void cut() {
+    /** Closes all proxied connections, and refuses new connections until {@link #clearFaults()}. */
+    public synchronized void closeAndRefuseConnections() {
         try {
             if (listener != null && acceptor != null) {
                 listener.close();
                 // Wait for the accepting thread to end, because a closed listening socket keeps accepting connections
                 // while a thread is still blocked in accept().
                 acceptor.join();
-                Eventually.eventually("new connections are refused", this::isRefusing);
+                Eventually.eventually("new connections are refused", this::isRefusingConnections);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -112,7 +112,7 @@ public final class FaultProxy implements AutoCloseable {
      * Tests whether connections are refused. A closed listening socket may briefly accept connections, because a child
      * process that another thread is starting holds a copy of the file descriptor.
      */
-    private boolean isRefusing() {
+    private boolean isRefusingConnections() {
         try (Socket _ = new Socket(address.getAddress(), address.getPort())) {
             return false;
         } catch (IOException e) {
@@ -121,7 +121,7 @@ public final class FaultProxy implements AutoCloseable {
     }
 
     /** Resets all existing connections with a TCP RST. New connections are still accepted. */
-    public void reset() {
+    public void resetConnections() {
         connections.forEach(ProxiedConnection::reset);
     }
 
@@ -129,30 +129,30 @@ public final class FaultProxy implements AutoCloseable {
      * Ends all faults, and delivers the traffic that was held back. Connections that lost bytes are reset, because a
      * TCP stream cannot continue after a gap.
      */
-    public synchronized void heal() {
-        connections.stream().filter(ProxiedConnection::hasGap).forEach(ProxiedConnection::reset);
-        forth.heal();
-        back.heal();
+    public synchronized void clearFaults() {
+        connections.stream().filter(ProxiedConnection::hasDroppedBytes).forEach(ProxiedConnection::reset);
+        clientToServer.clearFaults();
+        serverToClient.clearFaults();
         if (listener == null && !closed) {
             try {
                 ServerSocket opened = new ServerSocket();
                 opened.setReuseAddress(true);
                 opened.bind(address);
                 listener = opened;
-                acceptor = Thread.ofVirtual().start(() -> accept(opened));
+                acceptor = Thread.ofVirtual().start(() -> acceptConnections(opened));
             } catch (IOException e) {
                 throw new UncheckedIOException(address + " -> " + target + ": " + e.getMessage(), e);
             }
         }
     }
 
-    private void accept(ServerSocket from) {
+    private void acceptConnections(ServerSocket from) {
         try {
             while (true) {
                 ProxiedConnection connection = new ProxiedConnection(from.accept(), connections::remove);
                 accepted.incrementAndGet();
                 connections.add(connection);
-                connection.start(target, forth, back);
+                connection.start(target, clientToServer, serverToClient);
             }
         } catch (IOException e) {
             // The proxy has closed its listening socket to refuse new connections, which ends the accept loop.
@@ -163,6 +163,6 @@ public final class FaultProxy implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
-        cut();
+        closeAndRefuseConnections();
     }
 }

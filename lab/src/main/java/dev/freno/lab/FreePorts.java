@@ -19,7 +19,7 @@ public final class FreePorts {
     private static final int LOWEST = 10_000;
     private static final int EPHEMERAL_DEFAULT = 32_768;
     private static final int ATTEMPTS = 1_000;
-    private static final int HIGHEST = firstEphemeral(Path.of("/proc/sys/net/ipv4/ip_local_port_range"));
+    private static final int HIGHEST = firstEphemeralPort(Path.of("/proc/sys/net/ipv4/ip_local_port_range"));
 
     /**
      * The range of test ports is split into this many parts, so that test JVMs that run in parallel never pick the same
@@ -27,9 +27,9 @@ public final class FreePorts {
      */
     private static final int PARTS = 8;
 
-    private static final int PROCESS = Integer.getInteger("freno.lab.process", 0);
-    private static final int WIDTH = PROCESS == 0 ? HIGHEST - LOWEST : (HIGHEST - LOWEST) / PARTS;
-    private static final int FIRST = LOWEST + PROCESS % PARTS * WIDTH;
+    private static final int JVM_NUMBER = Integer.getInteger("freno.lab.process", 0);
+    private static final int WIDTH = JVM_NUMBER == 0 ? HIGHEST - LOWEST : (HIGHEST - LOWEST) / PARTS;
+    private static final int FIRST = LOWEST + JVM_NUMBER % PARTS * WIDTH;
 
     private static final Set<Integer> ALLOCATED = ConcurrentHashMap.newKeySet();
 
@@ -40,7 +40,7 @@ public final class FreePorts {
      *
      * @throws IllegalStateException if no free port is found in 1,000 attempts
      */
-    public static int next() {
+    public static int allocate() {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             int port = ThreadLocalRandom.current().nextInt(FIRST, FIRST + WIDTH);
             if (isFree(port) && ALLOCATED.add(port)) {
@@ -51,7 +51,7 @@ public final class FreePorts {
     }
 
     /** Reads the first port of the kernel's ephemeral range, or returns 32768 if the value is unreadable or too low. */
-    static int firstEphemeral(Path file) {
+    static int firstEphemeralPort(Path file) {
         try {
             int first = Integer.parseInt(Files.readString(file).strip().split("\\s+", 2)[0]);
             return first > LOWEST + 2 * ATTEMPTS ? first : EPHEMERAL_DEFAULT;

@@ -14,11 +14,11 @@ import java.time.Instant;
  *
  * @param authority the certificate of the CA that signed the server certificate, for clients to trust
  * @param serverCertificate the certificate of all servers, for {@code localhost}, {@code 127.0.0.1} and {@code ::1}. It
- *     omits the {@linkplain LabConfig#withExtraAddresses extra addresses}, so that tests can cause a name mismatch
+ *     omits the {@linkplain TestClusterConfig#withExtraAddresses extra addresses}, so that tests can cause a name mismatch
  * @param serverKey the private key of the server certificate, in PKCS #8
- * @param stranger the certificate of an unrelated CA. A client that trusts only this CA must refuse to connect
+ * @param unrelatedAuthority the certificate of an unrelated CA. A client that trusts only this CA must refuse to connect
  */
-public record LabCertificates(Path authority, Path serverCertificate, Path serverKey, Path stranger) {
+public record LabCertificates(Path authority, Path serverCertificate, Path serverKey, Path unrelatedAuthority) {
     /** Generates new CAs and a server certificate, and writes their PEM files into an existing directory. */
     public static LabCertificates create(Path directory) {
         try {
@@ -31,7 +31,7 @@ public record LabCertificates(Path authority, Path serverCertificate, Path serve
                     any.copy().setIsCertificateAuthority(true).setKeyUsage(true, KeyUsage.keyCertSign);
             X509Bundle authority =
                     authorities.copy().subject("CN=freno lab authority").buildSelfSigned();
-            X509Bundle stranger =
+            X509Bundle unrelatedAuthority =
                     authorities.copy().subject("CN=freno lab stranger").buildSelfSigned();
             X509Bundle server = any.copy()
                     .subject("CN=localhost")
@@ -46,7 +46,7 @@ public record LabCertificates(Path authority, Path serverCertificate, Path serve
                     Files.writeString(directory.resolve("ca.pem"), authority.getCertificatePEM()),
                     Files.writeString(directory.resolve("server.pem"), server.getCertificatePEM()),
                     Files.writeString(directory.resolve("server-key.pem"), server.getPrivateKeyPEM()),
-                    Files.writeString(directory.resolve("stranger-ca.pem"), stranger.getCertificatePEM()));
+                    Files.writeString(directory.resolve("stranger-ca.pem"), unrelatedAuthority.getCertificatePEM()));
         } catch (Exception e) {
             // Netty's CertificateBuilder declares "throws Exception", so no narrower type can be caught.
             throw new LabException("cannot make certificates", e);

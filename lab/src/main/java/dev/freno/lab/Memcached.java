@@ -14,7 +14,7 @@ import java.util.Optional;
 public final class Memcached extends ServerProcess implements AutoCloseable {
     private static final String NAME = "memcached";
 
-    private final LabDirectory directory = new LabDirectory();
+    private final TemporaryDirectory directory = new TemporaryDirectory();
 
     /** Starts memcached on a free port, and waits until it accepts connections. */
     public Memcached() {
@@ -24,22 +24,22 @@ public final class Memcached extends ServerProcess implements AutoCloseable {
 
     /** Returns whether memcached is installed on this machine, and logs a warning if not. */
     public static boolean isInstalled() {
-        return Program.isInstalled(NAME);
+        return ChildProcess.isInstalled(NAME);
     }
 
     @Override
-    protected Program launch(int port) {
-        String path = Program.find(NAME)
+    protected ChildProcess launch(int port) {
+        String path = ChildProcess.findExecutable(NAME)
                 .orElseThrow(() -> new LabException("memcached is not installed"))
                 .toString();
         List<String> command = List.of(path, "-l", host(), "-p", "" + port, "-U", "0", "-m", "16", "-t", "2");
-        return Program.start(
-                directory.isOfRoot() ? Program.line(command, "-u", "root") : command,
+        return ChildProcess.start(
+                directory.isOwnedByRoot() ? ChildProcess.appendArguments(command, "-u", "root") : command,
                 directory.path().resolve("memcached.log"));
     }
 
     @Override
-    protected boolean answers() {
+    protected boolean isReady() {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port())) {
             return socket.isConnected();
         } catch (IOException e) {
@@ -54,7 +54,7 @@ public final class Memcached extends ServerProcess implements AutoCloseable {
      */
     public Optional<String> get(String key) {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port())) {
-            socket.setSoTimeout((int) Eventually.LIMIT.toMillis());
+            socket.setSoTimeout((int) Eventually.DEFAULT_TIMEOUT.toMillis());
             socket.getOutputStream().write(("get " + key + "\r\n").getBytes(UTF_8));
             BufferedReader in = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
             String first = in.readLine();
@@ -67,7 +67,7 @@ public final class Memcached extends ServerProcess implements AutoCloseable {
             }
             return Optional.of(value);
         } catch (IOException e) {
-            throw new LabException("memcached does not answer: " + log(), e);
+            throw new LabException("memcached does not answer: " + logTail(), e);
         }
     }
 

@@ -15,20 +15,21 @@ import java.util.stream.Stream;
  * stopped and its files are removed by {@link #close}, or when this JVM ends.
  */
 public final class MySqlServer extends DatabaseServer implements AutoCloseable {
-    private final LabDirectory directory = new LabDirectory();
-    private final LabUser replicator = LabUser.named("replicator");
-    private final LabUser probe = LabUser.named("freno");
+    private final TemporaryDirectory directory = new TemporaryDirectory();
+    private final DatabaseAccount replicator = DatabaseAccount.withRandomPassword("replicator");
+    private final DatabaseAccount probe = DatabaseAccount.withRandomPassword("freno");
     private final List<String> command;
 
-    private MySqlServer(Path system, int id, LabUser root, String... options) {
+    private MySqlServer(Path system, int id, DatabaseAccount root, String... options) {
         super("MySQL " + id, root);
         Path data = directory.path().resolve("data");
         Path accounts = directory.path().resolve("accounts.sql");
-        command = command(system, data);
+        command = commandLine(system, data);
         try {
-            LabDirectory.copy(initializedData(system), data);
+            TemporaryDirectory.copyRecursively(initializedDataDirectory(system), data);
             // mysqld runs this init file at every start, so the statements must be idempotent.
-            String creations = root.creation() + replicator.creation() + probe.creation();
+            String creations =
+                    root.createUserStatement() + replicator.createUserStatement() + probe.createUserStatement();
             Files.writeString(
                     accounts,
                     "set sql_log_bin = 0;\n"
@@ -61,7 +62,7 @@ public final class MySqlServer extends DatabaseServer implements AutoCloseable {
      * @throws LabException if MySQL is not found or fails to start, with the server's log in the message
      */
     public static MySqlServer start(Path root, int id, String... options) {
-        MySqlServer server = new MySqlServer(root, id, LabUser.named("root"), options);
+        MySqlServer server = new MySqlServer(root, id, DatabaseAccount.withRandomPassword("root"), options);
         server.start();
         return server;
     }
@@ -69,20 +70,20 @@ public final class MySqlServer extends DatabaseServer implements AutoCloseable {
     /**
      * Returns an empty data directory from the user's cache, because {@code mysqld --initialize} takes seconds of CPU.
      */
-    private Path initializedData(Path system) throws IOException {
-        Path daemon = daemon(system);
+    private Path initializedDataDirectory(Path system) throws IOException {
+        Path daemon = findMysqld(system);
         int build = Objects.hash(Files.size(daemon), Files.getLastModifiedTime(daemon));
-        return Cache.OF_USER.get("mysql-data-" + Integer.toHexString(build), target -> {
-            Program.run(
-                    Program.line(command(system, target), "--initialize-insecure"),
-                    Program.NOTHING,
+        return DirectoryCache.OF_USER.getOrCreate("mysql-data-" + Integer.toHexString(build), target -> {
+            ChildProcess.run(
+                    ChildProcess.appendArguments(commandLine(system, target), "--initialize-insecure"),
+                    ChildProcess.DEV_NULL,
                     directory.path().resolve("install.log"));
             // Delete auto.cnf, so that each server started from a copy of this directory generates its own server_uuid.
             Files.delete(target.resolve("auto.cnf"));
         });
     }
 
-    private static Path daemon(Path system) {
+    private static Path findMysqld(Path system) {
         return Stream.of("usr/sbin/mysqld", "bin/mysqld", "sbin/mysqld")
                 .map(system::resolve)
                 .filter(Files::isExecutable)
@@ -90,8 +91,8 @@ public final class MySqlServer extends DatabaseServer implements AutoCloseable {
                 .orElseThrow(() -> new LabException("no mysqld in " + system));
     }
 
-    private List<String> command(Path system, Path data) {
-        Path daemon = daemon(system);
+    private List<String> commandLine(Path system, Path data) {
+        Path daemon = findMysqld(system);
         Path base = daemon.resolveSibling("..").normalize();
         Path loader = system.resolve("usr/lib64/ld-linux-x86-64.so.2");
         List<String> words = new ArrayList<>();
@@ -109,28 +110,29 @@ public final class MySqlServer extends DatabaseServer implements AutoCloseable {
         if (Files.isDirectory(base.resolve("share/mysql"))) {
             words.add("--lc-messages-dir=" + base.resolve("share/mysql"));
         }
-        words.addAll(directory.userOption());
+        words.addAll(directory.mysqldUserOption());
         return words;
     }
 
     @Override
-    protected Program launch(int port) {
-        return Program.start(
-                Program.line(command, "--port=" + port), directory.path().resolve("log"));
+    protected ChildProcess launch(int port) {
+        return ChildProcess.start(
+                ChildProcess.appendArguments(command, "--port=" + port),
+                directory.path().resolve("log"));
     }
 
     @Override
-    String url(Duration connectLimit) {
-        return MariaDb.url(address(), connectLimit);
+    String jdbcUrl(Duration connectLimit) {
+        return MariaDbInstallation.jdbcUrl(address(), connectLimit);
     }
 
     /** Returns the account that replicas use to connect to this server. */
-    public LabUser replicator() {
+    public DatabaseAccount replicationUser() {
         return replicator;
     }
 
     /** Returns the database account for freno, which has no privileges until a test grants some. */
-    public LabUser probeUser() {
+    public DatabaseAccount probeUser() {
         return probe;
     }
 

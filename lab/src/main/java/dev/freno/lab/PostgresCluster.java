@@ -35,7 +35,7 @@ public final class PostgresCluster extends DatabaseCluster<PostgresServer> {
             log_timezone = UTC
             """.formatted(ServerProcess.LOCALHOST);
 
-    private PostgresCluster(PostgresFiles files, boolean tls) {
+    private PostgresCluster(PostgresDirectory files, boolean tls) {
         super(files, "postgres", tls);
     }
 
@@ -44,8 +44,8 @@ public final class PostgresCluster extends DatabaseCluster<PostgresServer> {
      *
      * @throws LabException if PostgreSQL is not found or fails to start, with the server's log in the message
      */
-    public static PostgresCluster start(LabConfig config) {
-        PostgresFiles files = new PostgresFiles();
+    public static PostgresCluster start(TestClusterConfig config) {
+        PostgresDirectory files = new PostgresDirectory();
         PostgresCluster cluster = new PostgresCluster(files, config.tls());
         cluster.startOrClose(() -> {
             Path bin = findBinaries(config.version(), files);
@@ -53,7 +53,7 @@ public final class PostgresCluster extends DatabaseCluster<PostgresServer> {
                 String name = id == 0 ? "primary" : "standby" + (id - 1);
                 cluster.servers.add(new PostgresServer(name, bin, files, cluster.rootUser()));
             }
-            cluster.initialise(bin, files, config);
+            cluster.initializeDataDirectories(bin, files, config);
             cluster.startServers();
         });
         return cluster;
@@ -63,7 +63,7 @@ public final class PostgresCluster extends DatabaseCluster<PostgresServer> {
      * Finds the directory with {@code initdb} and {@code postgres}. Searches the per-version directories under
      * /usr/lib/postgresql and {@code -Dpostgresql.home}, and otherwise unpacks the newest version from the class path.
      */
-    private static Path findBinaries(int version, PostgresFiles files) {
+    private static Path findBinaries(int version, PostgresDirectory files) {
         return IntStream.iterate(NEWEST, major -> major >= 13, major -> major - 1)
                 .filter(major -> version == 0 || version == major)
                 .boxed()
@@ -71,14 +71,14 @@ public final class PostgresCluster extends DatabaseCluster<PostgresServer> {
                         .map(home -> Path.of(home, "" + major, "bin")))
                 .filter(bin -> Files.isExecutable(bin.resolve("postgres")))
                 .findFirst()
-                .orElseGet(() -> unpack(version, files));
+                .orElseGet(() -> unpackBinaries(version, files));
     }
 
     /**
      * Unpacks PostgreSQL, which takes a second. Not cached, because the servers may run as a user who cannot read this
      * user's cache.
      */
-    private static Path unpack(int version, PostgresFiles files) {
+    private static Path unpackBinaries(int version, PostgresDirectory files) {
         URL newest = version == 0 || version == NEWEST
                 ? PostgresCluster.class.getClassLoader().getResource(ARCHIVE)
                 : null;
@@ -90,8 +90,8 @@ public final class PostgresCluster extends DatabaseCluster<PostgresServer> {
         Path target = files.path().resolve("postgresql");
         try (InputStream in = newest.openStream()) {
             Files.copy(in, archive);
-            files.run("mkdir", target.toString());
-            files.run("tar", "-xJf", archive.toString(), "-C", target.toString());
+            files.runProgram("mkdir", target.toString());
+            files.runProgram("tar", "-xJf", archive.toString(), "-C", target.toString());
             Files.delete(archive);
             return target.resolve("bin");
         } catch (IOException e) {
@@ -102,14 +102,14 @@ public final class PostgresCluster extends DatabaseCluster<PostgresServer> {
     /**
      * Runs initdb for the primary and copies the data directory for each standby, which is faster than a base backup.
      */
-    private void initialise(Path bin, PostgresFiles files, LabConfig config) {
-        Path data = primary().data();
+    private void initializeDataDirectories(Path bin, PostgresDirectory files, TestClusterConfig config) {
+        Path data = primary().dataDirectory();
         Path password = directory().resolve("password");
         Map<String, String> settings = new TreeMap<>(config.settings());
         String segment = settings.remove("wal_segment_size");
         try {
             Files.writeString(password, rootUser().password());
-            files.run(
+            files.runProgram(
                     bin.resolve("initdb").toString(),
                     "--pgdata=" + data,
                     "--username=" + rootUser().name(),
@@ -126,13 +126,13 @@ public final class PostgresCluster extends DatabaseCluster<PostgresServer> {
         certificates().ifPresent(made -> {
             settings.put("ssl", "on");
             // PostgreSQL only accepts a private key file that the server's own user owns.
-            files.run("install", "-m", "600", "" + made.serverCertificate(), data + "/server.crt");
-            files.run("install", "-m", "600", "" + made.serverKey(), data + "/server.key");
+            files.runProgram("install", "-m", "600", "" + made.serverCertificate(), data + "/server.crt");
+            files.runProgram("install", "-m", "600", "" + made.serverKey(), data + "/server.key");
         });
-        primary().write("postgresql.conf", SETTINGS);
-        settings.forEach(
-                (name, value) -> primary().write("postgresql.conf", name + " = '" + value.replace("'", "''") + "'\n"));
-        replicas().forEach(standby -> files.run("cp", "-a", "" + data, "" + standby.data()));
+        primary().appendToFile("postgresql.conf", SETTINGS);
+        settings.forEach((name, value) ->
+                primary().appendToFile("postgresql.conf", name + " = '" + value.replace("'", "''") + "'\n"));
+        replicas().forEach(standby -> files.runProgram("cp", "-a", "" + data, "" + standby.dataDirectory()));
     }
 
     private void startServers() {
@@ -140,7 +140,7 @@ public final class PostgresCluster extends DatabaseCluster<PostgresServer> {
         primary()
                 .execute("CREATE ROLE freno LOGIN PASSWORD '%s' IN ROLE pg_monitor"
                         .formatted(probeUser().password()));
-        inParallel(replicas(), standby -> standby.follow(primary().port()));
+        inParallel(replicas(), standby -> standby.replicateFrom(primary().port()));
         awaitCaughtUp();
     }
 
@@ -172,11 +172,11 @@ public final class PostgresCluster extends DatabaseCluster<PostgresServer> {
 
     /**
      * Promotes a standby, and points the other standbys at the new primary. The old primary is left unchanged; use
-     * {@link PostgresServer#follow} to demote it.
+     * {@link PostgresServer#replicateFrom} to demote it.
      */
     public void promote(int index) {
         PostgresServer next = standby(index);
         next.execute("SELECT pg_promote()");
-        replicas().stream().filter(other -> other != next).forEach(other -> other.follow(next.port()));
+        replicas().stream().filter(other -> other != next).forEach(other -> other.replicateFrom(next.port()));
     }
 }

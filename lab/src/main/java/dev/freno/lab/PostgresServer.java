@@ -12,10 +12,10 @@ import java.util.List;
 public final class PostgresServer extends DatabaseServer {
     private final Path bin;
     private final Path data;
-    private final PostgresFiles files;
-    private final LabUser root;
+    private final PostgresDirectory files;
+    private final DatabaseAccount root;
 
-    PostgresServer(String name, Path bin, PostgresFiles files, LabUser root) {
+    PostgresServer(String name, Path bin, PostgresDirectory files, DatabaseAccount root) {
         super(name, root);
         this.bin = bin;
         this.data = files.path().resolve(name);
@@ -24,21 +24,21 @@ public final class PostgresServer extends DatabaseServer {
     }
 
     @Override
-    protected Program launch(int port) {
-        return files.start(
+    protected ChildProcess launch(int port) {
+        return files.startProgram(
                 List.of(bin.resolve("postgres").toString(), "-D", data.toString(), "-p", "" + port),
                 Path.of(data + ".log"));
     }
 
     /** Returns the JDBC URL of the database {@code postgres}, with TLS disabled unless later options enable it. */
     @Override
-    String url(Duration connectLimit) {
+    String jdbcUrl(Duration connectLimit) {
         return "jdbc:postgresql://%s/postgres?sslmode=disable&socketTimeout=120&connectTimeout=%d"
                 .formatted(address(), connectLimit.toSeconds());
     }
 
     /** Changes a reloadable setting, such as {@code archive_command}, with ALTER SYSTEM, and waits for the reload. */
-    public void set(String setting, String value) {
+    public void alterSystemSetting(String setting, String value) {
         String before = queryText("SELECT clock_timestamp()");
         execute("ALTER SYSTEM SET " + setting + " = '" + value.replace("'", "''") + "'", "SELECT pg_reload_conf()");
         // Wait until pg_conf_load_time() has advanced, which shows that the postmaster has reloaded the configuration
@@ -49,20 +49,20 @@ public final class PostgresServer extends DatabaseServer {
     }
 
     /**
-     * Freezes PostgreSQL's background writer with SIGSTOP until {@link #thaw}, so that it cannot write its
+     * Freezes PostgreSQL's background writer with SIGSTOP until {@link #resumeProcess}, so that it cannot write its
      * running-transactions record to the WAL every 15 seconds. Logical decoding can only restart at such a record.
      */
-    public void stopNotes() {
-        Program.signal(
+    public void freezeBackgroundWriter() {
+        ChildProcess.sendSignal(
                 "STOP",
                 List.of(queryLong("SELECT pid FROM pg_stat_activity WHERE backend_type = 'background writer'")));
     }
 
     /** Performs a PostgreSQL "fast" shutdown, which ends all sessions and sends the remaining WAL to the standbys. */
     public void stop() {
-        thaw();
-        end("INT");
-        awaitEnd();
+        resumeProcess();
+        sendShutdownSignal("INT");
+        awaitExit();
     }
 
     /** Pauses WAL replay on this standby, which continues to receive WAL. */
@@ -75,12 +75,12 @@ public final class PostgresServer extends DatabaseServer {
     }
 
     /**
-     * Slows WAL replay on this standby until {@link #thaw}. The standby still responds to queries at full speed.
+     * Slows WAL replay on this standby until {@link #resumeProcess}. The standby still responds to queries at full speed.
      *
      * @param share the fraction of time that replay runs, between 0 and 1 exclusive
      */
-    public void slowReplay(double share) {
-        thaw();
+    public void slowDownReplay(double share) {
+        resumeProcess();
         slowDown(queryLong("SELECT pid FROM pg_stat_activity WHERE backend_type = 'startup'"), share);
     }
 
@@ -88,23 +88,23 @@ public final class PostgresServer extends DatabaseServer {
      * Makes this server replicate from a port of 127.0.0.1, which may be the primary, another standby or a
      * {@link FaultProxy}. A primary is restarted as a standby, and must not have WAL that the new source lacks.
      */
-    public synchronized void follow(int otherPort) {
+    public synchronized void replicateFrom(int otherPort) {
         String setting = "host=%s port=%d user=%s password=%s application_name=%s"
                 .formatted(host(), otherPort, root.name(), root.password(), name());
         if (isAlive() && queryText("SELECT pg_is_in_recovery()").equals("t")) {
-            set("primary_conninfo", setting);
+            alterSystemSetting("primary_conninfo", setting);
             return;
         }
         if (isAlive()) {
             stop();
         }
-        write("postgresql.auto.conf", "primary_conninfo = '" + setting + "'\n");
-        write("standby.signal", "");
+        appendToFile("postgresql.auto.conf", "primary_conninfo = '" + setting + "'\n");
+        appendToFile("standby.signal", "");
         start();
     }
 
     /** Appends text to a file in the server's data directory, and creates the file if necessary. */
-    void write(String file, String text) {
+    void appendToFile(String file, String text) {
         try {
             Files.writeString(data.resolve(file), text, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         } catch (IOException e) {
@@ -112,7 +112,7 @@ public final class PostgresServer extends DatabaseServer {
         }
     }
 
-    Path data() {
+    Path dataDirectory() {
         return data;
     }
 }

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  * lasts until both streams have ended, one stream fails, or it is closed. Thread-safe.
  *
  * <p>In each direction, one thread timestamps incoming bytes into a bounded queue, and another thread forwards them
- * when the {@link Flow} allows. A delay therefore adds latency without slowing down the bytes that follow.
+ * when the {@link TrafficDirection} allows. A delay therefore adds latency without slowing down the bytes that follow.
  */
 final class ProxiedConnection {
     private static final int CHUNK = 16 * 1024;
@@ -31,12 +31,12 @@ final class ProxiedConnection {
     private final Consumer<ProxiedConnection> whenClosed;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final AtomicInteger openStreams = new AtomicInteger(2);
-    private volatile boolean gap;
+    private volatile boolean hasDroppedBytes;
 
     /** Bytes that the proxy has received but not yet forwarded, with their arrival time. An empty array marks EOF. */
     // An array as a record component breaks equals(), but these records are never compared.
     @SuppressWarnings("ArrayRecordComponent")
-    private record Chunk(byte[] bytes, long arrivedNanos) {}
+    private record ReceivedBytes(byte[] bytes, long arrivedNanos) {}
 
     private interface IoTask {
         void run() throws IOException, InterruptedException;
@@ -51,39 +51,39 @@ final class ProxiedConnection {
      * Starts proxying this connection in the background: connects to the target server, after any injected hang or
      * delay, and then forwards bytes in both directions.
      */
-    void start(InetSocketAddress target, Flow forth, Flow back) {
+    void start(InetSocketAddress target, TrafficDirection clientToServer, TrafficDirection serverToClient) {
         runInBackground(() -> {
-            forth.awaitPassage(System.nanoTime());
+            clientToServer.awaitBlockAndLatency(System.nanoTime());
             client.setTcpNoDelay(true);
             server.setTcpNoDelay(true);
             server.connect(target, CONNECT_LIMIT_MILLIS);
-            forward(client, server, forth);
-            forward(server, client, back);
+            forwardBytes(client, server, clientToServer);
+            forwardBytes(server, client, serverToClient);
         });
     }
 
-    private void forward(Socket from, Socket to, Flow flow) {
-        BlockingQueue<Chunk> queue = new ArrayBlockingQueue<>(CHUNKS);
+    private void forwardBytes(Socket from, Socket to, TrafficDirection flow) {
+        BlockingQueue<ReceivedBytes> queue = new ArrayBlockingQueue<>(CHUNKS);
         runInBackground(() -> {
             InputStream in = from.getInputStream();
             byte[] buffer = new byte[CHUNK];
             for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
-                if (flow.isDropping()) {
-                    gap = true;
+                if (flow.isDroppingTraffic()) {
+                    hasDroppedBytes = true;
                 } else {
-                    queue.put(new Chunk(Arrays.copyOf(buffer, n), System.nanoTime()));
+                    queue.put(new ReceivedBytes(Arrays.copyOf(buffer, n), System.nanoTime()));
                 }
             }
-            queue.put(new Chunk(new byte[0], System.nanoTime()));
+            queue.put(new ReceivedBytes(new byte[0], System.nanoTime()));
         });
         runInBackground(() -> {
             OutputStream out = to.getOutputStream();
-            for (Chunk chunk = queue.take(); chunk.bytes.length > 0; chunk = queue.take()) {
-                flow.awaitPassage(chunk.arrivedNanos);
-                flow.awaitTransport(chunk.bytes.length);
+            for (ReceivedBytes chunk = queue.take(); chunk.bytes.length > 0; chunk = queue.take()) {
+                flow.awaitBlockAndLatency(chunk.arrivedNanos);
+                flow.awaitBandwidthLimit(chunk.bytes.length);
                 out.write(chunk.bytes);
             }
-            flow.awaitPassage(System.nanoTime());
+            flow.awaitBlockAndLatency(System.nanoTime());
             to.shutdownOutput();
             if (openStreams.decrementAndGet() == 0) {
                 close();
@@ -92,8 +92,8 @@ final class ProxiedConnection {
     }
 
     /** Returns whether the proxy has dropped any bytes of this connection. */
-    boolean hasGap() {
-        return gap;
+    boolean hasDroppedBytes() {
+        return hasDroppedBytes;
     }
 
     /** Closes the connection with a TCP RST to both the client and the server. */

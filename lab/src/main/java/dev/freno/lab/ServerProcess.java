@@ -18,7 +18,7 @@ public abstract class ServerProcess {
     private static final int START_ATTEMPTS = 10;
 
     /** The shell script that slows a process down, by stopping it for a part of every 100 ms. */
-    private static final String STOP_AND_GO = """
+    private static final String SLOWDOWN_SCRIPT = """
         while kill -s STOP "$1"; do
           sleep "$2"
           kill -s CONT "$1"
@@ -28,10 +28,10 @@ public abstract class ServerProcess {
 
     private final String name;
     private volatile int port;
-    private volatile @Nullable Program program;
-    private volatile boolean wanted;
+    private volatile @Nullable ChildProcess program;
+    private volatile boolean shouldBeRunning;
     private volatile boolean frozen;
-    private @Nullable Program slowdown;
+    private @Nullable ChildProcess slowdown;
 
     /**
      * Creates a server process for tests, without starting it.
@@ -44,10 +44,10 @@ public abstract class ServerProcess {
     }
 
     /** Launches the server's program, configured to listen on the given port. */
-    protected abstract Program launch(int listenPort);
+    protected abstract ChildProcess launch(int listenPort);
 
     /** Returns whether the server is ready to handle requests. */
-    protected abstract boolean answers();
+    protected abstract boolean isReady();
 
     /** Returns the server's initial name, such as "primary" or "replica 0", which does not change in a failover. */
     public final String name() {
@@ -69,18 +69,18 @@ public abstract class ServerProcess {
 
     /** Returns the pid of the server's current process, or of its last process if the server is down. */
     public final long pid() {
-        return program().pid();
+        return childProcess().pid();
     }
 
     /** Returns whether the server's process exists, which includes a frozen process. */
     public final boolean isAlive() {
-        Program present = program;
+        ChildProcess present = program;
         return present != null && present.isAlive();
     }
 
     /** Returns whether the server should be running: it was started, and has not been killed or stopped since. */
-    public final boolean isWanted() {
-        return wanted;
+    public final boolean shouldBeRunning() {
+        return shouldBeRunning;
     }
 
     public final boolean isFrozen() {
@@ -88,17 +88,17 @@ public abstract class ServerProcess {
     }
 
     /** Returns the last 64 KiB of the server's log since its latest start, for failure messages. */
-    public final String log() {
-        return program().log();
+    public final String logTail() {
+        return childProcess().logTail();
     }
 
-    private Program program() {
+    private ChildProcess childProcess() {
         return Objects.requireNonNull(program, "not started");
     }
 
     /** Launches the server if it is not running, without waiting until it is ready. */
-    public final synchronized void begin() {
-        wanted = true;
+    public final synchronized void startWithoutWaiting() {
+        shouldBeRunning = true;
         if (!isAlive()) {
             frozen = false;
             program = launch(port);
@@ -109,28 +109,28 @@ public abstract class ServerProcess {
     public final synchronized void start() {
         boolean isFirst = port == 0;
         for (int attempt = 1; ; attempt++) {
-            port = isFirst ? FreePorts.next() : port;
-            begin();
-            Eventually.eventually("an answer of " + this, START_LIMIT, () -> !isAlive() || answers());
+            port = isFirst ? FreePorts.allocate() : port;
+            startWithoutWaiting();
+            Eventually.eventually("an answer of " + this, START_LIMIT, () -> !isAlive() || isReady());
             if (isAlive()) {
                 return;
             }
-            if (attempt == START_ATTEMPTS || !log().contains("Address already in use")) {
-                throw new LabException(this + " did not start:\n" + log());
+            if (attempt == START_ATTEMPTS || !logTail().contains("Address already in use")) {
+                throw new LabException(this + " did not start:\n" + logTail());
             }
         }
     }
 
     /** Sends the server a shutdown signal such as {@code TERM}, without waiting for it to exit. */
-    public final synchronized void end(String signal) {
-        wanted = false;
-        program().signal(signal);
+    public final synchronized void sendShutdownSignal(String signal) {
+        shouldBeRunning = false;
+        childProcess().sendSignal(signal);
     }
 
     /**
      * Waits for the server to exit after a shutdown signal. If it is still running after a minute, kills it and throws.
      */
-    public final void awaitEnd() {
+    public final void awaitExit() {
         try {
             Eventually.eventually("the end of " + this, () -> !isAlive());
         } catch (AssertionError e) {
@@ -141,27 +141,27 @@ public abstract class ServerProcess {
 
     /** Kills the server with SIGKILL, which resets its connections. Harmless if the server is not running. */
     public final synchronized void kill() {
-        wanted = false;
+        shouldBeRunning = false;
         endSlowdown();
         if (isAlive()) {
-            signal("KILL");
-            program().kill();
+            sendSignal("KILL");
+            childProcess().kill();
         }
     }
 
     /** Freezes the server with SIGSTOP. The kernel keeps and accepts connections, but the server never responds. */
-    public final synchronized void freeze() {
+    public final synchronized void freezeProcess() {
         endSlowdown();
         frozen = true;
         // Stop the server's main process first, so that it cannot fork new children while they are being stopped.
-        program().signal("STOP");
-        signal("STOP");
+        childProcess().sendSignal("STOP");
+        sendSignal("STOP");
     }
 
     /** Restores a frozen or slowed server to full speed. Harmless if the server is running normally or is dead. */
-    public final synchronized void thaw() {
+    public final synchronized void resumeProcess() {
         endSlowdown();
-        signal("CONT");
+        sendSignal("CONT");
         frozen = false;
     }
 
@@ -169,13 +169,13 @@ public abstract class ServerProcess {
      * Sends a signal to the server's process and, for PostgreSQL, to its child processes, which have their own process
      * groups. The watcher shell that kills the server when this JVM ends is never signaled.
      */
-    private void signal(String signal) {
+    private void sendSignal(String signal) {
         if (isAlive()) {
             // Signal only a running server, because another process may have reused a dead server's pid.
             Stream<ProcessHandle> others = ProcessHandle.of(pid()).stream()
                     .flatMap(ProcessHandle::children)
                     .filter(child -> child.info().command().orElse("").endsWith("/postgres"));
-            Program.signal(
+            ChildProcess.sendSignal(
                     signal,
                     Stream.concat(Stream.of(pid()), others.map(ProcessHandle::pid))
                             .toList());
@@ -187,11 +187,11 @@ public abstract class ServerProcess {
      * the given fraction of time, between 0 and 1 exclusive.
      */
     final synchronized void slowDown(long pid, double share) {
-        thaw();
+        resumeProcess();
         String stopped = String.format(Locale.ROOT, "%.4f", 0.1 * (1 - share));
         String running = String.format(Locale.ROOT, "%.4f", 0.1 * share);
-        slowdown = Program.start(
-                List.of("/bin/sh", "-c", STOP_AND_GO, "slow", "" + pid, stopped, running), Program.NOTHING);
+        slowdown = ChildProcess.start(
+                List.of("/bin/sh", "-c", SLOWDOWN_SCRIPT, "slow", "" + pid, stopped, running), ChildProcess.DEV_NULL);
     }
 
     /**

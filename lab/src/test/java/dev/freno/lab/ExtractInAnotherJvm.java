@@ -6,8 +6,8 @@ final class ExtractInAnotherJvm {
     private ExtractInAnotherJvm() {}
 
     public static void main(String[] arguments) {
-        MariaDb mariaDb = MariaDb.ofJar();
-        mariaDb.check(Program.NOTHING);
+        MariaDbInstallation mariaDb = MariaDbInstallation.unpackFromJar();
+        mariaDb.verifyServerRuns(ChildProcess.DEV_NULL);
         System.out.println(mariaDb.base());
     }
 }

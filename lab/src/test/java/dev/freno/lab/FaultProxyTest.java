@@ -34,7 +34,7 @@ class FaultProxyTest {
         server = new ServerSocket(0, 50, LOCALHOST);
         ServerSocket listening = server;
         acceptor = Thread.startVirtualThread(() -> echo(listening));
-        proxy = FaultProxy.to(server.getLocalPort());
+        proxy = FaultProxy.startForPort(server.getLocalPort());
     }
 
     @AfterEach
@@ -107,18 +107,18 @@ class FaultProxyTest {
             assertThat(socket.getInputStream().readAllBytes()).isEqualTo(much);
             sent.join();
         }
-        Eventually.eventually("nothing is left", () -> proxy.connections() == 0);
+        Eventually.eventually("nothing is left", () -> proxy.openConnectionCount() == 0);
     }
 
     @Test
     void cut_endsConnectionsAndRefusesNewOnes_untilHealed() throws IOException {
         try (Socket socket = connect()) {
             assertTalks(socket);
-            proxy.cut();
+            proxy.closeAndRefuseConnections();
             assertThatThrownBy(() -> hear(socket, 1)).isInstanceOfAny(EOFException.class, SocketException.class);
             assertThatThrownBy(this::connect).isInstanceOf(ConnectException.class);
         }
-        proxy.heal();
+        proxy.clearFaults();
         try (Socket socket = connect()) {
             assertTalks(socket);
         }
@@ -128,13 +128,13 @@ class FaultProxyTest {
     void hang_keepsBytesAndNewConnections_andHealLetsThemArrive() throws IOException {
         try (Socket old = connect()) {
             assertTalks(old);
-            proxy.hang();
+            proxy.blockTraffic();
             try (Socket fresh = connect()) {
                 say(old, "one");
                 say(fresh, "two");
                 assertSilent(old);
                 assertSilent(fresh);
-                proxy.heal();
+                proxy.clearFaults();
                 assertThat(hear(old, 3)).isEqualTo("one");
                 assertThat(hear(fresh, 3)).isEqualTo("two");
             }
@@ -143,7 +143,7 @@ class FaultProxyTest {
 
     @Test
     void hang_ofMoreThanTheBound_holdsTheSenderBackAndLosesNothing() throws IOException {
-        proxy.back().hang();
+        proxy.serverToClient().blockTraffic();
         byte[] much = new byte[100_000_000]; // the system's buffers grow up to 33 MB each
         try (Socket socket = connect()) {
             var sent = CompletableFuture.runAsync(() -> {
@@ -155,7 +155,7 @@ class FaultProxyTest {
             });
             assertSilent(socket);
             assertThat(sent).isNotDone();
-            proxy.heal();
+            proxy.clearFaults();
             socket.getInputStream().skipNBytes(much.length);
             sent.join();
         }
@@ -167,10 +167,10 @@ class FaultProxyTest {
                 Socket idle = connect()) {
             assertTalks(hurt);
             assertTalks(idle);
-            proxy.back().drop();
+            proxy.serverToClient().dropTraffic();
             say(hurt, "lost");
             assertSilent(hurt);
-            proxy.heal();
+            proxy.clearFaults();
             assertThatThrownBy(() -> hear(hurt, 1)).isInstanceOf(SocketException.class);
             assertTalks(idle);
         }
@@ -179,8 +179,8 @@ class FaultProxyTest {
     @Test
     void delay_ofBothDirections_letsEveryByteArriveThatMuchLater() throws IOException {
         try (Socket socket = connect()) {
-            proxy.forth().delay(Duration.ofMillis(60));
-            proxy.back().delay(Duration.ofMillis(40));
+            proxy.clientToServer().setLatency(Duration.ofMillis(60));
+            proxy.serverToClient().setLatency(Duration.ofMillis(40));
             long begin = System.nanoTime();
             assertTalks(socket);
             assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThanOrEqualTo(Duration.ofMillis(100));
@@ -191,7 +191,7 @@ class FaultProxyTest {
     void reset_breaksConnections_andTakesNewOnes() throws IOException {
         try (Socket socket = connect()) {
             assertTalks(socket);
-            proxy.reset();
+            proxy.resetConnections();
             assertThatThrownBy(() -> hear(socket, 1)).isInstanceOf(SocketException.class);
         }
         try (Socket socket = connect()) {
@@ -211,13 +211,13 @@ class FaultProxyTest {
     @Test
     void close_whileItHangs_endsEverything() throws IOException {
         try (Socket socket = connect()) {
-            proxy.hang();
+            proxy.blockTraffic();
             say(socket, "kept");
             proxy.close();
             proxy.close();
-            proxy.heal();
+            proxy.clearFaults();
             assertThatThrownBy(this::connect).isInstanceOf(ConnectException.class);
-            assertThat(proxy.connections()).isZero();
+            assertThat(proxy.openConnectionCount()).isZero();
         }
     }
 }

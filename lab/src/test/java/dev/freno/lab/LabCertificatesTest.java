@@ -31,7 +31,7 @@ final class LabCertificatesTest {
         X509Certificate server = read(files.serverCertificate());
         server.checkValidity();
         server.verify(read(files.authority()).getPublicKey());
-        assertThatThrownBy(() -> server.verify(read(files.stranger()).getPublicKey()))
+        assertThatThrownBy(() -> server.verify(read(files.unrelatedAuthority()).getPublicKey()))
                 .isInstanceOf(SignatureException.class);
     }
 

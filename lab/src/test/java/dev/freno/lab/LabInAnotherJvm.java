@@ -12,8 +12,8 @@ final class LabInAnotherJvm {
     private LabInAnotherJvm() {}
 
     public static void main(String[] arguments) throws IOException {
-        LabCluster lab = LabCluster.start(LabConfig.of(1));
-        lab.freeze(0);
+        MariaDbCluster lab = MariaDbCluster.start(TestClusterConfig.ofReplicas(1));
+        lab.freezeReplica(0);
         System.out.println(READY);
         int end = System.in.read();
         System.exit(end);

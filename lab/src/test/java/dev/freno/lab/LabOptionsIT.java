@@ -23,13 +23,13 @@ final class LabOptionsIT {
     private static final List<String> HUNDREDS =
             IntStream.rangeClosed(1, 200).mapToObj(i -> "127.0.1." + i).toList();
 
-    private static LabCluster lab = SharedLab.cluster();
+    private static MariaDbCluster lab = SharedTestCluster.cluster();
 
     @BeforeAll
     static void start() {
-        lab = LabCluster.start(LabConfig.of(1)
+        lab = MariaDbCluster.start(TestClusterConfig.ofReplicas(1)
                 .withExtraAddresses(HUNDREDS)
-                .with("max-connections", "321")
+                .withSetting("max-connections", "321")
                 .withTls());
     }
 
@@ -63,7 +63,7 @@ final class LabOptionsIT {
 
     @Test
     void tls_withTheStranger_isRefused() {
-        assertThatThrownBy(() -> connect("127.0.0.1", verifyFull(certificates().stranger())))
+        assertThatThrownBy(() -> connect("127.0.0.1", verifyFull(certificates().unrelatedAuthority())))
                 .isInstanceOf(SQLException.class);
     }
 
@@ -75,24 +75,24 @@ final class LabOptionsIT {
 
     @Test
     void tls_whereTheServersHaveNone_isRefused() {
-        LabServer plain = SharedLab.cluster().primary();
+        MariaDbTestServer plain = SharedTestCluster.cluster().primary();
         assertThatThrownBy(() -> DriverManager.getConnection(
                         "jdbc:mariadb://" + plain.address() + "/?sslMode=trust",
-                        credentials(SharedLab.cluster().probeUser())))
+                        credentials(SharedTestCluster.cluster().probeUser())))
                 .isInstanceOf(SQLException.class);
     }
 
     @Test
     void close_ofACluster_leavesNothing() {
-        LabCluster closed = LabCluster.start(LabConfig.of(1));
+        MariaDbCluster closed = MariaDbCluster.start(TestClusterConfig.ofReplicas(1));
         Path directory = closed.directory();
         assertThat(directory).isDirectory();
-        closed.freeze(0);
+        closed.freezeReplica(0);
         closed.close();
         closed.close();
         assertThat(Files.exists(directory)).isFalse();
-        assertThat(closed.servers()).noneMatch(LabServer::isAlive);
-        Eventually.eventually("processes", Eventually.LIMIT, () -> commandsNaming(directory), List::isEmpty);
+        assertThat(closed.servers()).noneMatch(MariaDbTestServer::isAlive);
+        Eventually.eventually("processes", Eventually.DEFAULT_TIMEOUT, () -> commandsNaming(directory), List::isEmpty);
     }
 
     private static List<String> commandsNaming(Path directory) {
@@ -115,7 +115,7 @@ final class LabOptionsIT {
         return DriverManager.getConnection(url, credentials(lab.probeUser()));
     }
 
-    private static Properties credentials(LabUser user) {
+    private static Properties credentials(DatabaseAccount user) {
         Properties credentials = new Properties();
         credentials.setProperty("user", user.name());
         credentials.setProperty("password", user.password());

@@ -1,6 +1,6 @@
 package dev.freno.lab;
 
-import static dev.freno.lab.Eventually.LIMIT;
+import static dev.freno.lab.Eventually.DEFAULT_TIMEOUT;
 import static dev.freno.lab.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -29,10 +29,10 @@ final class PostgresClusterIT {
 
     @BeforeAll
     static void start() {
-        lab = PostgresCluster.start(LabConfig.of(2)
-                .with("max_slot_wal_keep_size", "32MB")
-                .with("archive_mode", "on")
-                .with("archive_command", "true")
+        lab = PostgresCluster.start(TestClusterConfig.ofReplicas(2)
+                .withSetting("max_slot_wal_keep_size", "32MB")
+                .withSetting("archive_mode", "on")
+                .withSetting("archive_command", "true")
                 .withTls());
         lab.primary().execute("CREATE TABLE t (n int)");
     }
@@ -80,10 +80,10 @@ final class PostgresClusterIT {
         PostgresServer standby = lab.standby(1);
         try (Connection connection = standby.connect()) {
             connection.setNetworkTimeout(Runnable::run, 300);
-            standby.freeze();
+            standby.freezeProcess();
             assertThat(connection.isValid(0)).isFalse();
         }
-        standby.thaw();
+        standby.resumeProcess();
         lab.awaitCaughtUp(standby, lab.primary());
     }
 
@@ -100,30 +100,30 @@ final class PostgresClusterIT {
 
     @Test
     void follow_throughASlowLink_fallsBehind() {
-        try (FaultProxy link = FaultProxy.to(lab.primary().port())) {
-            lab.standby(0).follow(link.port());
-            eventually("link", () -> link.connections() > 0);
-            link.back().limit(100_000);
+        try (FaultProxy link = FaultProxy.startForPort(lab.primary().port())) {
+            lab.standby(0).replicateFrom(link.port());
+            eventually("link", () -> link.openConnectionCount() > 0);
+            link.serverToClient().limitBandwidth(100_000);
             long before = rows(lab.standby(0));
             write(50_000);
             lab.awaitCaughtUp(lab.standby(1), lab.primary());
             assertThat(rows(lab.standby(0))).isEqualTo(before);
-            link.heal();
+            link.clearFaults();
             lab.awaitCaughtUp(lab.standby(0), lab.primary());
-            lab.standby(0).follow(lab.primary().port());
+            lab.standby(0).replicateFrom(lab.primary().port());
         }
     }
 
     @Test
     void reader_thatStandsStill_losesItsSlot() {
-        PostgresReader.slot(lab.primary(), "cdc");
-        try (PostgresReader reader = PostgresReader.start(lab.primary(), lab.rootUser(), "cdc")) {
+        LogicalSlotConsumer.createSlot(lab.primary(), "cdc");
+        try (LogicalSlotConsumer reader = LogicalSlotConsumer.start(lab.primary(), lab.rootUser(), "cdc")) {
             write(10);
-            eventually("changes", LIMIT, reader::changes, changes -> changes >= 12);
-            reader.limit(0);
-            long read = reader.changes();
+            eventually("changes", DEFAULT_TIMEOUT, reader::messageCount, changes -> changes >= 12);
+            reader.limitMessageRate(0);
+            long read = reader.messageCount();
             write(10);
-            assertThat(reader.changes()).isEqualTo(read);
+            assertThat(reader.messageCount()).isEqualTo(read);
         }
         for (int megabytes = 0; megabytes < 64; megabytes += 16) {
             lab.primary().execute("SELECT pg_switch_wal()");
@@ -136,17 +136,18 @@ final class PostgresClusterIT {
 
     @Test
     void set_ofAnArchiveCommandThatFails_isInForceAtOnce() {
-        lab.primary().set("archive_command", "false");
+        lab.primary().alterSystemSetting("archive_command", "false");
         lab.primary().execute("SELECT pg_switch_wal()");
         eventually("failure", () -> lab.primary().queryLong("SELECT failed_count FROM pg_stat_archiver") > 0);
-        lab.primary().set("archive_command", "true");
+        lab.primary().alterSystemSetting("archive_command", "true");
     }
 
     @Test
     void start_ofAVersion_runsThatOne() {
         int version = 18;
         Path directory;
-        try (PostgresCluster other = PostgresCluster.start(LabConfig.of(0).withVersion(version))) {
+        try (PostgresCluster other =
+                PostgresCluster.start(TestClusterConfig.ofReplicas(0).withVersion(version))) {
             directory = other.directory();
             assertThat(other.primary().queryLong("SHOW server_version_num") / 10_000)
                     .isEqualTo(version);
@@ -168,7 +169,7 @@ final class PostgresClusterIT {
         eventually("processes", () -> servers.stream().noneMatch(ProcessHandle::isAlive));
         eventually(
                 "files",
-                LIMIT,
+                DEFAULT_TIMEOUT,
                 temporary.toFile()::list,
                 files -> !String.join(" ", files).contains("freno-lab-"));
     }
@@ -177,11 +178,11 @@ final class PostgresClusterIT {
     @Order(Integer.MAX_VALUE)
     void promote_thenFollow_hasAllBehindTheNewPrimary() {
         // One that is just connecting would miss the end of the log, and the old primary could never follow it.
-        eventually("both follow", LIMIT, () -> lab.primary().queryLong(STREAMING), count -> count == 2);
+        eventually("both follow", DEFAULT_TIMEOUT, () -> lab.primary().queryLong(STREAMING), count -> count == 2);
         lab.awaitCaughtUp(lab.standby(1), lab.primary());
         lab.primary().stop();
         lab.promote(1);
-        lab.primary().follow(lab.standby(1).port());
+        lab.primary().replicateFrom(lab.standby(1).port());
         lab.standby(1).execute("INSERT INTO t VALUES (-1)");
         lab.awaitCaughtUp(lab.standby(0), lab.standby(1));
         lab.awaitCaughtUp(lab.primary(), lab.standby(1));

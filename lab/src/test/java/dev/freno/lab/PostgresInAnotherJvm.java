@@ -8,8 +8,9 @@ final class PostgresInAnotherJvm {
     private PostgresInAnotherJvm() {}
 
     public static void main(String[] arguments) throws IOException {
-        PostgresServer server = PostgresCluster.start(LabConfig.of(0)).primary();
-        server.freeze();
+        PostgresServer server =
+                PostgresCluster.start(TestClusterConfig.ofReplicas(0)).primary();
+        server.freezeProcess();
         System.out.println(ProcessHandle.of(server.pid()).stream()
                 .flatMap(ProcessHandle::descendants)
                 .map(process -> "" + process.pid())

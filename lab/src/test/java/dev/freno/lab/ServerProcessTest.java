@@ -18,12 +18,12 @@ class ServerProcessTest {
         }
 
         @Override
-        protected Program launch(int port) {
-            return Program.start(List.of("/bin/sh", "-c", "sleep 600; :"), directory.resolve("log"));
+        protected ChildProcess launch(int port) {
+            return ChildProcess.start(List.of("/bin/sh", "-c", "sleep 600; :"), directory.resolve("log"));
         }
 
         @Override
-        protected boolean answers() {
+        protected boolean isReady() {
             return isAlive();
         }
     }
@@ -32,26 +32,26 @@ class ServerProcessTest {
     @Test
     void freeze_ofAShell_leavesItsWatcherAwake() throws Exception {
         Script script = new Script();
-        script.begin();
+        script.startWithoutWaiting();
         List<ProcessHandle> children = Eventually.eventually(
                 "watcher and sleep",
-                Eventually.LIMIT,
+                Eventually.DEFAULT_TIMEOUT,
                 () -> ProcessHandle.of(script.pid()).orElseThrow().children().toList(),
                 all -> all.size() == 2);
         try {
-            script.freeze();
+            script.freezeProcess();
             assertThat(state(script.pid())).isEqualTo("T");
             for (ProcessHandle child : children) {
                 assertThat(state(child.pid())).isNotEqualTo("T");
             }
-            script.thaw();
-            assertThat(script.isWanted()).isTrue();
+            script.resumeProcess();
+            assertThat(script.shouldBeRunning()).isTrue();
         } finally {
             script.kill();
             children.forEach(ProcessHandle::destroyForcibly);
         }
         assertThat(script.isAlive()).isFalse();
-        assertThat(script.isWanted()).isFalse();
+        assertThat(script.shouldBeRunning()).isFalse();
     }
 
     /** The letter after the command's name: T for what is stopped by a signal. */

@@ -1,17 +1,17 @@
 package dev.freno.server;
 
-import dev.freno.server.config.FeatureKeys;
+import dev.freno.server.config.FeatureConfigReader;
 import dev.freno.server.config.Plugins;
-import dev.freno.server.features.FeatureType;
-import dev.freno.server.features.alerts.AlertsType;
-import dev.freno.server.features.history.HistoryType;
-import dev.freno.server.features.journal.JournalType;
-import dev.freno.server.features.live.LiveType;
-import dev.freno.server.features.memcached.MemcachedType;
-import dev.freno.server.features.metrics.MetricsType;
-import dev.freno.server.features.sharedomain.ShareDomainType;
-import dev.freno.server.features.webhooks.WebhooksType;
-import dev.freno.server.features.writers.WritersType;
+import dev.freno.server.features.FeatureFactory;
+import dev.freno.server.features.alerts.AlertsFeatureFactory;
+import dev.freno.server.features.history.HistoryFeatureFactory;
+import dev.freno.server.features.journal.JournalFeatureFactory;
+import dev.freno.server.features.live.WebPageFeatureFactory;
+import dev.freno.server.features.memcached.MemcachedFeatureFactory;
+import dev.freno.server.features.metrics.MetricsFeatureFactory;
+import dev.freno.server.features.sharedomain.ShareDomainFeatureFactory;
+import dev.freno.server.features.webhooks.WebhooksFeatureFactory;
+import dev.freno.server.features.writers.AccountWritesFeatureFactory;
 import java.util.List;
 
 /**
@@ -19,19 +19,19 @@ import java.util.List;
  * removed together with its package, and the rest of the node still works.
  */
 public final class Features {
-    public static final List<FeatureType> ALL = List.of(
-            new MetricsType(),
-            new MemcachedType(),
-            new JournalType(),
-            new HistoryType(),
-            new WebhooksType(),
-            new AlertsType(),
-            new WritersType(),
-            new ShareDomainType(),
-            new LiveType());
+    public static final List<FeatureFactory> ALL = List.of(
+            new MetricsFeatureFactory(),
+            new MemcachedFeatureFactory(),
+            new JournalFeatureFactory(),
+            new HistoryFeatureFactory(),
+            new WebhooksFeatureFactory(),
+            new AlertsFeatureFactory(),
+            new AccountWritesFeatureFactory(),
+            new ShareDomainFeatureFactory(),
+            new WebPageFeatureFactory());
 
     /** All kinds of stores and all features, for the configuration loader to read their keys. */
-    public static final Plugins PLUGINS = new Plugins(StoreKinds.ALL, List.<FeatureKeys>copyOf(ALL));
+    public static final Plugins PLUGINS = new Plugins(StoreKinds.ALL, List.<FeatureConfigReader>copyOf(ALL));
 
     private Features() {}
 }

@@ -2,32 +2,32 @@ package dev.freno.server;
 
 import dev.freno.core.rules.Rules;
 import dev.freno.core.time.Moment;
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import dev.freno.server.access.AccessControl;
 import dev.freno.server.access.LocalAccess;
 import dev.freno.server.config.ConfigLoader.ConfigStatus;
 import dev.freno.server.config.GroupSettings;
 import dev.freno.server.config.NodeConfig;
-import dev.freno.server.counters.Counters;
+import dev.freno.server.counters.NodeCounters;
 import dev.freno.server.events.Event;
 import dev.freno.server.events.EventBus;
-import dev.freno.server.features.Node;
+import dev.freno.server.features.FeatureContext;
 import dev.freno.server.features.RunningFeatures;
 import dev.freno.server.group.Group;
 import dev.freno.server.group.GroupListener;
 import dev.freno.server.group.GroupStartException;
-import dev.freno.server.group.MemoryGroup;
+import dev.freno.server.group.InMemoryGroup;
 import dev.freno.server.group.mysql.MySqlGroup;
 import dev.freno.server.group.raft.RaftGroup;
 import dev.freno.server.http.HttpApi;
 import dev.freno.server.http.HttpLimits;
 import dev.freno.server.http.check.FastCheckTransport;
-import dev.freno.server.http.wire.NodeParts;
-import dev.freno.server.net.HostNames;
-import dev.freno.server.net.UnhandledErrors;
-import dev.freno.server.stores.GroupToStores;
+import dev.freno.server.http.wire.NodeComponents;
+import dev.freno.server.net.HostNameResolver;
+import dev.freno.server.net.UnhandledErrorLogger;
+import dev.freno.server.stores.GroupChangeDispatcher;
 import dev.freno.server.stores.RunningStores;
-import dev.freno.server.stores.check.Dormancy;
+import dev.freno.server.stores.check.DormancySettings;
 import dev.freno.server.stores.report.StoreReport;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -69,11 +69,11 @@ public final class FrenoServer implements AutoCloseable {
      */
     private static final Duration LISTEN_LIMIT = Duration.ofSeconds(60);
 
-    private final ShutdownSequence toStop = new ShutdownSequence();
+    private final ShutdownSequence shutdown = new ShutdownSequence();
     private int port;
     private Supplier<Rules> rules = () -> Rules.NONE;
-    private @Nullable Function<ConfigReload.Files, ConfigReload> reload;
-    private volatile @Nullable ConfigReload following;
+    private @Nullable Function<ConfigReloader.WatchedFiles, ConfigReloader> reload;
+    private volatile @Nullable ConfigReloader activeReloader;
 
     private FrenoServer() {}
 
@@ -86,15 +86,15 @@ public final class FrenoServer implements AutoCloseable {
      * @throws StartException if the node cannot start; nothing is left running
      */
     public static FrenoServer start(NodeConfig config, Consumer<String> onFatal) throws StartException {
-        return start(config, onFatal, Dormancy.DEFAULT, new SystemMoments());
+        return start(config, onFatal, DormancySettings.DEFAULT, new SystemTimeSource());
     }
 
     /** Starts a node for a test, with custom dormancy timeouts and a clock that the test can advance. */
-    static FrenoServer start(NodeConfig config, Consumer<String> onFatal, Dormancy dormancy, Moments moments)
+    static FrenoServer start(NodeConfig config, Consumer<String> onFatal, DormancySettings dormancy, TimeSource moments)
             throws StartException {
         FrenoServer server = new FrenoServer();
         try {
-            server.assemble(config, onFatal, dormancy, moments);
+            server.assembleAndStart(config, onFatal, dormancy, moments);
             return server;
         } catch (GroupStartException e) {
             server.close();
@@ -105,43 +105,44 @@ public final class FrenoServer implements AutoCloseable {
         }
     }
 
-    private void assemble(NodeConfig config, Consumer<String> onFatal, Dormancy dormancy, Moments moments)
+    private void assembleAndStart(
+            NodeConfig config, Consumer<String> onFatal, DormancySettings dormancy, TimeSource moments)
             throws GroupStartException, StartException {
         shortenDnsCaching();
         int cores = Runtime.getRuntime().availableProcessors();
-        int checkLoops = HttpApi.defaultLoops(cores);
-        Vertx vertx = createVertx(checkLoops + 1, moments, toStop);
-        ForcedLeadership.warn(config.group(), vertx, ForcedLeadership.INTERVAL);
+        int checkLoops = HttpApi.defaultEventLoopCount(cores);
+        Vertx vertx = createVertx(checkLoops + 1, moments, shutdown);
+        ForcedLeadershipWarning.logWarning(config.group(), vertx, ForcedLeadershipWarning.INTERVAL);
         // Register the features first, so that they stop last and still receive the events of all other components.
-        String name = NodeAddresses.name(config);
-        RunningFeatures features = toStop.add("features", new RunningFeatures());
+        String name = NodeAddresses.nodeName(config);
+        RunningFeatures features = shutdown.add("features", new RunningFeatures());
         EventBus events = new EventBus(name, moments);
-        GroupToStores groupToStores = new GroupToStores(events, moments);
-        Group group = toStop.add("group", openGroup(config, groupToStores, moments, onFatal));
+        GroupChangeDispatcher groupToStores = new GroupChangeDispatcher(events, moments);
+        Group group = shutdown.add("group", openGroup(config, groupToStores, moments, onFatal));
         rules = group::rules;
 
         // Create the stores, their host discovery and their probes.
-        Dormancy dormant = dormancy.sharingHealth(sharesHealth(config));
-        dormant.warn(config);
+        DormancySettings dormant = dormancy.withHealthSharing(usesShareDomain(config));
+        dormant.warnIfIneffective(config);
         NodeCore core = NodeCore.assemble(
-                new NodeCore.Setting(
+                new NodeCore.NodeDependencies(
                         vertx,
                         group,
                         groupToStores,
                         dormant,
-                        config.following().probeInterval(),
-                        features::listener,
+                        config.followerSettings().probeInterval(),
+                        features::createStoreListener,
                         events,
                         moments),
-                toStop);
-        Counters counters = core.counters();
+                shutdown);
+        NodeCounters counters = core.counters();
         RunningStores running = core.running();
 
         // Create the HTTP API on top of the stores, and let the features add their routes and metrics.
-        AccessControl access = toStop.add("logins", new AccessControl(config.access(), moments));
-        CertificateWatch certificates = new CertificateWatch(
+        AccessControl access = shutdown.add("logins", new AccessControl(config.access(), moments));
+        CertificateExpiryMonitor certificates = new CertificateExpiryMonitor(
                 config, () -> Instant.ofEpochMilli(moments.now().epochMillis()));
-        NodeParts parts = new NodeParts(
+        NodeComponents parts = new NodeComponents(
                 config,
                 access,
                 NodeAddresses.hostName(),
@@ -151,18 +152,20 @@ public final class FrenoServer implements AutoCloseable {
                 counters,
                 store -> {
                     StoreReport report = running.report(store);
-                    return report == null ? null : report.with(features.notes(store));
+                    return report == null ? null : report.withNotes(features.storeNotes(store));
                 },
                 events,
-                this::configuration,
+                this::configStatus,
                 () -> Stream.concat(group.warnings().stream(), certificates.warnings().stream())
                         .toList(),
                 moments);
         HttpApi http = new HttpApi(vertx, parts, HttpLimits.DEFAULT);
-        Node node = new Node(name, parts, http, vertx, running::all, events, features::addMetrics, Features.ALL);
-        features.set(Features.ALL.stream().map(type -> type.make(node)).toList());
+        FeatureContext node = new FeatureContext(
+                name, parts, http, vertx, running::servedStores, events, features::addMetrics, Features.ALL);
+        features.setFeatures(
+                Features.ALL.stream().map(type -> type.createFeature(node)).toList());
         features.addRoutes(http.routes());
-        events.listen(features);
+        events.setListener(features);
 
         // All components are connected, so start them.
         try {
@@ -174,30 +177,36 @@ public final class FrenoServer implements AutoCloseable {
         features.start();
         var _ = core.background()
                 .scheduleWithFixedDelay(
-                        events::tick, EVENTS_TICK.toMillis(), EVENTS_TICK.toMillis(), TimeUnit.MILLISECONDS);
+                        events::logSuppressedEvents,
+                        EVENTS_TICK.toMillis(),
+                        EVENTS_TICK.toMillis(),
+                        TimeUnit.MILLISECONDS);
         var _ = core.background()
                 .scheduleWithFixedDelay(
-                        certificates::checkExpiry, 0, CertificateWatch.CHECK_INTERVAL.toMinutes(), TimeUnit.MINUTES);
-        reload = files -> new ConfigReload(
+                        certificates::checkExpiry,
+                        0,
+                        CertificateExpiryMonitor.CHECK_INTERVAL.toMinutes(),
+                        TimeUnit.MINUTES);
+        reload = files -> new ConfigReloader(
                 config,
                 files,
                 latest -> {
-                    Event.ConfigurationReloaded changes = running.replace(latest.stores());
-                    access.apply(latest.access());
+                    Event.ConfigurationReloaded changes = running.reloadStores(latest.stores());
+                    access.applySettings(latest.access());
                     features.onReload(latest);
                     return changes;
                 },
                 events,
-                counters.reloads(),
+                counters.reloadCounts(),
                 moments);
-        toStop.add("HTTP", () -> await(http.close(), STEP_LIMIT));
-        toStop.add("work of features", features::stop);
-        port = listen(http, config.listenPort(), checkLoops);
+        shutdown.add("HTTP", () -> await(http.close(), STEP_LIMIT));
+        shutdown.add("work of features", features::stop);
+        port = bindHttpPort(http, config.listenPort(), checkLoops);
         writeLocalAccess(config, access);
-        toStop.add("leadership", group::handOver);
+        shutdown.add("leadership", group::handOverLeadership);
         counters.start();
         LOG.info("serving {} stores on port {}", config.stores().size(), port);
-        String open = config.openAccess();
+        String open = config.openAccessWarning();
         if (open != null) {
             LOG.info(open);
         }
@@ -226,19 +235,19 @@ public final class FrenoServer implements AutoCloseable {
     /**
      * Starts reloading the configuration whenever its files change, until the node is closed. Call this method once.
      */
-    public synchronized ConfigReload follow(ConfigReload.Files files) {
+    public synchronized ConfigReloader watchConfigFiles(ConfigReloader.WatchedFiles files) {
         if (reload == null) {
             throw new IllegalStateException("not started");
         }
-        ConfigReload started = toStop.add("configuration", reload.apply(files));
-        following = started;
+        ConfigReloader started = shutdown.add("configuration", reload.apply(files));
+        activeReloader = started;
         started.start();
         return started;
     }
 
-    private ConfigStatus configuration() {
-        ConfigReload reloader = following;
-        return reloader == null ? ConfigStatus.started(List.of()) : reloader.status();
+    private ConfigStatus configStatus() {
+        ConfigReloader reloader = activeReloader;
+        return reloader == null ? ConfigStatus.atStartup(List.of()) : reloader.status();
     }
 
     /**
@@ -252,7 +261,7 @@ public final class FrenoServer implements AutoCloseable {
         }
         try {
             Files.createDirectories(directory);
-            toStop.add(
+            shutdown.add(
                     "local access", new LocalAccess(config.web().localUrl(port), access.localToken()).write(directory));
         } catch (IOException e) {
             LOG.info("commands on this machine need a login where others do: {}", e.toString());
@@ -275,29 +284,29 @@ public final class FrenoServer implements AutoCloseable {
      */
     @Override
     public synchronized void close() {
-        toStop.close();
+        shutdown.close();
     }
 
-    private Group openGroup(NodeConfig config, GroupListener listener, Moments moments, Consumer<String> onFatal)
+    private Group openGroup(NodeConfig config, GroupListener listener, TimeSource moments, Consumer<String> onFatal)
             throws GroupStartException {
         return switch (config.group()) {
             case GroupSettings.Raft raft ->
-                RaftGroup.open(raft, NodeAddresses.http(config, raft), listener, moments, onFatal);
-            case GroupSettings.InMemory _ -> MemoryGroup.open(NodeAddresses.name(config), listener, moments);
+                RaftGroup.open(raft, NodeAddresses.advertisedHttpAddress(config, raft), listener, moments, onFatal);
+            case GroupSettings.InMemory _ -> InMemoryGroup.open(NodeAddresses.nodeName(config), listener, moments);
             case GroupSettings.MySqlBackend backend -> {
                 Path directory = config.stateDirectory();
-                if (directory != null && RaftGroup.isIn(directory)) {
+                if (directory != null && RaftGroup.hasRaftData(directory)) {
                     LOG.info(
                             "this node shares the rules of its MySQL backend. Those of the raft group in {} are not among them: 'freno import-rules'"
                                     + " copies them from a node that still runs with raft",
                             directory);
                 }
-                yield MySqlGroup.open(backend, NodeAddresses.member(config), directory, listener, moments);
+                yield MySqlGroup.open(backend, NodeAddresses.groupMember(config), directory, listener, moments);
             }
         };
     }
 
-    static Vertx createVertx(int loops, Moments moments, ShutdownSequence toStop) {
+    static Vertx createVertx(int loops, TimeSource moments, ShutdownSequence shutdown) {
         // Raft uses the JVM's DNS resolver, and Vert.x has its own. Both must read the same hosts file.
         String hostsFile = System.getProperty("jdk.net.hosts.file");
         VertxOptions options = new VertxOptions()
@@ -306,16 +315,17 @@ public final class FrenoServer implements AutoCloseable {
                 .setFileSystemOptions(new FileSystemOptions()
                         .setClassPathResolvingEnabled(false)
                         .setFileCachingEnabled(false))
-                .setAddressResolverOptions(HostNames.resolverOptions(hostsFile == null ? null : Path.of(hostsFile)));
+                .setAddressResolverOptions(
+                        HostNameResolver.resolverOptions(hostsFile == null ? null : Path.of(hostsFile)));
         Vertx vertx = Vertx.builder()
                 .with(options)
-                .withTransport(FastCheckTransport.best())
+                .withTransport(FastCheckTransport.createNativeOrNio())
                 .build();
-        toStop.add("network", () -> await(vertx.close(), STEP_LIMIT));
-        return vertx.exceptionHandler(new UnhandledErrors(moments));
+        shutdown.add("network", () -> await(vertx.close(), STEP_LIMIT));
+        return vertx.exceptionHandler(new UnhandledErrorLogger(moments));
     }
 
-    private static boolean sharesHealth(NodeConfig config) {
+    private static boolean usesShareDomain(NodeConfig config) {
         String domain = config.identity().shareDomain();
         boolean hasBackend = config.group() instanceof GroupSettings.MySqlBackend;
         if (!hasBackend && !domain.isEmpty()) {
@@ -327,7 +337,7 @@ public final class FrenoServer implements AutoCloseable {
         return hasBackend && !domain.isEmpty();
     }
 
-    private static int listen(HttpApi http, int port, int loops) throws StartException {
+    private static int bindHttpPort(HttpApi http, int port, int loops) throws StartException {
         try {
             return await(http.start(port, loops), LISTEN_LIMIT);
         } catch (CompletionException e) {
@@ -358,7 +368,7 @@ public final class FrenoServer implements AutoCloseable {
     }
 
     /** The system's monotonic clock and wall clock. No other class of the server reads them directly. Thread-safe. */
-    public static final class SystemMoments implements Moments {
+    public static final class SystemTimeSource implements TimeSource {
         private final long startNanos = System.nanoTime();
 
         @Override

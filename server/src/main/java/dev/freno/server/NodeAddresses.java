@@ -4,7 +4,7 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.server.config.GroupSettings;
 import dev.freno.server.config.NodeConfig;
 import dev.freno.server.group.GroupStartException;
-import dev.freno.server.group.mysql.GroupMember;
+import dev.freno.server.group.mysql.BackendNodeIdentity;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +22,7 @@ final class NodeAddresses {
         }
     }
 
-    static String name(NodeConfig config) throws GroupStartException {
+    static String nodeName(NodeConfig config) throws GroupStartException {
         return switch (config.group()) {
             case GroupSettings.Raft raft -> raft.bind();
             case GroupSettings.MySqlBackend backend -> serviceId(config);
@@ -31,7 +31,8 @@ final class NodeAddresses {
     }
 
     /** Returns the HTTP address that this node advertises to its raft group, or null if the port is not known yet. */
-    static @Nullable InstanceKey http(NodeConfig config, GroupSettings.Raft raft) throws GroupStartException {
+    static @Nullable InstanceKey advertisedHttpAddress(NodeConfig config, GroupSettings.Raft raft)
+            throws GroupStartException {
         if (config.httpAdvertise() != null || config.listenPort() == 0) {
             return config.httpAdvertise();
         }
@@ -48,8 +49,8 @@ final class NodeAddresses {
      *
      * @throws GroupStartException if the node has no unique name; two nodes with the same name would both become leader
      */
-    static GroupMember member(NodeConfig config) throws GroupStartException {
-        return new GroupMember(
+    static BackendNodeIdentity groupMember(NodeConfig config) throws GroupStartException {
+        return new BackendNodeIdentity(
                 serviceId(config), config.identity().domain(), config.identity().shareDomain());
     }
 

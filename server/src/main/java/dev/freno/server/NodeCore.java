@@ -1,20 +1,20 @@
 package dev.freno.server;
 
-import dev.freno.core.time.Moments;
-import dev.freno.server.counters.Counters;
-import dev.freno.server.events.Events;
+import dev.freno.core.time.TimeSource;
+import dev.freno.server.counters.NodeCounters;
+import dev.freno.server.events.EventPublisher;
 import dev.freno.server.group.Group;
 import dev.freno.server.net.HttpFetcher;
-import dev.freno.server.sources.HostSources;
-import dev.freno.server.sources.Inventory;
-import dev.freno.server.stores.GroupToStores;
+import dev.freno.server.sources.HostDiscoveryFactory;
+import dev.freno.server.sources.HostInventory;
+import dev.freno.server.stores.GroupChangeDispatcher;
 import dev.freno.server.stores.RunningStore;
 import dev.freno.server.stores.RunningStores;
 import dev.freno.server.stores.check.Checker;
-import dev.freno.server.stores.check.Dormancy;
+import dev.freno.server.stores.check.DormancySettings;
 import dev.freno.server.stores.check.LiveStore;
-import dev.freno.server.stores.check.Stores;
-import dev.freno.server.stores.probe.ServerThreads;
+import dev.freno.server.stores.check.StoreRegistry;
+import dev.freno.server.stores.probe.ProbeThreads;
 import dev.freno.server.stores.report.StoreListener;
 import io.vertx.core.Vertx;
 import java.time.Duration;
@@ -30,64 +30,64 @@ import java.util.random.RandomGenerator;
  *
  * @param checker decides checks from the latest state that the stores have published
  * @param running the stores; empty before {@link RunningStores#start}
- * @param inventory discovers the stores' hosts; idle before {@link Inventory#start}
+ * @param inventory discovers the stores' hosts; idle before {@link HostInventory#start}
  * @param background runs short tasks that a check must not wait for
  */
 record NodeCore(
-        Stores stores,
+        StoreRegistry stores,
         Checker checker,
-        Counters counters,
+        NodeCounters counters,
         RunningStores running,
-        Inventory inventory,
+        HostInventory inventory,
         ScheduledExecutorService background) {
     /** A random generator that all threads may share, because it delegates to {@link ThreadLocalRandom}. */
     private static final RandomGenerator RANDOM =
             () -> ThreadLocalRandom.current().nextLong();
 
     /**
-     * The dependencies of {@link NodeCore} that differ between a full node and a {@link PrivateNode}.
+     * The dependencies of {@link NodeCore} that differ between a full node and a {@link EmbeddedNode}.
      *
      * @param group supplies the rules and the leadership
      * @param groupToStores passes changes in the group on to the stores
      * @param standbyInterval the minimum probe interval while this node is a follower
      * @param listeners creates the listener for a store's probe results
      */
-    record Setting(
+    record NodeDependencies(
             Vertx vertx,
             Group group,
-            GroupToStores groupToStores,
-            Dormancy dormancy,
+            GroupChangeDispatcher groupToStores,
+            DormancySettings dormancy,
             Duration standbyInterval,
             Function<LiveStore, StoreListener> listeners,
-            Events events,
-            Moments moments) {}
+            EventPublisher events,
+            TimeSource moments) {}
 
     /** Creates and connects the components that answer checks. No store is running yet. */
-    static NodeCore assemble(Setting node, ShutdownSequence toStop) {
-        Moments moments = node.moments();
-        Stores stores = new Stores(StoreKinds.types(), List.of());
+    static NodeCore assemble(NodeDependencies node, ShutdownSequence shutdown) {
+        TimeSource moments = node.moments();
+        StoreRegistry stores = new StoreRegistry(StoreKinds.types(), List.of());
         Checker checker = new Checker(stores, node.group(), moments, RANDOM);
-        Counters counters = toStop.add("counters", new Counters(stores, checker, node.group(), moments));
+        NodeCounters counters = shutdown.add("counters", new NodeCounters(stores, checker, node.group(), moments));
 
-        HttpFetcher fetcher = toStop.add("host checks", new HttpFetcher(node.vertx()));
-        ServerThreads threads = toStop.add("threads that ask servers", new ServerThreads(moments));
-        ScheduledExecutorService background = RunningStores.newThread();
-        Inventory inventory = toStop.add("inventory", new Inventory(node.events(), moments, RANDOM));
-        GroupToStores groupToStores = node.groupToStores();
-        groupToStores.connect(counters::leadershipChanged, inventory::refreshNow, node.group()::rules);
-        groupToStores.onChange(checker.waiting()::changed);
-        RunningStores running = toStop.add(
+        HttpFetcher fetcher = shutdown.add("host checks", new HttpFetcher(node.vertx()));
+        ProbeThreads threads = shutdown.add("threads that ask servers", new ProbeThreads(moments));
+        ScheduledExecutorService background = RunningStores.newTimerThread();
+        HostInventory inventory = shutdown.add("inventory", new HostInventory(node.events(), moments, RANDOM));
+        GroupChangeDispatcher groupToStores = node.groupToStores();
+        groupToStores.setCallbacks(counters::countLeadershipChange, inventory::refreshNow, node.group()::rules);
+        groupToStores.onChange(checker.waitingCheckCounts()::triggerReevaluation);
+        RunningStores running = shutdown.add(
                 "stores",
                 new RunningStores(new RunningStores.Services(
                         stores,
                         node.dormancy(),
                         inventory,
-                        toStop.add("host sources", new HostSources(node.vertx(), moments))::of,
+                        shutdown.add("host sources", new HostDiscoveryFactory(node.vertx(), moments))::create,
                         groupToStores,
                         new RunningStore.Services(
                                 threads,
-                                counters.probes(),
-                                counters.hostChecks(),
+                                counters.probeMeters(),
+                                counters.hostCheckMeters(),
                                 fetcher,
                                 background,
                                 moments,
@@ -96,7 +96,7 @@ record NodeCore(
                                 node.listeners(),
                                 node.events()),
                         background,
-                        counters::storesChanged)));
+                        counters::onStoresChanged)));
         return new NodeCore(stores, checker, counters, running, inventory, background);
     }
 }

@@ -1,14 +1,14 @@
 package dev.freno.server;
 
 import dev.freno.server.config.StoreKind;
-import dev.freno.server.stores.mysql.MySqlKind;
-import dev.freno.server.stores.postgresql.PostgresKind;
+import dev.freno.server.stores.mysql.MySqlStoreKind;
+import dev.freno.server.stores.postgresql.PostgresStoreKind;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 public final class StoreKinds {
-    public static final List<StoreKind> ALL = List.of(new MySqlKind(), new PostgresKind());
+    public static final List<StoreKind> ALL = List.of(new MySqlStoreKind(), new PostgresStoreKind());
 
     private StoreKinds() {}
 

@@ -17,8 +17,8 @@ public final class GaleraCluster extends DatabaseCluster<GaleraCluster.Node> {
     private static final List<Path> PLACES =
             List.of(Path.of("/usr/lib/galera/libgalera_smm.so"), Path.of("/usr/lib64/galera-4/libgalera_smm.so"));
 
-    private GaleraCluster(MariaDb mariaDb, Path library) {
-        super(new LabDirectory(), "root", false);
+    private GaleraCluster(MariaDbInstallation mariaDb, Path library) {
+        super(new TemporaryDirectory(), "root", false);
         for (int id = 1; id <= 2; id++) {
             servers.add(new Node(id, mariaDb, library));
         }
@@ -26,7 +26,7 @@ public final class GaleraCluster extends DatabaseCluster<GaleraCluster.Node> {
 
     /** Whether Galera is; where it is not, the log tells how to get it. */
     public static boolean isInstalled() {
-        return library().isPresent() || Program.isInstalled("libgalera_smm.so", "galera-4");
+        return library().isPresent() || ChildProcess.isInstalled("libgalera_smm.so", "galera-4");
     }
 
     private static Optional<Path> library() {
@@ -39,13 +39,13 @@ public final class GaleraCluster extends DatabaseCluster<GaleraCluster.Node> {
      * @throws LabException if Galera or MariaDB is not installed or does not run here; the message has the server's log
      */
     public static GaleraCluster start() {
-        MariaDb mariaDb = MariaDb.find();
+        MariaDbInstallation mariaDb = MariaDbInstallation.findOrUnpack();
         GaleraCluster cluster = new GaleraCluster(
                 mariaDb, library().orElseThrow(() -> new LabException("no libgalera_smm.so in " + PLACES)));
         cluster.startOrClose(() -> {
             Path data = cluster.primary().data;
-            mariaDb.initialise(data, cluster, LabUser.named("replicator"));
-            LabDirectory.copy(data, cluster.replica(0).data);
+            mariaDb.initializeDataDirectory(data, cluster, DatabaseAccount.withRandomPassword("replicator"));
+            TemporaryDirectory.copyRecursively(data, cluster.replica(0).data);
             cluster.primary().join("0");
             cluster.replica(0).join(cluster.primary().status("last_committed"));
         });
@@ -59,10 +59,10 @@ public final class GaleraCluster extends DatabaseCluster<GaleraCluster.Node> {
         /** On which it talks with the other one. */
         private volatile int groupPort;
 
-        private Node(int id, MariaDb mariaDb, Path library) {
+        private Node(int id, MariaDbInstallation mariaDb, Path library) {
             super("node " + id, rootUser());
             data = directory().resolve("data-" + id);
-            options = mariaDb.command(mariaDb.daemon(), data, files);
+            options = mariaDb.commandLine(mariaDb.daemon(), data, files);
             options.addAll(List.of(
                     "--socket=",
                     "--bind-address=" + LOCALHOST,
@@ -78,8 +78,8 @@ public final class GaleraCluster extends DatabaseCluster<GaleraCluster.Node> {
         }
 
         @Override
-        protected Program launch(int port) {
-            groupPort = FreePorts.next();
+        protected ChildProcess launch(int port) {
+            groupPort = FreePorts.allocate();
             String own = LOCALHOST + ":" + groupPort;
             List<String> command = new ArrayList<>(options);
             command.addAll(List.of(
@@ -91,12 +91,12 @@ public final class GaleraCluster extends DatabaseCluster<GaleraCluster.Node> {
                     this == primary()
                             ? List.of("--wsrep-cluster-address=gcomm://", "--wsrep-new-cluster")
                             : List.of("--wsrep-cluster-address=gcomm://" + LOCALHOST + ":" + primary().groupPort));
-            return Program.start(command, Path.of(data + ".log"));
+            return ChildProcess.start(command, Path.of(data + ".log"));
         }
 
         @Override
-        String url(Duration connectLimit) {
-            return MariaDb.url(address(), connectLimit);
+        String jdbcUrl(Duration connectLimit) {
+            return MariaDbInstallation.jdbcUrl(address(), connectLimit);
         }
 
         /** What a status variable says, without the {@code wsrep_} before its name. */

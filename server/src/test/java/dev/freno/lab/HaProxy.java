@@ -28,12 +28,12 @@ public final class HaProxy implements AutoCloseable {
     private static final int START_ATTEMPTS = 10;
     private static final long SIGNAL_NANOS = Duration.ofSeconds(1).toNanos();
 
-    private final LabDirectory directory = new LabDirectory();
+    private final TemporaryDirectory directory = new TemporaryDirectory();
     private final Optional<LabCertificates> certificates;
     private HaProxyConfig config;
     private int statsPort;
     private int adminPort;
-    private @Nullable Program program;
+    private @Nullable ChildProcess program;
 
     private HaProxy(HaProxyConfig config) {
         this.config = config;
@@ -42,7 +42,7 @@ public final class HaProxy implements AutoCloseable {
 
     /** Whether it can be started on this machine; the log says so where it cannot. */
     public static boolean isInstalled() {
-        return Program.isInstalled(NAME);
+        return ChildProcess.isInstalled(NAME);
     }
 
     /**
@@ -54,8 +54,8 @@ public final class HaProxy implements AutoCloseable {
         HaProxy proxy = new HaProxy(config);
         for (int attempt = 1; ; attempt++) {
             try {
-                proxy.statsPort = FreePorts.next();
-                proxy.adminPort = FreePorts.next();
+                proxy.statsPort = FreePorts.allocate();
+                proxy.adminPort = FreePorts.allocate();
                 proxy.writeConfig();
                 proxy.restart();
                 return proxy;
@@ -70,7 +70,7 @@ public final class HaProxy implements AutoCloseable {
 
     /** The address of the statistics page, with the account that it demands. */
     public synchronized String address() {
-        LabUser account = config.account();
+        DatabaseAccount account = config.account();
         return (config.tls() ? "https://" : "http://")
                 + (account == null ? "" : account.name() + ":" + account.password() + "@")
                 + "127.0.0.1:" + statsPort + HaProxyConfig.PATH;
@@ -129,7 +129,7 @@ public final class HaProxy implements AutoCloseable {
             // second.
             if (System.nanoTime() - begin >= signals.get() * SIGNAL_NANOS) {
                 signals.incrementAndGet();
-                running().signal("USR2");
+                running().sendSignal("USR2");
             }
             String worker = workerPid();
             return !worker.isEmpty() && !worker.equals(before);
@@ -138,7 +138,7 @@ public final class HaProxy implements AutoCloseable {
 
     /** SIGKILL, master and worker: connections are reset, new ones refused. */
     public synchronized void kill() {
-        Program killed = running();
+        ChildProcess killed = running();
         List<ProcessHandle> workers = ProcessHandle.of(killed.pid()).stream()
                 .flatMap(ProcessHandle::descendants)
                 .toList();
@@ -149,8 +149,9 @@ public final class HaProxy implements AutoCloseable {
 
     /** Starts it again on its ports, after {@link #kill}. */
     public synchronized void restart() {
-        Path executable = Program.find(NAME).orElseThrow(() -> new LabException(NAME + " is not installed"));
-        program = Program.start(
+        Path executable =
+                ChildProcess.findExecutable(NAME).orElseThrow(() -> new LabException(NAME + " is not installed"));
+        program = ChildProcess.start(
                 List.of(executable.toString(), "-W", "-f", configFile().toString()),
                 directory.path().resolve("haproxy.log"));
         await("an answer", () -> !workerPid().isEmpty());
@@ -158,7 +159,7 @@ public final class HaProxy implements AutoCloseable {
 
     /** The end of what it has written. */
     public synchronized String log() {
-        return program == null ? "" : program.log();
+        return program == null ? "" : program.logTail();
     }
 
     @Override
@@ -208,7 +209,7 @@ public final class HaProxy implements AutoCloseable {
         }
     }
 
-    private Program running() {
+    private ChildProcess running() {
         return Objects.requireNonNull(program, "HAProxy was not started");
     }
 }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *     {@link HaProxy#authority()}; on 127.0.0.2 too, for which the certificate is not valid
  */
 public record HaProxyConfig(
-        Map<String, List<Server>> pools, @Nullable LabUser account, boolean tls) {
+        Map<String, List<Server>> pools, @Nullable DatabaseAccount account, boolean tls) {
     /** Where the statistics page is. */
     static final String PATH = "/stats";
 
@@ -49,7 +49,7 @@ public record HaProxyConfig(
         return new HaProxyConfig(more, account, tls);
     }
 
-    public HaProxyConfig withAccount(LabUser user) {
+    public HaProxyConfig withAccount(DatabaseAccount user) {
         return new HaProxyConfig(pools, user, tls);
     }
 

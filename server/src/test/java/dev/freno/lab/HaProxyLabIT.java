@@ -36,7 +36,7 @@ class HaProxyLabIT {
             String address = proxy.address();
             proxy.reload(HaProxyConfig.of("main", TWO).withPool("more", List.of(ONE)));
             Eventually.eventually( // the old worker answers for a moment where the machine is busy
-                    Eventually.LIMIT,
+                    Eventually.DEFAULT_TIMEOUT,
                     () -> assertThat(stat(proxy))
                             .contains("main,127.0.0.3", "more,127.0.0.2")
                             .doesNotContain("main,127.0.0.2"));
@@ -51,7 +51,7 @@ class HaProxyLabIT {
             assertThatThrownBy(() -> stat(proxy)).isInstanceOf(LabException.class);
             proxy.restart();
             Eventually.eventually(
-                    "an answer", Eventually.LIMIT, () -> stat(proxy).contains("main,127.0.0.2"));
+                    "an answer", Eventually.DEFAULT_TIMEOUT, () -> stat(proxy).contains("main,127.0.0.2"));
         }
     }
 

@@ -32,16 +32,16 @@ public final class Patroni implements AutoCloseable {
 
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private final PostgresFiles files = new PostgresFiles();
-    private final int etcdPort = FreePorts.next();
-    private final List<Program> programs = new ArrayList<>();
+    private final PostgresDirectory files = new PostgresDirectory();
+    private final int etcdPort = FreePorts.allocate();
+    private final List<ChildProcess> programs = new ArrayList<>();
     private final List<Member> members;
 
     private record Member(int number, int apiPort, int port) {}
 
     private Patroni(List<String> tags) {
         members = IntStream.range(0, tags.size())
-                .mapToObj(number -> new Member(number, FreePorts.next(), FreePorts.next()))
+                .mapToObj(number -> new Member(number, FreePorts.allocate(), FreePorts.allocate()))
                 .toList();
         try {
             for (int member = 0; member < members.size(); member++) {
@@ -85,9 +85,9 @@ public final class Patroni implements AutoCloseable {
 
     /** Whether all programs for it are installed; the log says which one is not. */
     public static boolean isInstalled() {
-        return Program.isInstalled("patroni")
-                && Program.isInstalled("etcd", "etcd-server")
-                && (binaries().isPresent() || Program.isInstalled("postgres", "postgresql"));
+        return ChildProcess.isInstalled("patroni")
+                && ChildProcess.isInstalled("etcd", "etcd-server")
+                && (binaries().isPresent() || ChildProcess.isInstalled("postgres", "postgresql"));
     }
 
     /** Where Debian has the newest version. That of the lab's jars lacks what Patroni needs to copy a server. */
@@ -109,7 +109,7 @@ public final class Patroni implements AutoCloseable {
     public static Patroni start(String... tags) {
         Patroni cluster = new Patroni(List.of(tags));
         try {
-            String peers = "http://127.0.0.1:" + FreePorts.next();
+            String peers = "http://127.0.0.1:" + FreePorts.allocate();
             String clients = "http://127.0.0.1:" + cluster.etcdPort;
             cluster.programs.add(cluster.run(
                     "etcd",
@@ -135,12 +135,12 @@ public final class Patroni implements AutoCloseable {
         return files.path().resolve("member" + member.number + ".yml");
     }
 
-    private Program run(String program, String... arguments) {
-        List<String> command = new ArrayList<>(List.of(Program.find(program)
+    private ChildProcess run(String program, String... arguments) {
+        List<String> command = new ArrayList<>(List.of(ChildProcess.findExecutable(program)
                 .orElseThrow(() -> new LabException(program + " is not installed"))
                 .toString()));
         command.addAll(List.of(arguments));
-        return files.start(command, files.path().resolve(program + ".log"));
+        return files.startProgram(command, files.path().resolve(program + ".log"));
     }
 
     /** Host and port of a member's REST API. */
@@ -190,12 +190,12 @@ public final class Patroni implements AutoCloseable {
 
     /** Stops a member's Patroni from doing anything, while its PostgreSQL goes on: as a leader that is cut off from etcd, but not from clients. */
     public void freeze(int member) {
-        programs.get(member + 1).signal("STOP");
+        programs.get(member + 1).sendSignal("STOP");
     }
 
     /** Lets a frozen Patroni go on. */
     public void thaw(int member) {
-        programs.get(member + 1).signal("CONT");
+        programs.get(member + 1).sendSignal("CONT");
     }
 
     /** Starts a killed member again, which then follows whoever leads. */
@@ -233,7 +233,7 @@ public final class Patroni implements AutoCloseable {
 
     /** The end of what Patroni has written. */
     public String log() {
-        return programs.isEmpty() ? "" : programs.getLast().log();
+        return programs.isEmpty() ? "" : programs.getLast().logTail();
     }
 
     @Override
@@ -241,7 +241,7 @@ public final class Patroni implements AutoCloseable {
         for (int member = 0; member + 1 < programs.size(); member++) {
             kill(member);
         }
-        programs.forEach(Program::close);
+        programs.forEach(ChildProcess::close);
         client.close();
         files.close();
     }

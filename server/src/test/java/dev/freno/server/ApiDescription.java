@@ -31,21 +31,26 @@ public final class ApiDescription {
     /** Routes as {@code /help} names them, each with what describes it. */
     public Map<String, JsonNode> routes() {
         Map<String, JsonNode> routes = new LinkedHashMap<>();
-        api.get("paths").properties().forEach(path -> routes.put(pattern(path.getKey()), resolved(path.getValue())));
+        api.get("paths")
+                .properties()
+                .forEach(path -> routes.put(toRoutePattern(path.getKey()), resolveReference(path.getValue())));
         return routes;
     }
 
-    private static String pattern(String path) {
+    private static String toRoutePattern(String path) {
         return path.replaceAll("\\{(\\w+)}", ":$1");
     }
 
-    public JsonNode resolved(JsonNode node) {
+    public JsonNode resolveReference(JsonNode node) {
         return node.has("$ref") ? api.at(node.get("$ref").asString().substring(1)) : node;
     }
 
     /** The parameters of a route. */
     public List<JsonNode> parameters(JsonNode route) {
-        return route.path("parameters").valueStream().map(this::resolved).toList();
+        return route.path("parameters")
+                .valueStream()
+                .map(this::resolveReference)
+                .toList();
     }
 
     /**
@@ -53,9 +58,10 @@ public final class ApiDescription {
      *
      * @param method in lower case
      */
-    public List<String> surprises(String route, String method, int status, String body) {
+    public List<String> findSchemaViolations(String route, String method, int status, String body) {
         JsonNode answers = Objects.requireNonNull(routes().get(route), route).at("/" + method + "/responses");
-        JsonNode answer = resolved(answers.has("" + status) ? answers.get("" + status) : answers.path("default"));
+        JsonNode answer =
+                resolveReference(answers.has("" + status) ? answers.get("" + status) : answers.path("default"));
         if (answer.isMissingNode()) {
             return List.of("status " + status);
         }

@@ -3,8 +3,8 @@ package dev.freno.server;
 import static dev.freno.lab.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.lab.LabConfig;
 import dev.freno.lab.PostgresCluster;
+import dev.freno.lab.TestClusterConfig;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -21,7 +21,7 @@ class AuroraPostgresIT {
 
     @BeforeAll
     static void start() {
-        lab = PostgresCluster.start(LabConfig.of(1).withVersion(Integer.getInteger("postgresql", 0)));
+        lab = PostgresCluster.start(TestClusterConfig.ofReplicas(1).withVersion(Integer.getInteger("postgresql", 0)));
         lab.primary()
                 .execute(
                         "create schema aurora",
@@ -44,7 +44,7 @@ class AuroraPostgresIT {
                 """.formatted(
                                 lab.probeUser().name(),
                                 lab.probeUser().password(),
-                                LocalNode.cluster(
+                                LocalNode.clusterJson(
                                         "orders",
                                         LocalNode.PATIENT,
                                         lab.primary().address(),
@@ -61,7 +61,7 @@ class AuroraPostgresIT {
     /** All writes were refused indefinitely, because readers do not say what they have received, and each question wrote an error into their log. */
     @Test
     void check_ofReaders_goesByTheLagThatTheyReport() {
-        node.await("/check/app/postgresql/orders", 200);
+        node.awaitStatus("/check/app/postgresql/orders", 200);
 
         lab.primary().execute("update aurora.lag set millis = 5000");
         var _ = eventually(
@@ -72,19 +72,20 @@ class AuroraPostgresIT {
                         && reply.text("Host").equals(lab.standby(0).address())
                         && reply.number("Value") == 5);
         lab.primary().execute("update aurora.lag set millis = 20");
-        node.await("/check/app/postgresql/orders", 200);
-        assertThat(lab.standby(0).log().split("currently not supported", -1)).hasSizeLessThan(6);
+        node.awaitStatus("/check/app/postgresql/orders", 200);
+        assertThat(lab.standby(0).logTail().split("currently not supported", -1))
+                .hasSizeLessThan(6);
     }
 
     @Test
     void check_ofAWriterThatTakesNoWrites_isRefused() {
-        lab.primary().set("default_transaction_read_only", "on");
+        lab.primary().alterSystemSetting("default_transaction_read_only", "on");
         var _ = eventually(
                 "read-only",
                 LocalNode.SOON,
                 () -> node.get("/check/app/postgresql/orders"),
                 reply -> reply.reason().equals("READ_ONLY"));
-        lab.primary().set("default_transaction_read_only", "off");
-        node.await("/check/app/postgresql/orders", 200);
+        lab.primary().alterSystemSetting("default_transaction_read_only", "off");
+        node.awaitStatus("/check/app/postgresql/orders", 200);
     }
 }

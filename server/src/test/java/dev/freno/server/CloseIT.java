@@ -1,10 +1,10 @@
 package dev.freno.server;
 
-import static dev.freno.server.LocalNode.cluster;
+import static dev.freno.server.LocalNode.clusterJson;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.SharedTestCluster;
 import dev.freno.server.events.EventLog;
 import org.junit.jupiter.api.Test;
 
@@ -15,11 +15,12 @@ class CloseIT {
     /** D44: the log tells of hosts that are down, and these are not. */
     @Test
     void close_whileHostsAreAsked_tellsOfNoneThatItIsDown() {
-        LabCluster lab = SharedLab.reset();
+        MariaDbCluster lab = SharedTestCluster.reset();
         String host = lab.replica(0).address();
         try (CapturedLog log = new CapturedLog(EventLog.class)) {
             int known;
-            try (LocalNode node = LocalNode.start(lab, cluster("one", SLOW, host), cluster("two", SLOW, host))) {
+            try (LocalNode node =
+                    LocalNode.start(lab, clusterJson("one", SLOW, host), clusterJson("two", SLOW, host))) {
                 node.awaitCheck("one", 200);
                 node.awaitCheck("two", 200);
                 known = log.lines().size();

@@ -1,12 +1,12 @@
 package dev.freno.server;
 
-import static dev.freno.server.LocalNode.cluster;
+import static dev.freno.server.LocalNode.clusterJson;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.lab.Eventually;
-import dev.freno.lab.Heartbeat;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.PrimaryHeartbeatWriter;
+import dev.freno.lab.SharedTestCluster;
 import dev.freno.server.LocalNode.Reply;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
@@ -26,17 +26,18 @@ class DormancyIT {
     /** What the hosts are asked in a second while the store is awake, and more. */
     private static final int FULL_RATE = 2 * 24;
 
-    private LabCluster lab;
+    private MariaDbCluster lab;
     private LocalNode node;
 
     @BeforeEach
     void start() {
-        lab = SharedLab.reset();
+        lab = SharedTestCluster.reset();
         node = LocalNode.prepare(
                         lab,
-                        cluster(
+                        clusterJson(
                                 STORE,
-                                "\"MetricQuery\": \"" + Heartbeat.LAG_QUERY + "\", \"ThrottleThreshold\": " + THRESHOLD
+                                "\"MetricQuery\": \"" + PrimaryHeartbeatWriter.LAG_QUERY + "\", \"ThrottleThreshold\": "
+                                        + THRESHOLD
                                         + ", \"FreshnessMillis\": " + FRESHNESS_MILLIS
                                         + ", \"DormantProbeMillis\": 60000, \"ProbeDeadlineMillis\": 60000",
                                 lab.replica(0).address(),
@@ -48,7 +49,7 @@ class DormancyIT {
     @AfterEach
     void stop() {
         node.close();
-        SharedLab.reset();
+        SharedTestCluster.reset();
     }
 
     private Reply report() {
@@ -97,7 +98,7 @@ class DormancyIT {
     @Test
     void check_whenTheReplicaFellBehindMeanwhile_is429ByAReadingOfNow() {
         sleep();
-        lab.stallReplica(0);
+        lab.stopReplicaSqlThread(0);
         Eventually.eventually(
                 "lag",
                 LocalNode.SOON,

@@ -1,12 +1,12 @@
 package dev.freno.server;
 
-import static dev.freno.server.LocalNode.cluster;
+import static dev.freno.server.LocalNode.clusterJson;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.lab.Eventually;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.SharedLab;
-import dev.freno.server.CheckWatch.Seen;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.SharedTestCluster;
+import dev.freno.server.CheckPoller.RecordedResponse;
 import dev.freno.server.LocalNode.Reply;
 import java.time.Duration;
 import java.util.List;
@@ -23,29 +23,29 @@ class DormantGroupIT {
     /** A check waits for so long for a store that wakes, or a little longer. */
     private static final long WAIT_NANOS = Duration.ofMillis(2_900).toNanos();
 
-    private LabCluster lab;
+    private MariaDbCluster lab;
     private LocalGroup group;
     private LocalNode leader;
     private List<LocalNode> followers;
 
     @BeforeEach
     void start() {
-        lab = SharedLab.reset();
+        lab = SharedTestCluster.reset();
         group = LocalGroup.start(
                 3,
                 () -> LocalNode.prepare(
                         lab,
-                        cluster(
+                        clusterJson(
                                 STORE,
                                 "\"DormantProbeMillis\": 60000, \"FreshnessMillis\": 3000",
                                 lab.replica(0).address(),
                                 lab.replica(1).address())),
                 LocalNode.QUICK_TO_SLEEP);
-        group.leader().awaitCheck(STORE, 200);
+        group.awaitLeader().awaitCheck(STORE, 200);
         // All at one time: whoever comes to lead meanwhile wakes its store.
         Eventually.eventually(LocalNode.SOON, () -> {
-            leader = group.leader();
-            followers = group.others(leader);
+            leader = group.awaitLeader();
+            followers = group.nodesOtherThan(leader);
             assertSleeps(leader);
             followers.forEach(DormantGroupIT::assertSleeps);
         });
@@ -54,7 +54,7 @@ class DormantGroupIT {
     @AfterEach
     void stop() {
         group.close();
-        SharedLab.reset();
+        SharedTestCluster.reset();
     }
 
     private static void assertSleeps(LocalNode node) {
@@ -82,22 +82,22 @@ class DormantGroupIT {
     /** The new leader knows only old readings; nobody is refused for that, nor told 200 by them. */
     @Test
     void takeover_whenTheStoreIsDormantEverywhere_answersByReadingsOfNow() {
-        List<CheckWatch> watches = followers.stream()
-                .map(follower -> CheckWatch.of(follower, STORE))
+        List<CheckPoller> watches = followers.stream()
+                .map(follower -> CheckPoller.start(follower, STORE))
                 .toList();
         try {
             group.stop(leader);
-            LocalNode next = group.leader();
-            CheckWatch watch = watches.get(followers.indexOf(next));
+            LocalNode next = group.awaitLeader();
+            CheckPoller watch = watches.get(followers.indexOf(next));
             watch.awaitStatus(200, System.nanoTime());
             // Where the machine is so busy that no reading comes in time, it is refused after that time.
-            assertThat(watch.all())
+            assertThat(watch.responses())
                     .as("%s", watch)
                     .filteredOn(seen -> seen.answeredNanos() - seen.sentNanos() < WAIT_NANOS)
-                    .extracting(Seen::status)
+                    .extracting(RecordedResponse::status)
                     .doesNotContain(500);
         } finally {
-            watches.forEach(CheckWatch::close);
+            watches.forEach(CheckPoller::close);
         }
     }
 }

@@ -2,14 +2,14 @@ package dev.freno.server;
 
 import static dev.freno.lab.Eventually.eventually;
 import static dev.freno.server.LocalNode.SOON;
-import static dev.freno.server.LocalNode.cluster;
+import static dev.freno.server.LocalNode.clusterJson;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.LabServer;
-import dev.freno.lab.SharedLab;
-import dev.freno.server.group.mysql.Schema;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.MariaDbTestServer;
+import dev.freno.lab.SharedTestCluster;
+import dev.freno.server.group.mysql.BackendSchema;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -23,8 +23,8 @@ final class FalseLeaderIT {
     private static final String OK =
             "{\"StatusCode\":200,\"Value\":0,\"Threshold\":9,\"Message\":\"\",\"Reason\":\"OK\"}";
 
-    private final LabCluster lab = SharedLab.reset();
-    private final LabServer backend = lab.primary();
+    private final MariaDbCluster lab = SharedTestCluster.reset();
+    private final MariaDbTestServer backend = lab.primary();
     private final String schema = "freno_false_" + ProcessHandle.current().pid();
     private final AtomicInteger asked = new AtomicInteger();
     private final HttpServer liar = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -35,7 +35,7 @@ final class FalseLeaderIT {
     @BeforeEach
     void start() {
         backend.execute("create database " + schema);
-        String tables = Schema.sql(Schema.DEFAULT_COLLATION)
+        String tables = BackendSchema.createTableStatements(BackendSchema.DEFAULT_COLLATION)
                 .replaceAll("(?m)^\\s*--.*$", "")
                 .replace("EXISTS ", "EXISTS " + schema + ".");
         for (String statement : tables.split(";", -1)) {
@@ -70,7 +70,7 @@ final class FalseLeaderIT {
     void stop() {
         liar.stop(0);
         backend.execute("drop database " + schema);
-        SharedLab.reset();
+        SharedTestCluster.reset();
     }
 
     private LocalNode node(String keys) {
@@ -86,7 +86,7 @@ final class FalseLeaderIT {
                                         lab.rootUser().name(),
                                         lab.rootUser().password(),
                                         keys),
-                        cluster("main", "", lab.replica(0).address()))
+                        clusterJson("main", "", lab.replica(0).address()))
                 .start();
     }
 

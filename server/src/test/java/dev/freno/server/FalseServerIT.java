@@ -3,7 +3,7 @@ package dev.freno.server;
 import static dev.freno.lab.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.SharedTestCluster;
 import dev.freno.server.stores.mysql.ScriptedMySqlServer;
 import dev.freno.server.stores.mysql.ScriptedMySqlServer.Answer;
 import java.io.IOException;
@@ -34,12 +34,12 @@ class FalseServerIT {
         servers = List.of(greedy);
         String tls = "{\"Mode\": \"" + mode + "\"}";
         return LocalNode.prepareWith(
-                        SharedLab.cluster(),
+                        SharedTestCluster.cluster(),
                         """
                         "BackendMySQLHost": "127.0.0.1", "BackendMySQLPort": %d, "BackendMySQLSchema": "freno",
                         "BackendMySQLUser": "freno", "BackendMySQLPassword": "secret",
                         "BackendMySQLTLS": %s""".formatted(greedy[2].key().port(), tls),
-                        LocalNode.cluster(
+                        LocalNode.clusterJson(
                                 "main", "\"TLS\": " + tls, greedy[0].key().toString()),
                         """
                         "proxied": {"ProxySQLSettings": {"Addresses": ["%s"], "User": "freno", "Password": "secret",
@@ -54,9 +54,9 @@ class FalseServerIT {
         try (LocalNode node = node("disabled", greedy(file))) {
             for (ScriptedMySqlServer server : servers) {
                 eventually("asked again", LocalNode.SOON, () -> server.queries().size() > 1);
-                assertThat(server.loot()).isEmpty();
+                assertThat(server.leakedSecrets()).isEmpty();
             }
-            assertThat(node.deaths()).isEmpty();
+            assertThat(node.fatalErrors()).isEmpty();
         }
     }
 
@@ -74,19 +74,19 @@ class FalseServerIT {
     void login_whenThePasswordIsAskedForInClear_doesNotTellIt(String mode, String why) {
         ScriptedMySqlServer[] greedy = greedy(directory);
         for (ScriptedMySqlServer server : greedy) {
-            server.askingForPasswords();
+            server.requestingCleartextPassword();
         }
         try (LocalNode node = node(mode, greedy)) {
             for (ScriptedMySqlServer server : servers) {
-                eventually("tried again", LocalNode.SOON, () -> server.connections() > 1);
-                assertThat(server.loot()).isEmpty();
+                eventually("tried again", LocalNode.SOON, () -> server.connectionCount() > 1);
+                assertThat(server.leakedSecrets()).isEmpty();
             }
             eventually(
                     "the reason",
                     LocalNode.SOON,
                     () -> node.get("/stores").body().toString(),
                     body -> body.contains(why));
-            assertThat(node.deaths()).isEmpty();
+            assertThat(node.fatalErrors()).isEmpty();
         }
     }
 }

@@ -30,13 +30,13 @@ public final class GoldenBytes {
         }
     }
 
-    public static void check(String name, byte[] bytes) {
+    public static void assertMatchesGoldenFile(String name, byte[] bytes) {
         Path file = fileOf(name);
         if (Boolean.getBoolean("golden.write") && !Files.exists(file)) {
             write(file, bytes);
             return;
         }
-        assertThat(lines(bytes)).as(name).isEqualTo(lines(read(name)));
+        assertThat(toHexLines(bytes)).as(name).isEqualTo(toHexLines(read(name)));
     }
 
     /** Of what does not come out the same twice: makes the file if that is wanted, and reads it. */
@@ -56,13 +56,13 @@ public final class GoldenBytes {
     private static void write(Path file, byte[] bytes) {
         try {
             Files.createDirectories(file.getParent());
-            Files.writeString(file, lines(bytes));
+            Files.writeString(file, toHexLines(bytes));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private static String lines(byte[] bytes) {
+    private static String toHexLines(byte[] bytes) {
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < bytes.length; i += BYTES_PER_LINE) {
             text.append(HexFormat.of().formatHex(bytes, i, Math.min(bytes.length, i + BYTES_PER_LINE)))

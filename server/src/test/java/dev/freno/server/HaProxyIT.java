@@ -7,8 +7,8 @@ import dev.freno.lab.FreePorts;
 import dev.freno.lab.HaProxy;
 import dev.freno.lab.HaProxyConfig;
 import dev.freno.lab.HaProxyConfig.Server;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.LabConfig;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.TestClusterConfig;
 import dev.freno.server.group.MovableMoments;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -38,11 +38,11 @@ class HaProxyIT {
     private static final Duration ASKED_AGAIN = Duration.ofSeconds(12);
 
     private static final MovableMoments clock = new MovableMoments();
-    private static LabCluster lab;
+    private static MariaDbCluster lab;
 
     @BeforeAll
     static void start() {
-        lab = LabCluster.start(LabConfig.of(0).withExtraAddresses(HOSTS));
+        lab = MariaDbCluster.start(TestClusterConfig.ofReplicas(0).withExtraAddresses(HOSTS));
     }
 
     @AfterAll
@@ -73,7 +73,7 @@ class HaProxyIT {
         List<String> wanted = Stream.of(hosts)
                 .map(host -> host + ":" + lab.primary().port() + " true")
                 .toList();
-        clock.move(ASKED_AGAIN);
+        clock.moveMonotonicClock(ASKED_AGAIN);
         Eventually.eventually(
                 "hosts of " + store,
                 LocalNode.SOON,
@@ -87,7 +87,7 @@ class HaProxyIT {
     }
 
     private static JsonNode awaitInventory(LocalNode node, String store, Predicate<JsonNode> wanted) {
-        clock.move(ASKED_AGAIN);
+        clock.moveMonotonicClock(ASKED_AGAIN);
         return Eventually.eventually(
                 "inventory of " + store,
                 LocalNode.SOON,
@@ -99,10 +99,10 @@ class HaProxyIT {
         return inventory.get("Failing").asBoolean();
     }
 
-    private static void assertNeverFailed(CheckWatch watch) {
+    private static void assertNeverFailed(CheckPoller watch) {
         watch.awaitAnswers(1_000);
         // Each time that the clock moves, the node has to prove again that it leads.
-        List<CheckWatch.Seen> all = watch.all().stream()
+        List<CheckPoller.RecordedResponse> all = watch.responses().stream()
                 .filter(seen -> !seen.body().contains("NO_LEADER"))
                 .toList();
         int first = all.indexOf(
@@ -115,7 +115,7 @@ class HaProxyIT {
         try (HaProxy proxy = HaProxy.start(pool("127.0.0.2", "127.0.0.3"));
                 LocalNode node =
                         LocalNode.prepare(lab, cluster("main", proxy.address())).start(clock);
-                CheckWatch watch = CheckWatch.of(node, "main")) {
+                CheckPoller watch = CheckPoller.start(node, "main")) {
             awaitHosts(node, "main", "127.0.0.2", "127.0.0.3");
             proxy.disable(POOL, "127.0.0.2");
             awaitHosts(node, "main", "127.0.0.3");
@@ -139,7 +139,7 @@ class HaProxyIT {
             awaitInventory(node, "main", inventory -> !isFailing(inventory));
             awaitHosts(node, "main", "127.0.0.2", "127.0.0.3", "127.0.0.4");
             assertNeverFailed(watch);
-            assertThat(node.deaths()).isEmpty();
+            assertThat(node.fatalErrors()).isEmpty();
         }
     }
 
@@ -149,7 +149,7 @@ class HaProxyIT {
         try (ServerSocket silent = new ServerSocket(0, 1_000, InetAddress.getLoopbackAddress());
                 HaProxy proxy = HaProxy.start(pool("127.0.0.2"))) {
             String stalled = "127.0.0.1:" + silent.getLocalPort();
-            String dead = "127.0.0.1:" + FreePorts.next();
+            String dead = "127.0.0.1:" + FreePorts.allocate();
             try (LocalNode node = LocalNode.start(
                     lab,
                     cluster("beside-stalled", stalled, proxy.address()),

@@ -3,11 +3,11 @@ package dev.freno.server;
 import static dev.freno.lab.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.freno.lab.DatabaseAccount;
 import dev.freno.lab.DatabaseServer;
-import dev.freno.lab.LabConfig;
-import dev.freno.lab.LabUser;
 import dev.freno.lab.PostgresCluster;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.SharedTestCluster;
+import dev.freno.lab.TestClusterConfig;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashSet;
@@ -42,13 +42,13 @@ class HangingServersIT {
             String name,
             String section,
             DatabaseServer server,
-            LabUser user,
+            DatabaseAccount user,
             String sessions,
             String slow,
             String sleep) {
         String store(String keys, String address) {
             return "\"%s\": {\"User\": \"%s\", \"Password\": \"%s\", \"Clusters\": {%s}}"
-                    .formatted(section, user.name(), user.password(), LocalNode.cluster("main", keys, address));
+                    .formatted(section, user.name(), user.password(), LocalNode.clusterJson("main", keys, address));
         }
 
         String path() {
@@ -75,10 +75,10 @@ class HangingServersIT {
                 new Kind(
                         "mysql",
                         "MySQL",
-                        SharedLab.cluster().replica(0),
-                        SharedLab.cluster().probeUser(),
+                        SharedTestCluster.cluster().replica(0),
+                        SharedTestCluster.cluster().probeUser(),
                         "information_schema.processlist where user = '"
-                                + SharedLab.cluster().probeUser().name() + "'",
+                                + SharedTestCluster.cluster().probeUser().name() + "'",
                         "if(time_ms > 100, query_id, 0)",
                         "select sleep(40)"),
                 new Kind(
@@ -94,29 +94,29 @@ class HangingServersIT {
 
     @BeforeAll
     static void start() {
-        SharedLab.reset();
-        postgres = PostgresCluster.start(LabConfig.of(0));
+        SharedTestCluster.reset();
+        postgres = PostgresCluster.start(TestClusterConfig.ofReplicas(0));
     }
 
     @AfterAll
     static void stop() {
         postgres.close();
-        SharedLab.reset();
+        SharedTestCluster.reset();
     }
 
     /** The defect: PostgreSQL's driver ignored that an answer was late, and the store refused writes until freno was started again. */
     @ParameterizedTest
     @MethodSource("kinds")
     void check_whenTheConnectionFallsSilentAndNewOnesWork_isAllowedAgain(Kind kind) {
-        try (SilentRelay relay = new SilentRelay(kind.server.port());
+        try (BlackholeProxy relay = new BlackholeProxy(kind.server.port());
                 LocalNode node = LocalNode.prepareWith("", kind.store(IMPATIENT, relay.address()))
                         .start()) {
-            node.await(kind.path(), 200);
-            relay.forgetAll();
-            int before = relay.connections();
-            eventually("another connection", LocalNode.SOON, () -> relay.connections() > before);
+            node.awaitStatus(kind.path(), 200);
+            relay.blackholeOpenConnections();
+            int before = relay.connectionCount();
+            eventually("another connection", LocalNode.SOON, () -> relay.connectionCount() > before);
             eventually("what hung is ended", LocalNode.SOON, () -> kind.countSessions() <= 2);
-            node.await(kind.path(), 200);
+            node.awaitStatus(kind.path(), 200);
         }
     }
 
@@ -124,11 +124,11 @@ class HangingServersIT {
     @ParameterizedTest
     @MethodSource("kinds")
     void check_whenTheFirstLoginsGetNoAnswer_isAllowedByTheNext(Kind kind) {
-        try (SilentRelay relay = new SilentRelay(kind.server.port())) {
-            relay.forgetNext(3);
+        try (BlackholeProxy relay = new BlackholeProxy(kind.server.port())) {
+            relay.blackholeNextConnections(3);
             try (LocalNode node = LocalNode.prepareWith("", kind.store(IMPATIENT, relay.address()))
                     .start()) {
-                node.await(kind.path(), 200);
+                node.awaitStatus(kind.path(), 200);
             }
         }
     }
@@ -155,7 +155,7 @@ class HangingServersIT {
         try (LocalNode node = LocalNode.prepareWith("", kind.store(keys, kind.server.address()))
                         .start();
                 Connection change = postgres.primary().connect()) {
-            node.await(kind.path(), 200);
+            node.awaitStatus(kind.path(), 200);
             long before = postgres.primary().queryLong(first);
             change.setAutoCommit(false);
             change.createStatement().execute("lock table jobs");
@@ -164,7 +164,7 @@ class HangingServersIT {
             assertThat(mostSessions(kind, node)).isLessThanOrEqualTo(MOST_SESSIONS);
             assertThat(postgres.primary().queryLong(first)).isEqualTo(before);
             change.rollback();
-            node.await(kind.path(), 200);
+            node.awaitStatus(kind.path(), 200);
         }
     }
 
@@ -179,7 +179,7 @@ class HangingServersIT {
                     "many refusals",
                     LocalNode.SOON,
                     () -> node.get("/debug/vars").body().path("probes.error").asLong(0) > MANY);
-            assertThat(postgres.primary().log().split("\"nowhere\" does not exist", -1))
+            assertThat(postgres.primary().logTail().split("\"nowhere\" does not exist", -1))
                     .hasSizeBetween(2, MANY / 4);
         }
     }

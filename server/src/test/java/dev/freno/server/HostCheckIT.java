@@ -1,14 +1,14 @@
 package dev.freno.server;
 
-import static dev.freno.server.LocalNode.cluster;
+import static dev.freno.server.LocalNode.clusterJson;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FreePorts;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.SharedLab;
-import dev.freno.server.CheckWatch.Seen;
-import dev.freno.server.LocalNode.Prepared;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.SharedTestCluster;
+import dev.freno.server.CheckPoller.RecordedResponse;
+import dev.freno.server.LocalNode.PreparedNode;
 import dev.freno.server.LocalNode.Reply;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,59 +22,59 @@ import org.junit.jupiter.api.Test;
  */
 class HostCheckIT {
     private static final String OUT = "127.0.0.11";
-    private static final int CHECKED = FreePorts.next();
-    private static final int SILENT = FreePorts.next();
-    private static final int BROKEN = FreePorts.next();
-    private static final int NONE = FreePorts.next();
-    private static final int ALL_OUT = FreePorts.next();
-    private static final int NO_DATABASE = FreePorts.next();
+    private static final int CHECKED = FreePorts.allocate();
+    private static final int SILENT = FreePorts.allocate();
+    private static final int BROKEN = FreePorts.allocate();
+    private static final int NONE = FreePorts.allocate();
+    private static final int ALL_OUT = FreePorts.allocate();
+    private static final int NO_DATABASE = FreePorts.allocate();
     private static final String DEAD = OUT + ":" + NO_DATABASE;
 
-    private static final List<CheckedHost> HOSTS = new ArrayList<>();
-    private static CheckedHost out;
-    private static CheckedHost ignored;
+    private static final List<FakeHealthEndpoint> HOSTS = new ArrayList<>();
+    private static FakeHealthEndpoint out;
+    private static FakeHealthEndpoint ignored;
     private static LocalNode node;
-    private static CheckWatch watch;
-    private static CheckWatch silentWatch;
+    private static CheckPoller watch;
+    private static CheckPoller silentWatch;
 
     private static String check(int port) {
         return LocalNode.PATIENT
                 + ", \"HttpCheckPort\": %d, \"HttpCheckPath\": \"/health?role=replica\"".formatted(port);
     }
 
-    private static CheckedHost serve(int status, String address, int port) {
-        CheckedHost host = CheckedHost.answering(status, address, port);
+    private static FakeHealthEndpoint serve(int status, String address, int port) {
+        FakeHealthEndpoint host = FakeHealthEndpoint.startWithStatus(status, address, port);
         HOSTS.add(host);
         return host;
     }
 
     @BeforeAll
     static void start() {
-        LabCluster lab = SharedLab.reset();
+        MariaDbCluster lab = SharedTestCluster.reset();
         String living = lab.replica(0).address();
         serve(200, "127.0.0.1", CHECKED);
         out = serve(404, OUT, CHECKED);
         ignored = serve(200, "127.0.0.12", CHECKED);
-        serve(CheckedHost.SILENCE, "127.0.0.1", SILENT);
+        serve(FakeHealthEndpoint.SILENCE, "127.0.0.1", SILENT);
         serve(500, "127.0.0.1", BROKEN);
         serve(404, "127.0.0.1", ALL_OUT);
         serve(404, "::1", CHECKED);
-        Prepared prepared = LocalNode.prepare(
+        PreparedNode prepared = LocalNode.prepare(
                 lab,
-                cluster(
+                clusterJson(
                         "checked",
                         check(CHECKED) + ", \"IgnoreHosts\": [\"127.0.0.12\"]",
                         living,
                         DEAD,
                         "127.0.0.12:" + NO_DATABASE),
-                cluster("silent", check(SILENT), living),
-                cluster("broken", check(BROKEN), living),
-                cluster("no-server", check(NONE), living),
-                cluster("all-out", check(ALL_OUT), living),
-                cluster("ipv6", check(CHECKED), living, "[::1]:" + NO_DATABASE),
-                cluster("unchecked", check(-1), living));
-        watch = CheckWatch.of(prepared.port(), "/check/watch/mysql/checked");
-        silentWatch = CheckWatch.of(prepared.port(), "/check/watch/mysql/silent");
+                clusterJson("silent", check(SILENT), living),
+                clusterJson("broken", check(BROKEN), living),
+                clusterJson("no-server", check(NONE), living),
+                clusterJson("all-out", check(ALL_OUT), living),
+                clusterJson("ipv6", check(CHECKED), living, "[::1]:" + NO_DATABASE),
+                clusterJson("unchecked", check(-1), living));
+        watch = CheckPoller.start(prepared.port(), "/check/watch/mysql/checked");
+        silentWatch = CheckPoller.start(prepared.port(), "/check/watch/mysql/silent");
         node = prepared.start();
         for (String store : List.of("checked", "silent", "broken", "no-server")) {
             node.awaitCheck(store, 200);
@@ -86,17 +86,17 @@ class HostCheckIT {
         watch.close();
         silentWatch.close();
         node.close();
-        HOSTS.forEach(CheckedHost::close);
-        assertThat(node.deaths()).isEmpty();
+        HOSTS.forEach(FakeHealthEndpoint::close);
+        assertThat(node.fatalErrors()).isEmpty();
     }
 
     /** D47: a host that answers 404 counted for the first five seconds. */
     @Test
     void check_whileAHostAnswers404_doesNotSeeIt() {
-        assertThat(out.paths()).isNotEmpty().containsOnly("/health?role=replica");
+        assertThat(out.requestedPaths()).isNotEmpty().containsOnly("/health?role=replica");
         awaitWhy("checked", DEAD, "HTTP_CHECK_404");
 
-        out.answers(503);
+        out.setStatus(503);
         watch.awaitFirst("a refusal", System.nanoTime(), seen -> seen.body().contains("PROBE_FAILED"));
         assertThat(node.get("/skip-host/" + OUT).status()).isEqualTo(200);
         assertThat(node.check("checked").status()).isEqualTo(200);
@@ -104,7 +104,7 @@ class HostCheckIT {
         assertThat(node.get("/recover-host/" + OUT).status()).isEqualTo(200);
         assertThat(node.check("checked").reason()).isEqualTo("PROBE_FAILED");
 
-        out.answers(404);
+        out.setStatus(404);
         watch.awaitStatus(200, System.nanoTime());
         awaitWhy("checked", DEAD, "HTTP_CHECK_404");
     }
@@ -127,11 +127,11 @@ class HostCheckIT {
     /** The host is left out for the second that its first check may take, and nothing is known of the store so long. */
     @Test
     void check_whenTheHttpCheckHangs_knowsTheHostAfterItsTimeout() {
-        Seen first = silentWatch.awaitStatus(200, 0);
-        assertThat(silentWatch.all())
+        RecordedResponse first = silentWatch.awaitStatus(200, 0);
+        assertThat(silentWatch.responses())
                 .filteredOn(seen -> seen.sentNanos() - first.sentNanos() < 0)
                 .allMatch(seen -> seen.status() == 404 || seen.status() == 0);
-        assertThat(silentWatch.all())
+        assertThat(silentWatch.responses())
                 .filteredOn(seen -> seen.sentNanos() - first.sentNanos() >= 0)
                 .allMatch(seen -> seen.status() == 200);
     }
@@ -152,7 +152,7 @@ class HostCheckIT {
     @Test
     void hosts_thatAreIgnored_areNotAsked() {
         assertThat(why("checked", "127.0.0.12:" + NO_DATABASE)).isEqualTo("IGNORED");
-        assertThat(ignored.paths()).isEmpty();
+        assertThat(ignored.requestedPaths()).isEmpty();
     }
 
     /** D42: the check of an IPv6 host had an invalid URL, and so the host always counted. */

@@ -1,17 +1,17 @@
 package dev.freno.server;
 
-import static dev.freno.server.LocalNode.cluster;
+import static dev.freno.server.LocalNode.clusterJson;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.check.Reason;
+import dev.freno.core.check.CheckReason;
 import dev.freno.core.reading.HostReading;
-import dev.freno.core.reading.Joining;
+import dev.freno.core.reading.JoiningReason;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FreePorts;
-import dev.freno.lab.Heartbeat;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.PrimaryHeartbeatWriter;
+import dev.freno.lab.SharedTestCluster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -32,44 +32,46 @@ class JoiningIT {
     private static final double THRESHOLD = 3;
 
     private static final Duration FRESHNESS = Duration.ofSeconds(5);
-    private static final String LAG = "\"MetricQuery\": \"" + Heartbeat.LAG_QUERY + "\", \"ThrottleThreshold\": "
-            + THRESHOLD + ", \"ProbeDeadlineMillis\": 5000, \"FreshnessMillis\": " + FRESHNESS.toMillis();
+    private static final String LAG =
+            "\"MetricQuery\": \"" + PrimaryHeartbeatWriter.LAG_QUERY + "\", \"ThrottleThreshold\": " + THRESHOLD
+                    + ", \"ProbeDeadlineMillis\": 5000, \"FreshnessMillis\": " + FRESHNESS.toMillis();
     private static final String LONG = ", \"JoinGraceSeconds\": 3600";
-    private static final int CHECKED = FreePorts.next();
+    private static final int CHECKED = FreePorts.allocate();
 
-    private LabCluster lab;
+    private MariaDbCluster lab;
     private InstanceKey first;
     private InstanceKey second;
-    private JoinableStores stores;
+    private StoresWithManualHosts stores;
 
     @BeforeEach
     void start() {
-        lab = SharedLab.reset();
+        lab = SharedTestCluster.reset();
         first = InstanceKey.parse(lab.replica(0).address(), 3306);
         second = InstanceKey.parse(lab.replica(1).address(), 3306);
-        stores = new JoinableStores(
+        stores = new StoresWithManualHosts(
                 lab,
-                cluster("plain", LAG, "unused"),
-                cluster("graceful", LAG + LONG, "unused"),
-                cluster("checked", LAG + ", \"HttpCheckPort\": " + CHECKED, "unused"));
+                clusterJson("plain", LAG, "unused"),
+                clusterJson("graceful", LAG + LONG, "unused"),
+                clusterJson("checked", LAG + ", \"HttpCheckPort\": " + CHECKED, "unused"));
     }
 
     @AfterEach
     void stop() {
         stores.close();
-        SharedLab.reset();
+        SharedTestCluster.reset();
     }
 
-    private void await(String store, Reason reason) {
-        Eventually.eventually(store, LocalNode.SOON, () -> stores.finding(store).reason(), reason::equals);
+    private void await(String store, CheckReason reason) {
+        Eventually.eventually(
+                store, LocalNode.SOON, () -> stores.currentFinding(store).reason(), reason::equals);
     }
 
     private void beginHealthy(String... names) {
         for (String name : names) {
-            stores.hosts(name, first);
+            stores.setHosts(name, first);
         }
         for (String name : names) {
-            await(name, Reason.OK);
+            await(name, CheckReason.OK);
         }
     }
 
@@ -78,13 +80,13 @@ class JoiningIT {
     }
 
     /** What checks of the store found until this was so, asked without pause. */
-    private Set<Reason> foundUntil(String store, BooleanSupplier isSo) {
-        Set<Reason> found = EnumSet.noneOf(Reason.class);
+    private Set<CheckReason> foundUntil(String store, BooleanSupplier isSo) {
+        Set<CheckReason> found = EnumSet.noneOf(CheckReason.class);
         Eventually.eventually("end of the watch of " + store, LocalNode.SOON, () -> {
-            found.add(stores.finding(store).reason());
+            found.add(stores.currentFinding(store).reason());
             return isSo.getAsBoolean();
         });
-        found.add(stores.finding(store).reason());
+        found.add(stores.currentFinding(store).reason());
         return found;
     }
 
@@ -93,26 +95,27 @@ class JoiningIT {
     void join_ofAReplicaThatIsFarBehind_disturbsOnlyTheStoreWithoutAGrace() {
         beginHealthy("plain", "graceful");
         delaySecond();
-        stores.hosts("plain", first, second);
-        await("plain", Reason.THRESHOLD_EXCEEDED);
-        long joined = JoinableStores.MOMENTS.now().nanos();
-        stores.hosts("graceful", first, second);
-        assertThat(foundUntil("graceful", () -> stores.isBehind("graceful", second, THRESHOLD, joined)))
-                .containsExactly(Reason.OK);
-        assertThat(joining("graceful")).isEqualTo(Joining.GRACE);
+        stores.setHosts("plain", first, second);
+        await("plain", CheckReason.THRESHOLD_EXCEEDED);
+        long joined = StoresWithManualHosts.MOMENTS.now().nanos();
+        stores.setHosts("graceful", first, second);
+        assertThat(foundUntil("graceful", () -> stores.exceedsThreshold("graceful", second, THRESHOLD, joined)))
+                .containsExactly(CheckReason.OK);
+        assertThat(joining("graceful")).isEqualTo(JoiningReason.GRACE);
 
-        lab.heal(1);
+        lab.repairReplica(1);
         Eventually.eventually("counted", LocalNode.SOON, () -> joining("graceful") == null);
         delaySecond();
-        await("graceful", Reason.THRESHOLD_EXCEEDED);
+        await("graceful", CheckReason.THRESHOLD_EXCEEDED);
     }
 
-    private @Nullable Joining joining(String store) {
-        HostReading host = stores.host(store, second);
+    private @Nullable JoiningReason joining(String store) {
+        HostReading host = stores.findHostReading(store, second);
         assertThat(host).isNotNull();
         return host == null
                 ? null
-                : host.joining(FRESHNESS.toNanos(), JoinableStores.MOMENTS.now().nanos());
+                : host.joiningReason(
+                        FRESHNESS.toNanos(), StoresWithManualHosts.MOMENTS.now().nanos());
     }
 
     /** D28: a new host that accepts and never answers blocked its store for ever. */
@@ -121,12 +124,13 @@ class JoiningIT {
         try (ServerSocket silent = new ServerSocket(0, 1_000, InetAddress.getLoopbackAddress())) {
             InstanceKey hung = new InstanceKey("127.0.0.1", silent.getLocalPort());
             beginHealthy("plain", "graceful");
-            stores.hosts("graceful", first, hung);
-            stores.hosts("plain", first, hung);
-            assertThat(foundUntil("graceful", () -> stores.finding("plain").reason() == Reason.PROBE_FAILED))
-                    .containsExactly(Reason.OK);
-            stores.hosts("plain", first);
-            await("plain", Reason.OK);
+            stores.setHosts("graceful", first, hung);
+            stores.setHosts("plain", first, hung);
+            assertThat(foundUntil(
+                            "graceful", () -> stores.currentFinding("plain").reason() == CheckReason.PROBE_FAILED))
+                    .containsExactly(CheckReason.OK);
+            stores.setHosts("plain", first);
+            await("plain", CheckReason.OK);
         }
     }
 
@@ -134,50 +138,53 @@ class JoiningIT {
     @Test
     void recover_ofAHostThatFellBehindMeanwhile_countsWhatItIsNow() {
         beginHealthy("plain");
-        stores.hosts("plain", first, second);
+        stores.setHosts("plain", first, second);
         Eventually.eventually("counted", LocalNode.SOON, () -> joining("plain") == null);
-        stores.skip("plain", second);
+        stores.skipHosts("plain", second);
         delaySecond();
-        long skipped = JoinableStores.MOMENTS.now().nanos();
-        assertThat(foundUntil("plain", () -> stores.isBehind("plain", second, THRESHOLD, skipped)))
-                .containsExactly(Reason.OK);
-        stores.skip("plain");
-        assertThat(stores.finding("plain").reason()).isEqualTo(Reason.THRESHOLD_EXCEEDED);
+        long skipped = StoresWithManualHosts.MOMENTS.now().nanos();
+        assertThat(foundUntil("plain", () -> stores.exceedsThreshold("plain", second, THRESHOLD, skipped)))
+                .containsExactly(CheckReason.OK);
+        stores.skipHosts("plain");
+        assertThat(stores.currentFinding("plain").reason()).isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
     }
 
     /** At the start of a node, all hosts wait for their first check, and nothing is known. */
     @Test
     void join_beforeTheFirstHttpCheckIsAnswered_provesNothing() {
-        try (CheckedHost silent = CheckedHost.answering(CheckedHost.SILENCE, "127.0.0.1", CHECKED)) {
-            stores.hosts("checked", second);
-            assertThat(joining("checked")).isEqualTo(Joining.FIRST_HTTP_CHECK);
-            assertThat(stores.finding("checked").reason()).isEqualTo(Reason.NOT_COLLECTED_YET);
+        try (FakeHealthEndpoint silent =
+                FakeHealthEndpoint.startWithStatus(FakeHealthEndpoint.SILENCE, "127.0.0.1", CHECKED)) {
+            stores.setHosts("checked", second);
+            assertThat(joining("checked")).isEqualTo(JoiningReason.FIRST_HTTP_CHECK);
+            assertThat(stores.currentFinding("checked").reason()).isEqualTo(CheckReason.NOT_COLLECTED_YET);
             assertThat(foundUntil("checked", () -> joining("checked") == null))
-                    .isSubsetOf(Reason.NOT_COLLECTED_YET, Reason.OK);
-            await("checked", Reason.OK);
-            assertThat(silent.paths()).isNotEmpty();
+                    .isSubsetOf(CheckReason.NOT_COLLECTED_YET, CheckReason.OK);
+            await("checked", CheckReason.OK);
+            assertThat(silent.requestedPaths()).isNotEmpty();
         }
     }
 
     /** D47, for a host that joins a store that is served: it counted until its first check, five seconds later. */
     @Test
     void join_ofAHostWhoseHttpCheckIs404_isNeverSeen() {
-        InstanceKey dead = new InstanceKey("127.0.0.13", FreePorts.next());
-        try (CheckedHost living = CheckedHost.answering(200, "127.0.0.1", CHECKED);
-                CheckedHost out = CheckedHost.answering(CheckedHost.SILENCE, "127.0.0.13", CHECKED)) {
+        InstanceKey dead = new InstanceKey("127.0.0.13", FreePorts.allocate());
+        try (FakeHealthEndpoint living = FakeHealthEndpoint.startWithStatus(200, "127.0.0.1", CHECKED);
+                FakeHealthEndpoint out =
+                        FakeHealthEndpoint.startWithStatus(FakeHealthEndpoint.SILENCE, "127.0.0.13", CHECKED)) {
             beginHealthy("checked");
-            stores.hosts("checked", first, dead);
-            assertThat(foundUntil("checked", () -> wasRead(dead))).containsExactly(Reason.OK);
-            out.answers(404);
-            assertThat(foundUntil("checked", () -> out.paths().size() == 2)).containsExactly(Reason.OK);
-            out.answers(200);
-            await("checked", Reason.PROBE_FAILED);
-            assertThat(living.paths()).isNotEmpty();
+            stores.setHosts("checked", first, dead);
+            assertThat(foundUntil("checked", () -> wasRead(dead))).containsExactly(CheckReason.OK);
+            out.setStatus(404);
+            assertThat(foundUntil("checked", () -> out.requestedPaths().size() == 2))
+                    .containsExactly(CheckReason.OK);
+            out.setStatus(200);
+            await("checked", CheckReason.PROBE_FAILED);
+            assertThat(living.requestedPaths()).isNotEmpty();
         }
     }
 
     private boolean wasRead(InstanceKey host) {
-        HostReading known = stores.host("checked", host);
+        HostReading known = stores.findHostReading("checked", host);
         return known != null && known.reading() != null;
     }
 }

@@ -2,10 +2,10 @@ package dev.freno.server;
 
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FreePorts;
-import dev.freno.server.LocalNode.Prepared;
+import dev.freno.server.LocalNode.PreparedNode;
 import dev.freno.server.config.GroupSettings;
 import dev.freno.server.config.NodeConfig;
-import dev.freno.server.stores.check.Dormancy;
+import dev.freno.server.stores.check.DormancySettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,34 +19,34 @@ public final class LocalGroup implements AutoCloseable {
     private LocalGroup() {}
 
     /** Starts so many nodes, each configured as the next that is given, but for its group. */
-    public static LocalGroup start(int size, Supplier<Prepared> alone) {
-        return start(size, alone, Dormancy.DEFAULT);
+    public static LocalGroup start(int size, Supplier<PreparedNode> alone) {
+        return start(size, alone, DormancySettings.DEFAULT);
     }
 
     /** With times of their own for stores that nobody asks about. */
-    public static LocalGroup start(int size, Supplier<Prepared> alone, Dormancy dormancy) {
-        List<String> members = members(size);
+    public static LocalGroup start(int size, Supplier<PreparedNode> alone, DormancySettings dormancy) {
+        List<String> members = freeRaftAddresses(size);
         LocalGroup group = new LocalGroup();
         for (String member : members) {
-            group.nodes.add(member(alone.get(), member, members, false).start(dormancy));
+            group.nodes.add(asGroupMember(alone.get(), member, members, false).start(dormancy));
         }
         return group;
     }
 
     /** Raft addresses that nobody uses. */
-    public static List<String> members(int size) {
+    public static List<String> freeRaftAddresses(int size) {
         return IntStream.range(0, size)
-                .mapToObj(i -> "127.0.0.1:" + FreePorts.next())
+                .mapToObj(i -> "127.0.0.1:" + FreePorts.allocate())
                 .toList();
     }
 
     /** A node as it is configured, as a member of a group. */
-    public static Prepared member(Prepared alone, String bind, List<String> members, boolean forced) {
+    public static PreparedNode asGroupMember(PreparedNode alone, String bind, List<String> members, boolean forced) {
         NodeConfig config = alone.config();
         if (!(config.group() instanceof GroupSettings.Raft raft)) {
             throw new IllegalArgumentException("not by raft");
         }
-        return new Prepared(
+        return new PreparedNode(
                 alone.directory(),
                 new NodeConfig(
                         config.listenPort(),
@@ -59,25 +59,25 @@ public final class LocalGroup implements AutoCloseable {
                         new GroupSettings.Raft(
                                 bind, members, raft.dataDir(), forced, raft.tls(), raft.secrets(), raft.insecure()),
                         config.stores(),
-                        config.following(),
+                        config.followerSettings(),
                         config.defaultThrottleTtl(),
                         config.stateDirectory(),
-                        config.keptPast(),
+                        config.historyRetention(),
                         config.features(),
-                        config.untilRestart()));
+                        config.restartOnlyValues()));
     }
 
-    public static boolean leads(LocalNode node) {
+    public static boolean isLeader(LocalNode node) {
         return node.text("/leader-check").contains("200");
     }
 
     /** The node that leads, as soon as one does. */
-    public LocalNode leader() {
-        Eventually.eventually("one leads", LocalNode.SOON, () -> nodes.stream().anyMatch(LocalGroup::leads));
-        return nodes.stream().filter(LocalGroup::leads).findFirst().orElseGet(this::leader);
+    public LocalNode awaitLeader() {
+        Eventually.eventually("one leads", LocalNode.SOON, () -> nodes.stream().anyMatch(LocalGroup::isLeader));
+        return nodes.stream().filter(LocalGroup::isLeader).findFirst().orElseGet(this::awaitLeader);
     }
 
-    public List<LocalNode> others(LocalNode than) {
+    public List<LocalNode> nodesOtherThan(LocalNode than) {
         return nodes.stream().filter(node -> node != than).toList();
     }
 

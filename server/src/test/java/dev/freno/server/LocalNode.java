@@ -1,18 +1,18 @@
 package dev.freno.server;
 
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FreePorts;
-import dev.freno.lab.LabCluster;
+import dev.freno.lab.MariaDbCluster;
 import dev.freno.server.FrenoServer.StartException;
-import dev.freno.server.FrenoServer.SystemMoments;
+import dev.freno.server.FrenoServer.SystemTimeSource;
 import dev.freno.server.config.ConfigLoader;
 import dev.freno.server.config.ConfigLoader.ConfigResult;
 import dev.freno.server.config.ConfigLoader.ConfigSources;
-import dev.freno.server.config.ConfigLoader.Overrides;
+import dev.freno.server.config.ConfigLoader.FlagOverrides;
 import dev.freno.server.config.NodeConfig;
 import dev.freno.server.config.StoreConfig;
-import dev.freno.server.stores.check.Dormancy;
+import dev.freno.server.stores.check.DormancySettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -46,13 +46,14 @@ public final class LocalNode implements AutoCloseable {
      * For a minute stands a second; and a busy machine needs more time to wake a store. A check waits no longer than values are fresh, so
      * such a store needs a {@code FreshnessMillis} that is as long.
      */
-    public static final Dormancy QUICK_TO_SLEEP = new Dormancy(Duration.ofSeconds(1), Duration.ofSeconds(3), false);
+    public static final DormancySettings QUICK_TO_SLEEP =
+            new DormancySettings(Duration.ofSeconds(1), Duration.ofSeconds(3), false);
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private final List<String> deaths = new CopyOnWriteArrayList<>();
+    private final List<String> fatalErrors = new CopyOnWriteArrayList<>();
     private final Path directory;
     private final NodeConfig config;
     private final FrenoServer server;
@@ -73,49 +74,49 @@ public final class LocalNode implements AutoCloseable {
         }
     }
 
-    private LocalNode(Path directory, NodeConfig config, Dormancy dormancy, Moments moments) {
+    private LocalNode(Path directory, NodeConfig config, DormancySettings dormancy, TimeSource moments) {
         this.directory = directory;
         this.config = config;
         try {
-            this.server = FrenoServer.start(config, deaths::add, dormancy, moments);
+            this.server = FrenoServer.start(config, fatalErrors::add, dormancy, moments);
         } catch (StartException e) {
             throw new AssertionError(e);
         }
     }
 
-    /** A node that serves these clusters, each made by {@link #cluster}. */
-    public static LocalNode start(LabCluster lab, String... clusters) {
-        Prepared prepared = prepare(lab, clusters);
+    /** A node that serves these clusters, each made by {@link #clusterJson}. */
+    public static LocalNode start(MariaDbCluster lab, String... clusters) {
+        PreparedNode prepared = prepare(lab, clusters);
         return prepared.start();
     }
 
     /** A configuration that no node runs on yet, and the port that it will have. */
-    public record Prepared(Path directory, NodeConfig config) {
+    public record PreparedNode(Path directory, NodeConfig config) {
         public int port() {
             return config.listenPort();
         }
 
         public LocalNode start() {
-            return start(Dormancy.DEFAULT);
+            return start(DormancySettings.DEFAULT);
         }
 
         /** With times of its own for stores that nobody asks about. */
-        public LocalNode start(Dormancy dormancy) {
-            return new LocalNode(directory, config, dormancy, new SystemMoments());
+        public LocalNode start(DormancySettings dormancy) {
+            return new LocalNode(directory, config, dormancy, new SystemTimeSource());
         }
 
         /** With a clock that the test moves. */
-        public LocalNode start(Moments moments) {
-            return new LocalNode(directory, config, Dormancy.DEFAULT, moments);
+        public LocalNode start(TimeSource moments) {
+            return new LocalNode(directory, config, DormancySettings.DEFAULT, moments);
         }
     }
 
-    public static Prepared prepare(LabCluster lab, String... clusters) {
+    public static PreparedNode prepare(MariaDbCluster lab, String... clusters) {
         return prepareWith(lab, "", clusters);
     }
 
     /** With further keys of the node, which may be none. */
-    public static Prepared prepareWith(LabCluster lab, String nodeKeys, String... clusters) {
+    public static PreparedNode prepareWith(MariaDbCluster lab, String nodeKeys, String... clusters) {
         return prepareWith(nodeKeys, """
                 "MySQL": {"User": "%s", "Password": "%s", "ThrottleThreshold": 5, "Clusters": {%s}}
                 """.formatted(
@@ -123,40 +124,41 @@ public final class LocalNode implements AutoCloseable {
     }
 
     /** With stores of any kind. */
-    public static Prepared prepareWith(String nodeKeys, String stores) {
+    public static PreparedNode prepareWith(String nodeKeys, String stores) {
         try {
             Path directory = Files.createTempDirectory("freno-node-");
             Path file = Files.writeString(directory.resolve("freno.conf.json"), """
                 {"ListenPort": %d, "RaftBind": "127.0.0.1:%d", "RaftDataDir": "%s", %s
                  "Stores": {%s}}
                 """.formatted(
-                            FreePorts.next(),
-                            FreePorts.next(),
+                            FreePorts.allocate(),
+                            FreePorts.allocate(),
                             directory.resolve("raft"),
                             nodeKeys.isEmpty() ? "" : nodeKeys + ",",
                             stores));
-            return new Prepared(directory, load(file));
+            return new PreparedNode(directory, load(file));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     /** These clusters as configured, for a test that serves them in its own way. */
-    public static List<StoreConfig> configs(LabCluster lab, String... clusters) {
-        Prepared prepared = prepare(lab, clusters);
+    public static List<StoreConfig> storeConfigs(MariaDbCluster lab, String... clusters) {
+        PreparedNode prepared = prepare(lab, clusters);
         delete(prepared.directory());
         return prepared.config().stores();
     }
 
     private static NodeConfig load(Path file) {
-        return switch (ConfigLoader.load(ConfigSources.only(file), Overrides.NONE, Map.of(), Features.PLUGINS)) {
+        return switch (ConfigLoader.load(
+                ConfigSources.singleFile(file), FlagOverrides.NONE, Map.of(), Features.PLUGINS)) {
             case ConfigResult.Loaded loaded -> loaded.config();
             case ConfigResult.Invalid invalid -> throw new AssertionError(invalid.problems());
         };
     }
 
     /** A cluster of static hosts with further keys, which may be none. */
-    public static String cluster(String name, String keys, String... hosts) {
+    public static String clusterJson(String name, String keys, String... hosts) {
         String list = Stream.of(hosts).map(host -> '"' + host + '"').collect(Collectors.joining(", "));
         return "\"%s\": {%s \"StaticHostsSettings\": {\"Hosts\": [%s]}}"
                 .formatted(name, keys.isEmpty() ? "" : keys + ",", list);
@@ -183,7 +185,7 @@ public final class LocalNode implements AutoCloseable {
                             .build(),
                     BodyHandlers.ofString());
         } catch (IOException e) {
-            throw new UncheckedIOException(e + " for " + path + ", deaths " + deaths, e);
+            throw new UncheckedIOException(e + " for " + path + ", deaths " + fatalErrors, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);
@@ -196,7 +198,7 @@ public final class LocalNode implements AutoCloseable {
     }
 
     public Reply awaitCheck(String store, int status) {
-        return await("/check/app/mysql/" + store, status);
+        return awaitStatus("/check/app/mysql/" + store, status);
     }
 
     /** Waits for a check that is answered for this reason: after a pause of the machine, others come first. */
@@ -208,25 +210,26 @@ public final class LocalNode implements AutoCloseable {
                 reply -> reply.reason().equals(reason));
     }
 
-    public Reply await(String path, int status) {
+    public Reply awaitStatus(String path, int status) {
         return Eventually.eventually(path, SOON, () -> get(path), reply -> reply.status() == status);
     }
 
     /** Has the node follow its configuration file. */
-    public ConfigReload follow() {
-        Path file = file();
-        return server.follow(new ConfigReload.Files(
+    public ConfigReloader watchConfigFile() {
+        Path file = configFile();
+        return server.watchConfigFiles(new ConfigReloader.WatchedFiles(
                 List.of(file),
-                () -> ConfigLoader.load(ConfigSources.only(file), Overrides.NONE, Map.of(), Features.PLUGINS)));
+                () -> ConfigLoader.load(
+                        ConfigSources.singleFile(file), FlagOverrides.NONE, Map.of(), Features.PLUGINS)));
     }
 
-    public Path file() {
+    public Path configFile() {
         return directory.resolve("freno.conf.json");
     }
 
     /** What the node has said before it could not go on. */
-    public List<String> deaths() {
-        return deaths;
+    public List<String> fatalErrors() {
+        return fatalErrors;
     }
 
     @Override

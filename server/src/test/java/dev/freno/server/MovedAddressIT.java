@@ -1,13 +1,13 @@
 package dev.freno.server;
 
-import static dev.freno.server.LocalNode.cluster;
+import static dev.freno.server.LocalNode.clusterJson;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FaultProxy;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.SharedLab;
-import dev.freno.lab.TrueLag;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.SharedTestCluster;
+import dev.freno.lab.TrueLagMonitor;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -19,30 +19,30 @@ class MovedAddressIT {
 
     @AfterEach
     void heal() {
-        SharedLab.reset();
+        SharedTestCluster.reset();
     }
 
     /** Freno's connection stayed with the old primary, whose silence passed for a replica that is up to date. */
     @Test
     void check_whenTheAddressLeadsToANewPrimary_isForThatOne() {
-        LabCluster lab = SharedLab.reset();
-        try (FaultProxy service = FaultProxy.to(lab.primary().port());
-                FaultProxy replica = FaultProxy.to(lab.replica(1).port());
-                TrueLag truth = new TrueLag(lab, SharedLab.HEARTBEAT_INTERVAL)) {
-            lab.redirectReplica(1, service.port());
-            try (LocalNode node = LocalNode.start(lab, cluster("orders", "", "127.0.0.1:" + replica.port()))) {
+        MariaDbCluster lab = SharedTestCluster.reset();
+        try (FaultProxy service = FaultProxy.startForPort(lab.primary().port());
+                FaultProxy replica = FaultProxy.startForPort(lab.replica(1).port());
+                TrueLagMonitor truth = new TrueLagMonitor(lab, SharedTestCluster.HEARTBEAT_INTERVAL)) {
+            lab.changeReplicationSource(1, service.port());
+            try (LocalNode node = LocalNode.start(lab, clusterJson("orders", "", "127.0.0.1:" + replica.port()))) {
                 node.awaitCheck("orders", 200);
                 // The lab has the replica follow the new primary directly for a moment, which freno must not see.
-                replica.hang();
-                service.leadTo(lab.replica(0).port());
+                replica.blockTraffic();
+                service.redirectToPort(lab.replica(0).port());
                 lab.promote(0);
-                lab.redirectReplica(1, service.port());
-                lab.stallReplica(1);
+                lab.changeReplicationSource(1, service.port());
+                lab.stopReplicaSqlThread(1);
                 Eventually.eventually(
                         "the lag of the replica",
                         LocalNode.SOON,
-                        () -> truth.now(lab.replica(1)).compareTo(FAR_BEHIND) > 0);
-                replica.heal();
+                        () -> truth.currentLag(lab.replica(1)).compareTo(FAR_BEHIND) > 0);
+                replica.clearFaults();
 
                 node.awaitReason("orders", "THRESHOLD_EXCEEDED");
                 for (int i = 0; i < MANY; i++) {

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.freno.server.config.ConfigLoader;
 import dev.freno.server.config.ConfigLoader.ConfigResult;
 import dev.freno.server.config.ConfigLoader.ConfigSources;
-import dev.freno.server.config.ConfigLoader.Overrides;
+import dev.freno.server.config.ConfigLoader.FlagOverrides;
 import dev.freno.server.config.NodeConfig;
 import dev.freno.server.group.GroupStartException;
 import java.io.IOException;
@@ -23,13 +23,13 @@ final class NodeAddressesTest {
     /** Two nodes of one name would take each other's lease for their own. */
     @Test
     void member_whenTheNameWouldNotBeItsOwn_isRefused() throws Exception {
-        assertThatThrownBy(() -> NodeAddresses.member(backend("\"ListenPort\": 0")))
+        assertThatThrownBy(() -> NodeAddresses.groupMember(backend("\"ListenPort\": 0")))
                 .isInstanceOf(GroupStartException.class)
                 .hasMessageContainingAll("ListenPort", "HttpAdvertise");
-        assertThat(NodeAddresses.member(backend("\"ListenPort\": 0, \"HttpAdvertise\": \"n1:80\""))
+        assertThat(NodeAddresses.groupMember(backend("\"ListenPort\": 0, \"HttpAdvertise\": \"n1:80\""))
                         .serviceId())
                 .isEqualTo("n1:80");
-        assertThat(NodeAddresses.member(backend("\"ListenPort\": 8087")).serviceId())
+        assertThat(NodeAddresses.groupMember(backend("\"ListenPort\": 8087")).serviceId())
                 .endsWith(":8087");
     }
 
@@ -37,7 +37,8 @@ final class NodeAddressesTest {
         Path file = Files.writeString(
                 directory.resolve("freno.conf.json"),
                 "{\"BackendMySQLHost\": \"db\", \"BackendMySQLSchema\": \"freno\", " + keys + "}");
-        return switch (ConfigLoader.load(ConfigSources.only(file), Overrides.NONE, Map.of(), Features.PLUGINS)) {
+        return switch (ConfigLoader.load(
+                ConfigSources.singleFile(file), FlagOverrides.NONE, Map.of(), Features.PLUGINS)) {
             case ConfigResult.Loaded loaded -> loaded.config();
             case ConfigResult.Invalid invalid -> throw new AssertionError(invalid.problems());
         };

@@ -1,11 +1,11 @@
 package dev.freno.server;
 
-import static dev.freno.server.LocalNode.cluster;
+import static dev.freno.server.LocalNode.clusterJson;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.lab.Eventually;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.SharedTestCluster;
 import dev.freno.server.LocalNode.Reply;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -18,12 +18,13 @@ class OpenApiIT {
 
     @Test
     void reports_answerWhatIsDescribed() {
-        LabCluster lab = SharedLab.reset();
+        MariaDbCluster lab = SharedTestCluster.reset();
         String host = lab.replica(0).address();
         try (LocalNode node = LocalNode.start(
                 lab,
-                cluster("behind", "\"MetricQuery\": \"select 7.6\"", host),
-                cluster("fine", "\"Metrics\": {\"one\": {}, \"two\": {\"MetricQuery\": \"threads-running\"}}", host))) {
+                clusterJson("behind", "\"MetricQuery\": \"select 7.6\"", host),
+                clusterJson(
+                        "fine", "\"Metrics\": {\"one\": {}, \"two\": {\"MetricQuery\": \"threads-running\"}}", host))) {
             node.awaitCheck("behind", 429);
             node.get("/check/archiver/mysql/behind");
             node.get("/throttle-app/batch?store_name=fine&reason=index");
@@ -45,7 +46,7 @@ class OpenApiIT {
                         path = path.replace(":" + example.getKey(), example.getValue());
                     }
                     Reply reply = node.get(path.startsWith("/what-if/") ? path + "?threshold=1" : path);
-                    assertThat(api.surprises(
+                    assertThat(api.findSchemaViolations(
                                     route.getKey(),
                                     "get",
                                     reply.status(),

@@ -118,7 +118,7 @@ class PatroniIT {
         Seen awaitWrite(int notBy, long sinceNanos) {
             return Eventually.eventually(
                             "a new primary",
-                            Eventually.LIMIT,
+                            Eventually.DEFAULT_TIMEOUT,
                             () -> seen.stream()
                                     .filter(each -> each.wrote && each.member != notBy && each.beganNanos > sinceNanos)
                                     .findFirst(),
@@ -137,7 +137,7 @@ class PatroniIT {
         /** From then on it surely took none. */
         long goneNanos(int member) {
             return Eventually.eventually(
-                    "the end of the old primary", Eventually.LIMIT, () -> gone.get(member), Objects::nonNull);
+                    "the end of the old primary", Eventually.DEFAULT_TIMEOUT, () -> gone.get(member), Objects::nonNull);
         }
 
         /** When each of these servers had what was written then. */
@@ -166,7 +166,7 @@ class PatroniIT {
          * Whether a server still lacked after a check what this primary had written long before it, or could not be
          * asked.
          */
-        boolean wasBehind(int member, int primary, CheckWatch.Seen check) {
+        boolean wasBehind(int member, int primary, CheckPoller.RecordedResponse check) {
             long written = seen.stream()
                     .filter(each ->
                             each.wrote && each.member == primary && each.doneNanos < check.sentNanos() - ALLOWED_NANOS)
@@ -277,16 +277,16 @@ class PatroniIT {
     private static Change change(boolean comesBack, Runnable begin) {
         awaitAllowed();
         int old = cluster.leader();
-        try (CheckWatch watch = CheckWatch.of(node.port(), "/check/watch/postgresql/orders")) {
+        try (CheckPoller watch = CheckPoller.start(node.port(), "/check/watch/postgresql/orders")) {
             // Some time in which all is well.
             watch.awaitAnswers(200);
             long beganNanos = System.nanoTime();
             begin.run();
             Seen first = witness.awaitWrite(old, beganNanos);
-            CheckWatch.Seen allowed = Eventually.eventually(
+            CheckPoller.RecordedResponse allowed = Eventually.eventually(
                             "a permission after the change",
                             TOGETHER_AGAIN,
-                            () -> watch.between(first.doneNanos, System.nanoTime()).stream()
+                            () -> watch.responsesBetween(first.doneNanos, System.nanoTime()).stream()
                                     .filter(each -> each.status() == 200)
                                     .findFirst(),
                             Optional::isPresent)
@@ -297,7 +297,7 @@ class PatroniIT {
             int[] followers = IntStream.range(0, MEMBERS)
                     .filter(member -> member != first.member && (comesBack || member != old))
                     .toArray();
-            List<CheckWatch.Seen> checks = watch.all();
+            List<CheckPoller.RecordedResponse> checks = watch.responses();
             witness.awaitLooks(followers);
             Change change = new Change(
                     (first.doneNanos - witness.lastWriteNanos(old)) / NANOS,
@@ -316,7 +316,7 @@ class PatroniIT {
     /**
      * Why a check should not have been allowed; empty if that was right at some instant between question and answer.
      */
-    private static String whyWrong(CheckWatch.Seen check, long goneNanos, Seen first, int... followers) {
+    private static String whyWrong(CheckPoller.RecordedResponse check, long goneNanos, Seen first, int... followers) {
         if (check.sentNanos() > goneNanos + ALLOWED_NANOS && check.answeredNanos() < first.beganNanos) {
             return "nobody had taken writes for " + (check.sentNanos() - goneNanos) / NANOS + " s";
         }
@@ -378,14 +378,14 @@ class PatroniIT {
         for (int round = 0; round < ROUNDS; round++) {
             awaitAllowed();
             int old = cluster.leader();
-            try (CheckWatch watch = CheckWatch.of(node.port(), "/check/watch/postgresql/orders")) {
+            try (CheckPoller watch = CheckPoller.start(node.port(), "/check/watch/postgresql/orders")) {
                 watch.awaitStatus(200, System.nanoTime());
                 long beganNanos = System.nanoTime();
                 cluster.freeze(old);
                 long fromNanos = witness.awaitWrite(old, beganNanos).doneNanos + ALLOWED_NANOS;
                 watch.awaitAnswers(300, fromNanos);
                 long toNanos = witness.lastWriteNanos(old);
-                List<CheckWatch.Seen> checks = watch.between(fromNanos, toNanos);
+                List<CheckPoller.RecordedResponse> checks = watch.responsesBetween(fromNanos, toNanos);
                 LOG.warn("{} checks in {} s", checks.size(), (toNanos - fromNanos) / NANOS);
                 assertThat(checks).isNotEmpty().noneMatch(each -> each.status() == 200);
                 assertThat(job.chunks).noneMatch(each -> each.beganNanos > fromNanos && each.beganNanos < toNanos);

@@ -4,9 +4,9 @@ import static dev.freno.lab.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import dev.freno.lab.LabConfig;
 import dev.freno.lab.PostgresCluster;
 import dev.freno.lab.PostgresServer;
+import dev.freno.lab.TestClusterConfig;
 import dev.freno.server.LocalNode.Reply;
 import dev.freno.server.group.MovableMoments;
 import java.net.InetAddress;
@@ -53,7 +53,7 @@ class PatroniMaintenanceIT {
             exchange.close();
         });
         patroni.start();
-        try (PostgresCluster lab = PostgresCluster.start(LabConfig.of(1))) {
+        try (PostgresCluster lab = PostgresCluster.start(TestClusterConfig.ofReplicas(1))) {
             lab.primary().execute("create table t (n bigint)");
             names(isPaused, lab.primary(), lab.standby(0));
             try (LocalNode node = LocalNode.prepareWith("", """
@@ -65,11 +65,11 @@ class PatroniMaintenanceIT {
                                     LocalNode.PATIENT,
                                     patroni.getAddress().getPort()))
                     .start(clock)) {
-                node.await("/check/app/postgresql/orders", 200);
+                node.awaitStatus("/check/app/postgresql/orders", 200);
                 names(isPaused, lab.primary());
                 for (int i = 0; i < 2; i++) {
                     int before = asked.get();
-                    clock.move(ASKED_AGAIN);
+                    clock.moveMonotonicClock(ASKED_AGAIN);
                     eventually("freno asks Patroni again", LocalNode.SOON, asked::get, count -> count > before);
                 }
                 lab.standby(0).stop();

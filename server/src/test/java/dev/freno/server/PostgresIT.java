@@ -3,13 +3,13 @@ package dev.freno.server;
 import static dev.freno.lab.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.freno.lab.ChildProcess;
 import dev.freno.lab.FaultProxy;
 import dev.freno.lab.FreePorts;
-import dev.freno.lab.LabConfig;
+import dev.freno.lab.LogicalSlotConsumer;
 import dev.freno.lab.PostgresCluster;
-import dev.freno.lab.PostgresReader;
 import dev.freno.lab.PostgresServer;
-import dev.freno.lab.Program;
+import dev.freno.lab.TestClusterConfig;
 import dev.freno.server.LocalNode.Reply;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -51,33 +51,33 @@ class PostgresIT {
     private static FaultProxy link;
 
     private static LocalNode node;
-    private static Program pooler;
+    private static ChildProcess pooler;
     private static int poolerPort;
 
     static boolean isPoolerInstalled() {
-        return Program.isInstalled("pgbouncer");
+        return ChildProcess.isInstalled("pgbouncer");
     }
 
     @BeforeAll
     static void start() throws IOException {
-        lab = PostgresCluster.start(LabConfig.of(2)
+        lab = PostgresCluster.start(TestClusterConfig.ofReplicas(2)
                 .withVersion(Integer.getInteger("postgresql", 0))
-                .with("max_slot_wal_keep_size", "96MB")
-                .with("wal_keep_size", "64MB")
-                .with("wal_receiver_timeout", "5s")
-                .with("max_prepared_transactions", "2")
-                .with("autovacuum", "off") // it writes when nobody else does, and keeps rows from being removed
+                .withSetting("max_slot_wal_keep_size", "96MB")
+                .withSetting("wal_keep_size", "64MB")
+                .withSetting("wal_receiver_timeout", "5s")
+                .withSetting("max_prepared_transactions", "2")
+                .withSetting("autovacuum", "off") // it writes when nobody else does, and keeps rows from being removed
                 .withTls()
-                .with("archive_mode", "on")
-                .with("archive_command", "true"));
+                .withSetting("archive_mode", "on")
+                .withSetting("archive_command", "true"));
         lab.primary().execute("create table t (n bigint, x text); create role plain login password 'plain'");
-        next = PostgresCluster.start(LabConfig.of(0));
+        next = PostgresCluster.start(TestClusterConfig.ofReplicas(0));
         next.primary()
                 .execute("alter role %s password '%s'"
                         .formatted(lab.probeUser().name(), lab.probeUser().password()));
-        link = FaultProxy.to(lab.primary().port());
-        lab.standby(1).follow(link.port());
-        poolerPort = FreePorts.next();
+        link = FaultProxy.startForPort(lab.primary().port());
+        lab.standby(1).replicateFrom(link.port());
+        poolerPort = FreePorts.allocate();
         pooler = startPooler();
         String stores = Stream.of(
                         store("all", "", addresses(lab.servers())),
@@ -122,14 +122,14 @@ class PostgresIT {
 
     /** A store of only the primary would otherwise watch the standbys through it: see {@code ServeDatabaseIT}. */
     private static String storeIgnoringStandbys(String name, String primary) {
-        return LocalNode.cluster(
+        return LocalNode.clusterJson(
                 name,
                 "\"Metrics\": {\"archiver\": {\"ThrottleThreshold\": 30e6}, \"standbys\": {\"Watch\": true}}",
                 primary);
     }
 
     private static String store(String name, String keys, String... hosts) {
-        return LocalNode.cluster(name, keys + "\"Metrics\": {\"archiver\": {\"ThrottleThreshold\": 30e6}}", hosts);
+        return LocalNode.clusterJson(name, keys + "\"Metrics\": {\"archiver\": {\"ThrottleThreshold\": 30e6}}", hosts);
     }
 
     private static String[] addresses(List<PostgresServer> servers) {
@@ -137,7 +137,7 @@ class PostgresIT {
     }
 
     /** A PgBouncer in front of the primary that gives each transaction another connection. */
-    private static Program startPooler() throws IOException {
+    private static ChildProcess startPooler() throws IOException {
         Path folder = lab.directory();
         Files.writeString(
                 folder.resolve("users.txt"),
@@ -156,12 +156,12 @@ class PostgresIT {
                 unix_socket_dir =
                 """.formatted(
                         lab.primary().port(), poolerPort, folder.resolve("users.txt")));
-        List<String> command =
-                new ArrayList<>(List.of(Program.find("pgbouncer").orElseThrow().toString(), settings.toString()));
+        List<String> command = new ArrayList<>(
+                List.of(ChildProcess.findExecutable("pgbouncer").orElseThrow().toString(), settings.toString()));
         if (System.getProperty("user.name").equals("root")) {
             command.addAll(0, List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"));
         }
-        return Program.start(command, folder.resolve("pgbouncer.log"));
+        return ChildProcess.start(command, folder.resolve("pgbouncer.log"));
     }
 
     private static Reply check(String store) {
@@ -169,7 +169,7 @@ class PostgresIT {
     }
 
     private static void awaitAllowed(List<String> stores) {
-        stores.forEach(store -> node.await("/check/app/postgresql/" + store, 200));
+        stores.forEach(store -> node.awaitStatus("/check/app/postgresql/" + store, 200));
     }
 
     private static void awaitRefused(List<String> stores) {
@@ -243,13 +243,14 @@ class PostgresIT {
         return List.of(
                 new Trouble(
                         "it replays an hour later",
-                        () -> standby.set("recovery_min_apply_delay", "1h"),
-                        () -> standby.set("recovery_min_apply_delay", "0")),
-                new Trouble("it is frozen", standby::freeze, standby::thaw),
+                        () -> standby.alterSystemSetting("recovery_min_apply_delay", "1h"),
+                        () -> standby.alterSystemSetting("recovery_min_apply_delay", "0")),
+                new Trouble("it is frozen", standby::freezeProcess, standby::resumeProcess),
                 new Trouble("it is down", standby::stop, standby::start),
-                new Trouble("its primary refuses it", link::cut, link::heal),
-                new Trouble("the network says nothing", link::hang, link::heal),
-                new Trouble("the network is slow", () -> link.back().limit(20_000), link::heal));
+                new Trouble("its primary refuses it", link::closeAndRefuseConnections, link::clearFaults),
+                new Trouble("the network says nothing", link::blockTraffic, link::clearFaults),
+                new Trouble(
+                        "the network is slow", () -> link.serverToClient().limitBandwidth(20_000), link::clearFaults));
     }
 
     @ParameterizedTest
@@ -289,9 +290,9 @@ class PostgresIT {
     @Order(1)
     void check_whenThePrimaryHasRemovedWhatAStandbyNeeds_isRefusedUntilAnArchiveGivesIt() {
         Path archive = lab.directory().resolve("archive");
-        lab.primary().set("archive_command", "mkdir -p %1$s && cp %%p %1$s/%%f".formatted(archive));
+        lab.primary().alterSystemSetting("archive_command", "mkdir -p %1$s && cp %%p %1$s/%%f".formatted(archive));
         String needed = lab.primary().queryText("select pg_walfile_name(pg_current_wal_lsn())");
-        link.cut();
+        link.closeAndRefuseConnections();
         for (int segment = 0; segment < 8; segment++) {
             write(1);
             lab.primary().execute("select pg_switch_wal()");
@@ -300,30 +301,30 @@ class PostgresIT {
             lab.primary().execute("checkpoint");
             return lab.primary().queryLong("select count(*) from pg_ls_waldir() where name = '" + needed + "'") == 0;
         });
-        link.heal();
+        link.clearFaults();
         var _ = eventually(
                 "a standby without its log",
                 LocalNode.SOON,
-                () -> lab.standby(1).log(),
+                () -> lab.standby(1).logTail(),
                 log -> log.contains("has already been removed"));
         awaitRefusedForTheLast("all", "standbys", "last", "plain");
-        lab.standby(1).set("restore_command", "cp " + archive + "/%f %p");
+        lab.standby(1).alterSystemSetting("restore_command", "cp " + archive + "/%f %p");
         awaitAllowed(STORES);
-        lab.standby(1).set("restore_command", "");
-        lab.primary().set("archive_command", "true");
+        lab.standby(1).alterSystemSetting("restore_command", "");
+        lab.primary().alterSystemSetting("archive_command", "true");
     }
 
     @Test
     @Order(1)
     void check_ofAStandbyThatFollowsAnother_goesByThePrimary() {
-        lab.standby(1).follow(lab.standby(0).port());
+        lab.standby(1).replicateFrom(lab.standby(0).port());
         write(1);
         awaitAllowed(STORES);
         lab.standby(1).pauseReplay();
         write(1);
         awaitRefusedForTheLast("all", "standbys", "last", "plain");
         lab.standby(1).resumeReplay();
-        lab.standby(1).follow(link.port());
+        lab.standby(1).replicateFrom(link.port());
         awaitAllowed(STORES);
     }
 
@@ -331,14 +332,14 @@ class PostgresIT {
     @Test
     @Order(1)
     void check_duringALongTransactionWhileNobodyCommits_isAllowed() throws Exception {
-        lab.primary().stopNotes();
+        lab.primary().freezeBackgroundWriter();
         try (Connection job = lab.primary().connect()) {
             job.setAutoCommit(false);
             job.createStatement().execute("insert into t select n, repeat('x', 1000) from generate_series(1, 5000) n");
             LockSupport.parkNanos(Duration.ofMillis(1500).toNanos());
             awaitAllowed(List.of("all"));
         } finally {
-            lab.primary().thaw();
+            lab.primary().resumeProcess();
         }
         awaitAllowed(STORES);
     }
@@ -355,9 +356,9 @@ class PostgresIT {
     @Test
     @Order(1)
     void check_whenAReaderOfChangesStandsStill_isRefusedBecauseOfItsSlot() {
-        PostgresReader.slot(lab.primary(), "orders");
-        try (PostgresReader reader = PostgresReader.start(lab.primary(), lab.rootUser(), "orders")) {
-            reader.limit(1);
+        LogicalSlotConsumer.createSlot(lab.primary(), "orders");
+        try (LogicalSlotConsumer reader = LogicalSlotConsumer.start(lab.primary(), lab.rootUser(), "orders")) {
+            reader.limitMessageRate(1);
             write(70);
             awaitRefused("slots", "slot.orders", "all", "alone", "standbys");
             var _ = eventually(
@@ -371,7 +372,7 @@ class PostgresIT {
             node.get("/recover-host/slot.orders");
             awaitRefused("slots", "slot.orders", "all");
 
-            reader.limit(Long.MAX_VALUE);
+            reader.limitMessageRate(Long.MAX_VALUE);
             eventually("a checkpoint after it has caught up", () -> {
                 lab.checkpoint();
                 return check("all").reason().equals("OK");
@@ -386,7 +387,7 @@ class PostgresIT {
     @Test
     @Order(1)
     void check_withALostSlot_isAllowed() {
-        PostgresReader.slot(lab.primary(), "gone");
+        LogicalSlotConsumer.createSlot(lab.primary(), "gone");
         write(130);
         lab.checkpoint();
         var _ = eventually(
@@ -401,10 +402,10 @@ class PostgresIT {
     @Test
     @Order(1)
     void check_whenTheArchiveCommandFails_isRefusedBecauseOfTheArchiver() {
-        lab.primary().set("archive_command", "false");
+        lab.primary().alterSystemSetting("archive_command", "false");
         write(70);
         awaitRefused("archiver", "archiver", "all", "alone", "standbys");
-        lab.primary().set("archive_command", "true");
+        lab.primary().alterSystemSetting("archive_command", "true");
         // It tries again once a minute, or when there is another segment.
         lab.primary().execute("select pg_switch_wal()");
         awaitAllowed(STORES);
@@ -429,7 +430,7 @@ class PostgresIT {
     @Test
     @Order(1)
     void check_whenThePrimaryTakesNoWrites_isRefused() {
-        lab.primary().set("default_transaction_read_only", "on");
+        lab.primary().alterSystemSetting("default_transaction_read_only", "on");
         for (String store : STORES) {
             var _ = eventually(
                     "read-only",
@@ -437,16 +438,16 @@ class PostgresIT {
                     () -> check(store),
                     reply -> reply.reason().equals("READ_ONLY"));
         }
-        lab.primary().set("default_transaction_read_only", "off");
+        lab.primary().alterSystemSetting("default_transaction_read_only", "off");
         awaitAllowed(STORES);
     }
 
     @Test
     @Order(1)
     void check_whenThePrimaryIsFrozen_isRefused() {
-        lab.primary().freeze();
+        lab.primary().freezeProcess();
         awaitRefused(STORES);
-        lab.primary().thaw();
+        lab.primary().resumeProcess();
         awaitAllowed(STORES);
     }
 

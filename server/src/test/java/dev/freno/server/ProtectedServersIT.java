@@ -3,10 +3,10 @@ package dev.freno.server;
 import static dev.freno.lab.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.LabConfig;
-import dev.freno.lab.LabServer;
-import dev.freno.server.group.mysql.Schema;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.MariaDbTestServer;
+import dev.freno.lab.TestClusterConfig;
+import dev.freno.server.group.mysql.BackendSchema;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -16,12 +16,12 @@ import org.junit.jupiter.api.Test;
 /** A node whose ProxySQL and whose backend let nobody in without TLS. One server stands for both. */
 @Tag("patient")
 class ProtectedServersIT {
-    private static LabCluster lab;
+    private static MariaDbCluster lab;
 
     @BeforeAll
     static void start() {
-        lab = LabCluster.start(LabConfig.of(0).withTls());
-        LabServer server = lab.primary();
+        lab = MariaDbCluster.start(TestClusterConfig.ofReplicas(0).withTls());
+        MariaDbTestServer server = lab.primary();
         server.execute("create user careful identified by 'secret' require ssl");
         server.execute("grant all on *.* to careful");
         server.execute("create database stats");
@@ -30,7 +30,7 @@ class ProtectedServersIT {
         server.execute("insert into stats.stats_mysql_connection_pool values (7, '%s', %d, 'ONLINE')"
                 .formatted(server.host(), server.port()));
         server.execute("create database freno");
-        String tables = Schema.sql(Schema.DEFAULT_COLLATION)
+        String tables = BackendSchema.createTableStatements(BackendSchema.DEFAULT_COLLATION)
                 .replaceAll("(?m)^\\s*--.*$", "")
                 .replace("EXISTS ", "EXISTS freno.");
         for (String statement : tables.strip().split(";", 0)) {
@@ -45,7 +45,7 @@ class ProtectedServersIT {
 
     private static LocalNode node(String domain, Path authority) {
         String tls = "{\"Mode\": \"verify-full\", \"CA\": \"" + authority + "\"}";
-        LabServer server = lab.primary();
+        MariaDbTestServer server = lab.primary();
         return LocalNode.prepareWith(lab, """
                         "Domain": "%s", "BackendMySQLHost": "%s", "BackendMySQLPort": %d, "BackendMySQLSchema": "freno",
                         "BackendMySQLUser": "careful", "BackendMySQLPassword": "secret", "BackendMySQLTLS": %s""".formatted(domain, server.host(), server.port(), tls), """
@@ -64,7 +64,7 @@ class ProtectedServersIT {
 
     @Test
     void start_whenTheAuthorityIsAnother_doesNeitherAndSaysWhy() {
-        try (LocalNode node = node("strange", lab.certificates().orElseThrow().stranger())) {
+        try (LocalNode node = node("strange", lab.certificates().orElseThrow().unrelatedAuthority())) {
             eventually(
                     "the source fails",
                     LocalNode.SOON,

@@ -1,12 +1,12 @@
 package dev.freno.server;
 
-import static dev.freno.server.LocalNode.cluster;
+import static dev.freno.server.LocalNode.clusterJson;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.freno.lab.ChildProcess;
 import dev.freno.lab.Eventually;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.Program;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.SharedTestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -33,16 +33,16 @@ class PtArchiverIT {
     private static final String METRIC =
             "select 9 * (select count(*) from archived.brake) * (select count(*) < " + ROWS + " from archived.old)";
 
-    private static LabCluster lab;
+    private static MariaDbCluster lab;
     private static LocalNode node;
 
     static boolean isInstalled() {
-        return Program.isInstalled("pt-archiver", "percona-toolkit");
+        return ChildProcess.isInstalled("pt-archiver", "percona-toolkit");
     }
 
     @BeforeAll
     static void start() {
-        lab = SharedLab.reset();
+        lab = SharedTestCluster.reset();
         execute("create database archived");
         execute("create table archived.brake (id int primary key)");
         execute("create table archived.old (id int primary key, payload varchar(20) not null)");
@@ -50,7 +50,7 @@ class PtArchiverIT {
         execute("grant select on archived.* to '" + lab.probeUser().name() + "'@'%'");
         node = LocalNode.start(
                 lab,
-                cluster(
+                clusterJson(
                         "main1",
                         "\"MetricQuery\": \"" + METRIC + "\"",
                         lab.primary().address()));
@@ -95,7 +95,7 @@ class PtArchiverIT {
                 "--dest t=copies,L=1 --bulk-insert --bulk-delete"
             })
     void archive_whenTheStoreFallsBehind_waitsBeforeItReads(String work, @TempDir Path directory) {
-        try (Program archiver = archive(work, directory.resolve("log"))) {
+        try (ChildProcess archiver = archive(work, directory.resolve("log"))) {
             awaitWait(archiver);
             long before = rows("old");
             assertThat(before).as("some rows are gone, and some are not").isBetween(1L, ROWS - 1L);
@@ -105,7 +105,9 @@ class PtArchiverIT {
             long kept = lab.primary().queryLong("select count(*) from archived.old where payload = 'kept'");
             execute("truncate archived.brake");
 
-            assertThat(archiver.awaitEnd(LIMIT)).as(archiver.log()).isTrue();
+            assertThat(archiver.awaitSuccessfulExit(LIMIT))
+                    .as(archiver.logTail())
+                    .isTrue();
             assertThat(lab.primary().queryLong("select count(*) from archived.old where payload = 'kept'"))
                     .isEqualTo(kept);
             assertThat(rows("old")).isEqualTo(kept);
@@ -113,13 +115,13 @@ class PtArchiverIT {
         }
     }
 
-    private static void awaitWait(Program tool) {
+    private static void awaitWait(ChildProcess tool) {
         Eventually.eventually(
                 "a check that waits after the first rows",
                 LIMIT,
                 () -> (node.text("/metrics").contains("\nfreno_checks_waiting 1") && rows("old") < ROWS)
                         || !tool.isAlive());
-        assertThat(tool.isAlive()).as(tool.log()).isTrue();
+        assertThat(tool.isAlive()).as(tool.logTail()).isTrue();
     }
 
     /** Without a known replica, the tool never asks how far the replicas are behind. */
@@ -129,11 +131,11 @@ class PtArchiverIT {
         String command =
                 "exec pt-online-schema-change --plugin " + PLUGINS + "/osc.pm --alter 'add column more int' --execute"
                         + " --recursion-method none --chunk-size 50 --chunk-time 0 --sleep 1 --no-version-check h=%s,P=%d,u=%s,p=%s,D=archived,t=old";
-        try (Program change = start(command, directory.resolve("log"))) {
+        try (ChildProcess change = start(command, directory.resolve("log"))) {
             Eventually.eventually(
                     "the first chunk",
                     LIMIT,
-                    change::log,
+                    change::logTail,
                     log -> log.contains("Copying approximately") || !change.isAlive());
             execute("delete from archived.old where id = 1");
             awaitWait(change);
@@ -141,7 +143,7 @@ class PtArchiverIT {
 
             execute("truncate archived.brake");
 
-            assertThat(change.awaitEnd(LIMIT)).as(change.log()).isTrue();
+            assertThat(change.awaitSuccessfulExit(LIMIT)).as(change.logTail()).isTrue();
             assertThat(lab.primary().queryLong("select count(*) from archived.old where more is null"))
                     .isEqualTo(ROWS - 1);
         }
@@ -149,7 +151,7 @@ class PtArchiverIT {
     }
 
     /** A chunk each second: the node has looked at the store in between, or says no because it could not. */
-    private static Program archive(String work, Path log) {
+    private static ChildProcess archive(String work, Path log) {
         String source = "h=%s,P=%d,u=%s,p=%s,D=archived,t=old" + (work.contains("m=Freno") ? " " : ",m=Freno ");
         return start(
                 "exec pt-archiver --source " + source + work + " --where \"payload like 'row %%'\""
@@ -157,8 +159,8 @@ class PtArchiverIT {
                 log);
     }
 
-    private static Program start(String command, Path log) {
-        return Program.start(
+    private static ChildProcess start(String command, Path log) {
+        return ChildProcess.start(
                 List.of(
                         "/usr/bin/env",
                         "PERL5LIB=" + PLUGINS,

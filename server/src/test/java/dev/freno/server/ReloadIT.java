@@ -1,12 +1,12 @@
 package dev.freno.server;
 
-import static dev.freno.server.LocalNode.cluster;
+import static dev.freno.server.LocalNode.clusterJson;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FreePorts;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.SharedTestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -24,49 +24,49 @@ class ReloadIT {
     private static final int CLIENTS = 4;
 
     private LocalNode node;
-    private ConfigReload reload;
+    private ConfigReloader reload;
     private String dead;
 
     @BeforeEach
     void start() {
-        LabCluster lab = SharedLab.reset();
+        MariaDbCluster lab = SharedTestCluster.reset();
         String host = lab.replica(0).address();
-        dead = "127.0.0.1:" + FreePorts.next();
+        dead = "127.0.0.1:" + FreePorts.allocate();
         node = LocalNode.start(
                 lab,
                 // Its value tells which connection it was read with.
-                cluster(
+                clusterJson(
                         "kept",
                         LocalNode.PATIENT + ", \"MetricQuery\": \"select connection_id()\", \"ThrottleThreshold\": 1e9",
                         host),
-                cluster(
+                clusterJson(
                         "changing",
                         LocalNode.PATIENT + ", \"MetricQuery\": \"select 7\", \"ThrottleThreshold\": 10",
                         host),
-                cluster("leaving", LocalNode.PATIENT + ", \"MetricQuery\": \"select 1\"", host));
+                clusterJson("leaving", LocalNode.PATIENT + ", \"MetricQuery\": \"select 1\"", host));
         node.awaitCheck("kept", 200);
         node.awaitCheck("changing", 200);
         node.awaitCheck("leaving", 200);
-        reload = node.follow();
+        reload = node.watchConfigFile();
     }
 
     @AfterEach
     void stop() {
         node.close();
-        assertThat(node.deaths()).isEmpty();
+        assertThat(node.fatalErrors()).isEmpty();
     }
 
     /** Rewrites the file, and returns when the node has read it. */
     private void change(String from, String to, String result) {
         try {
-            String text = Files.readString(node.file());
+            String text = Files.readString(node.configFile());
             assertThat(text).contains(from);
-            Files.writeString(node.file(), text.replace(from, to));
+            Files.writeString(node.configFile(), text.replace(from, to));
         } catch (IOException e) {
             throw new AssertionError(e);
         }
         long before = reloads(result);
-        reload.now();
+        reload.reloadNow();
         Eventually.eventually("the file has been read", () -> reloads(result) > before);
     }
 
@@ -98,10 +98,11 @@ class ReloadIT {
     @Test
     void reload_whenEverybodyMayOnlyAskFromNowOn_refusesCommands() throws IOException {
         assertThat(node.get("/throttle-app/x").status()).isEqualTo(200);
-        String text = Files.readString(node.file());
-        Files.writeString(node.file(), text.replace("\"RaftDataDir\"", "\"Anonymous\": \"ask\", \"RaftDataDir\""));
-        reload.now();
-        node.await("/throttled-apps", 401);
+        String text = Files.readString(node.configFile());
+        Files.writeString(
+                node.configFile(), text.replace("\"RaftDataDir\"", "\"Anonymous\": \"ask\", \"RaftDataDir\""));
+        reload.reloadNow();
+        node.awaitStatus("/throttled-apps", 401);
         assertThat(node.get("/unthrottle-app/x").status()).isEqualTo(401);
         node.awaitCheck("kept", 200);
     }

@@ -1,15 +1,15 @@
 package dev.freno.server;
 
 import static dev.freno.server.LocalNode.FRESHNESS_NANOS;
-import static dev.freno.server.LocalNode.cluster;
+import static dev.freno.server.LocalNode.clusterJson;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.lab.Eventually;
-import dev.freno.lab.Heartbeat;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.LabServer;
-import dev.freno.lab.SharedLab;
-import dev.freno.server.CheckWatch.Seen;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.MariaDbTestServer;
+import dev.freno.lab.PrimaryHeartbeatWriter;
+import dev.freno.lab.SharedTestCluster;
+import dev.freno.server.CheckPoller.RecordedResponse;
 import dev.freno.server.LocalNode.Reply;
 import dev.freno.server.group.MovableMoments;
 import java.time.Duration;
@@ -29,7 +29,7 @@ class ReplicationIT {
     private static final long THRESHOLD_NANOS = Duration.ofSeconds(1).toNanos();
 
     private static final MovableMoments clock = new MovableMoments();
-    private static LabCluster lab;
+    private static MariaDbCluster lab;
     /** A host that is far below the threshold is asked each half second, which its value may be older for. */
     private static final long FRESHNESS_OF_AGES_NANOS =
             FRESHNESS_NANOS + Duration.ofMillis(500).toNanos();
@@ -38,7 +38,7 @@ class ReplicationIT {
 
     @BeforeAll
     static void start() {
-        lab = SharedLab.reset();
+        lab = SharedTestCluster.reset();
         String first = lab.replica(0).address();
         String second = lab.replica(1).address();
         String primary = lab.primary().address();
@@ -49,28 +49,29 @@ class ReplicationIT {
                 .execute("grant select on meta.stopped to " + lab.probeUser().name());
         node = LocalNode.prepare(
                         lab,
-                        cluster("strict", "\"ThrottleThreshold\": 1", first, second),
-                        cluster("one-ignored", "\"IgnoreHostsCount\": 1, \"ThrottleThreshold\": 1", first, second),
+                        clusterJson("strict", "\"ThrottleThreshold\": 1", first, second),
+                        clusterJson("one-ignored", "\"IgnoreHostsCount\": 1, \"ThrottleThreshold\": 1", first, second),
                         // On a busy machine a replica that is fine is seconds behind now and then.
-                        cluster(
+                        clusterJson(
                                 "calm",
                                 LocalNode.PATIENT + ", \"IgnoreHostsCount\": 1, \"ThrottleThreshold\": 60",
                                 first,
                                 second),
-                        cluster("connect-ignored", "\"IgnoreDialTcpErrors\": true", first, second),
-                        cluster(
+                        clusterJson("connect-ignored", "\"IgnoreDialTcpErrors\": true", first, second),
+                        clusterJson(
                                 "heartbeat",
-                                "\"MetricQuery\": \"" + Heartbeat.LAG_QUERY + "\", \"ThrottleThreshold\": 1",
+                                "\"MetricQuery\": \"" + PrimaryHeartbeatWriter.LAG_QUERY
+                                        + "\", \"ThrottleThreshold\": 1",
                                 first,
                                 second),
-                        cluster("silent", "\"MetricQuery\": \"heartbeat:meta.stopped\"", first, second),
-                        cluster("with-primary", "", primary, second),
-                        cluster(
+                        clusterJson("silent", "\"MetricQuery\": \"heartbeat:meta.stopped\"", first, second),
+                        clusterJson("with-primary", "", primary, second),
+                        clusterJson(
                                 "with-primary-one-ignored",
                                 "\"IgnoreHostsCount\": 1, \"ThrottleThreshold\": 1",
                                 primary,
                                 second),
-                        cluster(
+                        clusterJson(
                                 "numbered",
                                 LocalNode.PATIENT
                                         + ", \"MetricQuery\": \"select @@server_id\", \"ThrottleThreshold\": 0",
@@ -81,7 +82,7 @@ class ReplicationIT {
 
     @BeforeEach
     void awaitHealth() {
-        lab = SharedLab.reset();
+        lab = SharedTestCluster.reset();
         for (String store : List.of("strict", "one-ignored", "calm", "connect-ignored", "heartbeat")) {
             node.awaitCheck(store, 200);
         }
@@ -89,24 +90,24 @@ class ReplicationIT {
 
     @AfterEach
     void heal() {
-        SharedLab.reset();
+        SharedTestCluster.reset();
     }
 
     @AfterAll
     static void stop() {
         node.close();
-        assertThat(node.deaths()).isEmpty();
+        assertThat(node.fatalErrors()).isEmpty();
     }
 
     @Test
     void check_whenTheApplierIsStopped_isRefusedUntilItIsHealed() {
-        try (CheckWatch strict = CheckWatch.of(node, "strict");
-                CheckWatch heartbeat = CheckWatch.of(node, "heartbeat")) {
-            lab.stallReplica(0);
+        try (CheckPoller strict = CheckPoller.start(node, "strict");
+                CheckPoller heartbeat = CheckPoller.start(node, "heartbeat")) {
+            lab.stopReplicaSqlThread(0);
             // Before that it may be refused for a moment because it was asked late, and rightly be allowed again.
-            long behind = lab.heartbeat().awaitNext() + THRESHOLD_NANOS;
-            for (CheckWatch watch : List.of(strict, heartbeat)) {
-                Seen refusal = awaitRefusal(watch, behind, lab.replica(0), "THRESHOLD_EXCEEDED");
+            long behind = lab.heartbeat().awaitNextHeartbeat() + THRESHOLD_NANOS;
+            for (CheckPoller watch : List.of(strict, heartbeat)) {
+                RecordedResponse refusal = awaitRefusal(watch, behind, lab.replica(0), "THRESHOLD_EXCEEDED");
                 neverAllowed(watch, refusal.answeredNanos(), behind + FRESHNESS_NANOS);
             }
             node.awaitCheck("one-ignored", 200);
@@ -116,13 +117,13 @@ class ReplicationIT {
 
     @Test
     void check_whenAReplicaIsFrozen_isRefusedFromItsFreshnessDeadlineOn() {
-        try (CheckWatch strict = CheckWatch.of(node, "strict");
-                CheckWatch heartbeat = CheckWatch.of(node, "heartbeat");
-                CheckWatch connect = CheckWatch.of(node, "connect-ignored")) {
-            lab.freeze(0);
+        try (CheckPoller strict = CheckPoller.start(node, "strict");
+                CheckPoller heartbeat = CheckPoller.start(node, "heartbeat");
+                CheckPoller connect = CheckPoller.start(node, "connect-ignored")) {
+            lab.freezeReplica(0);
             long frozen = System.nanoTime();
-            for (CheckWatch watch : List.of(strict, heartbeat, connect)) {
-                Seen refusal = awaitRefusal(watch, frozen, lab.replica(0), "PROBE_FAILED");
+            for (CheckPoller watch : List.of(strict, heartbeat, connect)) {
+                RecordedResponse refusal = awaitRefusal(watch, frozen, lab.replica(0), "PROBE_FAILED");
                 neverAllowed(watch, refusal.answeredNanos(), frozen + FRESHNESS_OF_AGES_NANOS);
             }
             node.awaitCheck("one-ignored", 200);
@@ -132,16 +133,16 @@ class ReplicationIT {
 
     @Test
     void check_whenAReplicaIsKilled_isAnErrorUnlessItIsExcused() {
-        try (CheckWatch strict = CheckWatch.of(node, "strict");
-                CheckWatch lenient = CheckWatch.of(node, "calm");
-                CheckWatch connect = CheckWatch.of(node, "connect-ignored")) {
+        try (CheckPoller strict = CheckPoller.start(node, "strict");
+                CheckPoller lenient = CheckPoller.start(node, "calm");
+                CheckPoller connect = CheckPoller.start(node, "connect-ignored")) {
             lenient.awaitAnswers(1);
-            lab.kill(0);
+            lab.killReplica(0);
             long killed = System.nanoTime();
-            Seen refusal = awaitRefusal(strict, killed, lab.replica(0), "PROBE_FAILED");
+            RecordedResponse refusal = awaitRefusal(strict, killed, lab.replica(0), "PROBE_FAILED");
             assertThat(refusal.body()).doesNotContain(lab.probeUser().name());
             neverAllowed(strict, refusal.answeredNanos(), killed + FRESHNESS_NANOS);
-            assertThat(lenient.all()).allMatch(seen -> seen.status() == 200);
+            assertThat(lenient.responses()).allMatch(seen -> seen.status() == 200);
             connect.awaitStatus(200, killed + FRESHNESS_NANOS);
             heal(strict, connect);
         }
@@ -150,7 +151,7 @@ class ReplicationIT {
     @Test
     void check_whenAHostIsThePrimary_isAnsweredByTheOthers() {
         node.awaitCheck("with-primary", 200);
-        lab.stallReplica(1);
+        lab.stopReplicaSqlThread(1);
         awaitLagOf(lab.replica(1), "with-primary");
     }
 
@@ -158,18 +159,18 @@ class ReplicationIT {
     @Test
     void check_whenOneHostMayBeIgnoredBesideThePrimary_isStillForTheReplica() {
         node.awaitCheck("with-primary-one-ignored", 200);
-        lab.stallReplica(1);
+        lab.stopReplicaSqlThread(1);
         awaitLagOf(lab.replica(1), "with-primary-one-ignored");
-        lab.kill(1);
+        lab.killReplica(1);
         node.awaitCheck("with-primary-one-ignored", 500);
     }
 
     /** A quiet night: what comes after it, in a new binary log, is not as old as what was before. */
     @Test
     void check_whenThePrimaryWritesAgainAfterASilence_isAllowed() {
-        try (CheckWatch calm = CheckWatch.of(node, "calm")) {
+        try (CheckPoller calm = CheckPoller.start(node, "calm")) {
             lab.heartbeat().pause();
-            clock.move(Duration.ofHours(8));
+            clock.moveMonotonicClock(Duration.ofHours(8));
             // Nothing was asked in the time that the clock has left out, so that it refuses for a moment.
             long quiet = calm.awaitStatus(200, System.nanoTime()).answeredNanos();
             calm.awaitAnswers(MANY, quiet);
@@ -177,7 +178,7 @@ class ReplicationIT {
             lab.primary().execute("flush binary logs");
             lab.heartbeat().resume();
             calm.awaitAnswers(3 * MANY, System.nanoTime());
-            assertThat(calm.between(quiet, System.nanoTime())).allMatch(seen -> seen.status() == 200);
+            assertThat(calm.responsesBetween(quiet, System.nanoTime())).allMatch(seen -> seen.status() == 200);
         }
     }
 
@@ -225,14 +226,15 @@ class ReplicationIT {
     }
 
     /** Waits for this refusal and no other: on a busy machine, a probe of a healthy replica can time out first. */
-    private static Seen awaitRefusal(CheckWatch watch, long fromNanos, LabServer host, String reason) {
+    private static RecordedResponse awaitRefusal(
+            CheckPoller watch, long fromNanos, MariaDbTestServer host, String reason) {
         return watch.awaitFirst(
                 reason + " of " + host,
                 fromNanos,
                 seen -> seen.body().contains('"' + reason + '"') && seen.body().contains('"' + host.address() + '"'));
     }
 
-    private static void awaitLagOf(LabServer replica, String store) {
+    private static void awaitLagOf(MariaDbTestServer replica, String store) {
         var _ = Eventually.eventually(
                 "the lag of " + replica,
                 LocalNode.SOON,
@@ -241,17 +243,17 @@ class ReplicationIT {
     }
 
     /** No check is allowed from the refusal or the deadline on, whichever is earlier, until many more were sent. */
-    private static void neverAllowed(CheckWatch watch, long refusedNanos, long deadlineNanos) {
+    private static void neverAllowed(CheckPoller watch, long refusedNanos, long deadlineNanos) {
         watch.awaitAnswers(MANY, deadlineNanos);
-        assertThat(watch.between(Math.min(refusedNanos, deadlineNanos), System.nanoTime()))
+        assertThat(watch.responsesBetween(Math.min(refusedNanos, deadlineNanos), System.nanoTime()))
                 .as("checks after the refusal or the deadline")
                 .noneMatch(seen -> seen.status() == 200 || seen.status() == 0);
     }
 
-    private static void heal(CheckWatch... watches) {
-        lab.heal(0);
+    private static void heal(CheckPoller... watches) {
+        lab.repairReplica(0);
         long up = System.nanoTime();
-        for (CheckWatch watch : watches) {
+        for (CheckPoller watch : watches) {
             watch.awaitStatus(200, up);
         }
     }

@@ -1,15 +1,15 @@
 package dev.freno.server;
 
-import static dev.freno.server.LocalNode.cluster;
+import static dev.freno.server.LocalNode.clusterJson;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import dev.freno.lab.ChildProcess;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FreePorts;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.Program;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.SharedTestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,13 +31,13 @@ class ReportsIT {
 
     @BeforeAll
     static void start() {
-        LabCluster lab = SharedLab.reset();
+        MariaDbCluster lab = SharedTestCluster.reset();
         String host = lab.replica(0).address();
         node = LocalNode.start(
                 lab,
-                cluster("fine", LocalNode.PATIENT + ", \"MetricQuery\": \"select 0.25\"", host),
-                cluster("over", LocalNode.PATIENT + ", \"MetricQuery\": \"select 7.5\"", host),
-                cluster("dead", LocalNode.PATIENT, "127.0.0.1:" + FreePorts.next()));
+                clusterJson("fine", LocalNode.PATIENT + ", \"MetricQuery\": \"select 0.25\"", host),
+                clusterJson("over", LocalNode.PATIENT + ", \"MetricQuery\": \"select 7.5\"", host),
+                clusterJson("dead", LocalNode.PATIENT, "127.0.0.1:" + FreePorts.allocate()));
         node.awaitCheck("fine", 200);
         node.awaitCheck("over", 429);
         node.awaitCheck("dead", 500);
@@ -46,7 +46,7 @@ class ReportsIT {
     @AfterAll
     static void stop() {
         node.close();
-        assertThat(node.deaths()).isEmpty();
+        assertThat(node.fatalErrors()).isEmpty();
     }
 
     @Test
@@ -150,7 +150,7 @@ class ReportsIT {
     /** Of two names it said that they break the rules of Prometheus. */
     @Test
     void metrics_whenPromtoolChecksThem_bringNoComplaint(@TempDir Path directory) throws Exception {
-        Optional<Path> promtool = Program.find("promtool");
+        Optional<Path> promtool = ChildProcess.findExecutable("promtool");
         assumeThat(promtool)
                 .as("promtool is not installed; on Debian: apt-get install prometheus")
                 .isPresent();

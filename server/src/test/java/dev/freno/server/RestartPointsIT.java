@@ -2,10 +2,10 @@ package dev.freno.server;
 
 import static dev.freno.lab.Eventually.eventually;
 
-import dev.freno.lab.LabConfig;
+import dev.freno.lab.LogicalSlotConsumer;
 import dev.freno.lab.PostgresCluster;
-import dev.freno.lab.PostgresReader;
 import dev.freno.lab.PostgresServer;
+import dev.freno.lab.TestClusterConfig;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
@@ -15,21 +15,22 @@ class RestartPointsIT {
 
     @Test
     void slot_ofAReaderThatKeepsUp_keepsLittle() throws IOException {
-        try (PostgresCluster lab = PostgresCluster.start(LabConfig.of(0).withVersion(VERSION))) {
+        try (PostgresCluster lab =
+                PostgresCluster.start(TestClusterConfig.ofReplicas(0).withVersion(VERSION))) {
             PostgresServer primary = lab.primary();
             primary.execute("create table t (x text); grant execute on function pg_log_standby_snapshot() to "
                     + lab.probeUser().name());
-            PostgresReader.slot(primary, "orders");
-            try (var _ = PostgresReader.start(primary, lab.rootUser(), "orders");
+            LogicalSlotConsumer.createSlot(primary, "orders");
+            try (var _ = LogicalSlotConsumer.start(primary, lab.rootUser(), "orders");
                     LocalNode node = LocalNode.prepareWith("", """
                             "PostgreSQL": {"User": "%s", "Password": "%s", "Clusters": {%s}}
                             """.formatted(
                                             lab.probeUser().name(),
                                             lab.probeUser().password(),
-                                            LocalNode.cluster("all", "", primary.address())))
+                                            LocalNode.clusterJson("all", "", primary.address())))
                             .start()) {
-                node.await("/check/app/postgresql/all", 200);
-                primary.stopNotes();
+                node.awaitStatus("/check/app/postgresql/all", 200);
+                primary.freezeBackgroundWriter();
                 write(primary, 100);
                 var _ = eventually(
                         "a slot that keeps little",

@@ -1,11 +1,11 @@
 package dev.freno.server;
 
-import static dev.freno.server.LocalNode.cluster;
+import static dev.freno.server.LocalNode.clusterJson;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.SharedTestCluster;
 import dev.freno.server.LocalNode.Reply;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -18,17 +18,17 @@ class RulesIT {
 
     @BeforeAll
     static void start() {
-        LabCluster lab = SharedLab.reset();
+        MariaDbCluster lab = SharedTestCluster.reset();
         String host = lab.replica(0).address();
         String fine = LocalNode.PATIENT + ", \"MetricQuery\": \"select 0.5\", \"ThrottleThreshold\": 1";
-        node = LocalNode.start(lab, cluster("free", fine, host));
+        node = LocalNode.start(lab, clusterJson("free", fine, host));
         node.awaitCheck("free", 200);
     }
 
     @AfterAll
     static void stop() {
         node.close();
-        assertThat(node.deaths()).isEmpty();
+        assertThat(node.fatalErrors()).isEmpty();
     }
 
     private static void ok(String command) {

@@ -2,12 +2,12 @@ package dev.freno.server;
 
 import static dev.freno.lab.Eventually.eventually;
 import static dev.freno.server.LocalNode.SOON;
-import static dev.freno.server.LocalNode.cluster;
+import static dev.freno.server.LocalNode.clusterJson;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.lab.LabCertificates;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.SharedTestCluster;
 import dev.freno.server.access.Credentials;
 import dev.freno.server.config.PemFiles;
 import java.io.IOException;
@@ -40,7 +40,7 @@ final class SecuredGroupIT {
     @TempDir
     private Path directory;
 
-    private final LabCluster lab = SharedLab.reset();
+    private final MariaDbCluster lab = SharedTestCluster.reset();
     private final List<LocalNode> nodes = new ArrayList<>();
     private HttpClient client;
 
@@ -48,7 +48,7 @@ final class SecuredGroupIT {
     void start() throws Exception {
         LabCertificates files = LabCertificates.create(directory);
         SSLContext trust = SSLContext.getInstance("TLS");
-        trust.init(null, new TrustManager[] {PemFiles.trust(files.authority())}, null);
+        trust.init(null, new TrustManager[] {PemFiles.createTrustManager(files.authority())}, null);
         client = HttpClient.newBuilder().sslContext(trust).build();
         String keys = """
             "GroupSecret": "%s", "Anonymous": "ask",
@@ -56,11 +56,11 @@ final class SecuredGroupIT {
             "tls_server_config": {"cert_file": "%s", "key_file": "%s"}\
             """.formatted(
                         "5e".repeat(32), Credentials.hashToken(TOKEN), files.serverCertificate(), files.serverKey());
-        List<String> members = LocalGroup.members(3);
+        List<String> members = LocalGroup.freeRaftAddresses(3);
         for (String member : members) {
-            LocalNode.Prepared alone = LocalNode.prepareWith(
-                    lab, keys, cluster("main", "", lab.replica(0).address()));
-            nodes.add(LocalGroup.member(alone, member, members, false).start());
+            LocalNode.PreparedNode alone = LocalNode.prepareWith(
+                    lab, keys, clusterJson("main", "", lab.replica(0).address()));
+            nodes.add(LocalGroup.asGroupMember(alone, member, members, false).start());
         }
     }
 
@@ -68,7 +68,7 @@ final class SecuredGroupIT {
     void stop() {
         LocalGroup.closeAll(nodes);
         client.close();
-        SharedLab.reset();
+        SharedTestCluster.reset();
     }
 
     private int status(LocalNode node, String target, String... headers) {

@@ -4,9 +4,9 @@ import static dev.freno.lab.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.freno.lab.ChildProcess;
 import dev.freno.lab.FreePorts;
-import dev.freno.lab.Program;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.SharedTestCluster;
 import dev.freno.server.LocalNode.Reply;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -28,7 +28,7 @@ class SignalsIT {
 
     private static volatile String page = "";
     private static HttpServer exporter;
-    private static Program prometheus;
+    private static ChildProcess prometheus;
     private static LocalNode node;
 
     @BeforeAll
@@ -51,8 +51,8 @@ class SignalsIT {
                     scrape_timeout: 200ms
                     static_configs: [{targets: ['127.0.0.1:%d']}]
                 """.formatted(port));
-        int web = FreePorts.next();
-        prometheus = Program.start(
+        int web = FreePorts.allocate();
+        prometheus = ChildProcess.start(
                 List.of(
                         "prometheus",
                         "--config.file=" + config,
@@ -60,15 +60,15 @@ class SignalsIT {
                         "--web.listen-address=127.0.0.1:" + web),
                 directory.resolve("prometheus.log"));
         String signal = "\"Prometheus\": {\"URL\": \"http://127.0.0.1:" + web + "\", \"Query\": ";
-        String host = SharedLab.cluster().replica(0).address();
+        String host = SharedTestCluster.cluster().replica(0).address();
         node = LocalNode.start(
-                SharedLab.cluster(),
-                LocalNode.cluster(
+                SharedTestCluster.cluster(),
+                LocalNode.clusterJson(
                         "workers",
                         "\"Metrics\": {\"load\": {\"ThrottleThreshold\": 5, " + signal
                                 + "\"load\", \"MinSeries\": 2}}}",
                         host),
-                LocalNode.cluster(
+                LocalNode.clusterJson(
                         "queue",
                         "\"Metrics\": {\"waiting\": {\"ThrottleThreshold\": 5, \"Json\": {\"URL\": \"http://127.0.0.1:"
                                 + port + "\", \"Value\": \"/queue/waiting\"}}}",

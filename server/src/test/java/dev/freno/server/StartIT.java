@@ -1,14 +1,14 @@
 package dev.freno.server;
 
-import static dev.freno.server.LocalNode.cluster;
+import static dev.freno.server.LocalNode.clusterJson;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FreePorts;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.LabConfig;
-import dev.freno.lab.SharedLab;
-import dev.freno.server.LocalNode.Prepared;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.SharedTestCluster;
+import dev.freno.lab.TestClusterConfig;
+import dev.freno.server.LocalNode.PreparedNode;
 import dev.freno.server.LocalNode.Reply;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -28,37 +28,37 @@ class StartIT {
 
     private static ServerSocket silent;
     private static LocalNode node;
-    private static CheckWatch good;
-    private static List<CheckWatch> neverKnown;
+    private static CheckPoller good;
+    private static List<CheckPoller> neverKnown;
 
     @BeforeAll
     static void start() throws IOException {
-        LabCluster lab = SharedLab.reset();
+        MariaDbCluster lab = SharedTestCluster.reset();
         String host = lab.replica(0).address();
         silent = new ServerSocket(0, 1_000, InetAddress.getLoopbackAddress());
         String hung = "127.0.0.1:" + silent.getLocalPort();
-        Prepared prepared = LocalNode.prepare(
+        PreparedNode prepared = LocalNode.prepare(
                 lab,
-                cluster("good", "", host),
-                cluster("refusing", "", "127.0.0.1:" + FreePorts.next()),
-                cluster("silent", "", hung),
-                cluster("one-silent", "", host, hung),
-                cluster("one-silent-ignored", "\"IgnoreHostsCount\": 1", host, hung),
-                cluster(
+                clusterJson("good", "", host),
+                clusterJson("refusing", "", "127.0.0.1:" + FreePorts.allocate()),
+                clusterJson("silent", "", hung),
+                clusterJson("one-silent", "", host, hung),
+                clusterJson("one-silent-ignored", "\"IgnoreHostsCount\": 1", host, hung),
+                clusterJson(
                         "no-source",
                         "\"HAProxySettings\": {\"Host\": \"127.0.0.1\", \"Port\": 1, \"PoolName\": \"p\"}",
                         host),
-                cluster("no-number", "\"MetricQuery\": \"select 'NaN'\", \"IgnoreHostsThreshold\": 1", host),
-                cluster("cached", CACHED, host),
-                cluster("cached-too", CACHED, host),
-                cluster("several", """
+                clusterJson("no-number", "\"MetricQuery\": \"select 'NaN'\", \"IgnoreHostsThreshold\": 1", host),
+                clusterJson("cached", CACHED, host),
+                clusterJson("cached-too", CACHED, host),
+                clusterJson("several", """
                         "Metrics": {"load": {"MetricQuery": "select 3", "ThrottleThreshold": 4},
                                     "size": {"MetricQuery": "show global variables like 'max_connections'",
                                              "ThrottleThreshold": 10},
                                     "lag": {}}""", host));
-        good = CheckWatch.of(prepared.port(), "/check-if-exists/watch/mysql/good");
+        good = CheckPoller.start(prepared.port(), "/check-if-exists/watch/mysql/good");
         neverKnown = List.of("refusing", "silent", "no-source", "no-number").stream()
-                .map(store -> CheckWatch.of(prepared.port(), "/check-if-exists/watch/mysql/" + store))
+                .map(store -> CheckPoller.start(prepared.port(), "/check-if-exists/watch/mysql/" + store))
                 .toList();
         node = prepared.start();
     }
@@ -66,24 +66,24 @@ class StartIT {
     @AfterAll
     static void stop() throws IOException {
         good.close();
-        neverKnown.forEach(CheckWatch::close);
+        neverKnown.forEach(CheckPoller::close);
         node.close();
         silent.close();
-        assertThat(node.deaths()).isEmpty();
+        assertThat(node.fatalErrors()).isEmpty();
     }
 
     /** In the original, such questions were answered with 200 while nothing was known of a store. */
     @Test
     void checkIfExists_whenNothingIsKnownOfAConfiguredStore_isNever200() {
         good.awaitStatus(200, 0);
-        assertThat(good.all()).noneMatch(seen -> seen.body().contains("NO_SUCH_STORE"));
+        assertThat(good.responses()).noneMatch(seen -> seen.body().contains("NO_SUCH_STORE"));
         node.awaitCheck("refusing", 500);
         node.awaitCheck("silent", 500);
         node.awaitCheck("no-number", 500);
         assertThat(node.check("no-source").status()).isEqualTo(404);
-        for (CheckWatch watch : neverKnown) {
+        for (CheckPoller watch : neverKnown) {
             watch.awaitAnswers(50, System.nanoTime());
-            assertThat(watch.all()).as(watch.toString()).noneMatch(seen -> seen.status() == 200);
+            assertThat(watch.responses()).as(watch.toString()).noneMatch(seen -> seen.status() == 200);
         }
     }
 
@@ -124,9 +124,10 @@ class StartIT {
 
     @Test
     void check_whenAHostHasAnIpv6Address_isAnswered() throws IOException {
-        try (LabCluster lab = LabCluster.start(LabConfig.of(0).withExtraAddresses(List.of("::1")))) {
+        try (MariaDbCluster lab =
+                MariaDbCluster.start(TestClusterConfig.ofReplicas(0).withExtraAddresses(List.of("::1")))) {
             String address = "[::1]:" + lab.primary().port();
-            try (LocalNode six = LocalNode.start(lab, cluster("six", "\"MetricQuery\": \"select 1\"", address))) {
+            try (LocalNode six = LocalNode.start(lab, clusterJson("six", "\"MetricQuery\": \"select 1\"", address))) {
                 assertThat(six.awaitCheck("six", 200).text("Host")).isEqualTo(address);
                 assertThat(six.get("/skip-host/%5B::1%5D").status()).isEqualTo(200);
                 assertThat(six.check("six").text("Message")).isEqualTo("No hosts found");

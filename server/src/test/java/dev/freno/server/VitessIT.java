@@ -1,13 +1,13 @@
 package dev.freno.server;
 
-import static dev.freno.server.LocalNode.cluster;
+import static dev.freno.server.LocalNode.clusterJson;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.freno.lab.Eventually;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.LabServer;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.MariaDbTestServer;
+import dev.freno.lab.SharedTestCluster;
 import dev.freno.server.group.MovableMoments;
 import dev.freno.server.sources.GrpcVtctld;
 import java.io.IOException;
@@ -47,7 +47,7 @@ class VitessIT {
         vtctld.stop(0);
     }
 
-    private static String tablet(LabServer server, int type) {
+    private static String tablet(MariaDbTestServer server, int type) {
         String[] address = server.address().split(":", -1);
         return "{\"type\":%d,\"mysql_hostname\":\"%s\",\"mysql_port\":%s,\"stats\":{\"realtime\":{}}}"
                 .formatted(type, address[0], address[1]);
@@ -55,24 +55,24 @@ class VitessIT {
 
     @Test
     void check_ofAStoreOfVitess_followsWhatVtctldLists() {
-        LabCluster lab = SharedLab.reset();
+        MariaDbCluster lab = SharedTestCluster.reset();
         // The primary would fail as a replica: its store would be 500.
         tablets = "[" + tablet(lab.primary(), 1) + "," + tablet(lab.replica(0), 2) + "]";
         String vitess = "\"VitessSettings\": {\"API\": \"http://127.0.0.1:"
                 + vtctld.getAddress().getPort() + "\", \"Keyspace\": \"commerce\", \"Shard\": \"-80\"}";
         MovableMoments clock = new MovableMoments();
         try (LocalNode node = LocalNode.prepare(
-                        lab, cluster("vitess", vitess, lab.primary().address()))
+                        lab, clusterJson("vitess", vitess, lab.primary().address()))
                 .start(clock)) {
             node.awaitCheck("vitess", 200);
             tablets = "[{\"type\":2,";
             int before = answered.get();
-            clock.move(ASKED_AGAIN);
+            clock.moveMonotonicClock(ASKED_AGAIN);
             Eventually.eventually("a broken list is answered", () -> answered.get() > before);
             node.awaitCheck("vitess", 200);
             // It works for something else from now on: an empty list would leave it where it is, for a while.
             tablets = "[" + tablet(lab.replica(0), 3) + "]";
-            clock.move(ASKED_AGAIN);
+            clock.moveMonotonicClock(ASKED_AGAIN);
             assertThat(node.awaitReason("vitess", "NO_HOSTS").status()).isEqualTo(500);
         }
     }
@@ -80,15 +80,15 @@ class VitessIT {
     /** The newest Vitess has nothing else. */
     @Test
     void check_ofAStoreOfVitessByGrpc_followsWhatVtctldLists() {
-        LabCluster lab = SharedLab.reset();
-        LabServer replica = lab.replica(0);
+        MariaDbCluster lab = SharedTestCluster.reset();
+        MariaDbTestServer replica = lab.replica(0);
         try (GrpcVtctld grpc = new GrpcVtctld()) {
-            grpc.answers(
-                    request -> GrpcVtctld.answer(GrpcVtctld.tablet("zone1", "-80", 2, replica.host(), replica.port())));
+            grpc.setHandler(request -> GrpcVtctld.encodeTabletsResponse(
+                    GrpcVtctld.encodeTablet("zone1", "-80", 2, replica.host(), replica.port())));
             String vitess = "\"VitessSettings\": {\"GRPCAddress\": \"" + grpc.address()
                     + "\", \"GRPCInsecure\": true, \"Keyspace\": \"commerce\"}";
-            try (LocalNode node =
-                    LocalNode.start(lab, cluster("vitess", vitess, lab.primary().address()))) {
+            try (LocalNode node = LocalNode.start(
+                    lab, clusterJson("vitess", vitess, lab.primary().address()))) {
                 node.awaitCheck("vitess", 200);
                 assertThat(node.get("/stores/mysql/vitess")
                                 .body()

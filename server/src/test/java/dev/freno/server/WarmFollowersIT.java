@@ -1,12 +1,12 @@
 package dev.freno.server;
 
-import static dev.freno.server.LocalNode.cluster;
+import static dev.freno.server.LocalNode.clusterJson;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.lab.Eventually;
-import dev.freno.lab.LabCluster;
+import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.Memcached;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.SharedTestCluster;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -25,7 +25,7 @@ class WarmFollowersIT {
     private static final String STEADY = "steady";
     private static final int MANY = 200;
 
-    private LabCluster lab;
+    private MariaDbCluster lab;
     private Memcached memcached;
     private LocalGroup group;
     private LocalNode leader;
@@ -33,7 +33,7 @@ class WarmFollowersIT {
 
     @BeforeEach
     void start() {
-        lab = SharedLab.reset();
+        lab = SharedTestCluster.reset();
         memcached = new Memcached();
         group = LocalGroup.start(3, this::configured);
         settle();
@@ -48,18 +48,18 @@ class WarmFollowersIT {
     /** Waits until whoever leads answers this: a group may elect anew at any time where the machine is busy. */
     private void awaitLeader(String store, int status) {
         Eventually.eventually("a leader that says " + status + " for " + store, LocalNode.SOON, () -> {
-            leader = group.leader();
+            leader = group.awaitLeader();
             return leader.check(store).status() == status;
         });
-        followers = group.others(leader);
+        followers = group.nodesOtherThan(leader);
     }
 
-    private LocalNode.Prepared configured() {
+    private LocalNode.PreparedNode configured() {
         return LocalNode.prepareWith(
                 lab,
                 "\"FollowerRequests\": \"refuse\", \"MemcacheServers\": [\"" + memcached.address() + "\"]",
-                cluster(STORE, "", lab.replica(0).address()),
-                cluster(
+                clusterJson(STORE, "", lab.replica(0).address()),
+                clusterJson(
                         STEADY,
                         "\"MetricQuery\": \"select 0.25\"",
                         lab.replica(1).address()));
@@ -69,7 +69,7 @@ class WarmFollowersIT {
     void stop() {
         group.close();
         memcached.close();
-        SharedLab.reset();
+        SharedTestCluster.reset();
     }
 
     /** Waits until the node reports a value, or an error, of what it reads itself. */
@@ -145,28 +145,28 @@ class WarmFollowersIT {
      */
     @Test
     void takeover_whileAReplicaStandsStill_answersForTheOthersAndNever200ForIt() {
-        lab.freeze(0);
+        lab.freezeReplica(0);
         awaitLeader(STORE, 500);
         followers.forEach(follower -> awaitReport(follower, STORE, true));
-        List<CheckWatch> watches = followers.stream()
-                .map(follower -> CheckWatch.of(follower, STORE))
+        List<CheckPoller> watches = followers.stream()
+                .map(follower -> CheckPoller.start(follower, STORE))
                 .toList();
         try {
             group.stop(leader);
             awaitLeader(STEADY, 200);
             watches.forEach(watch -> watch.awaitAnswers(MANY, System.nanoTime()));
-            assertThat(watches).allMatch(watch -> watch.all().stream().noneMatch(seen -> seen.status() == 200));
+            assertThat(watches).allMatch(watch -> watch.responses().stream().noneMatch(seen -> seen.status() == 200));
             awaitLeader(STORE, 500);
-            lab.healAll();
+            lab.repairAllServers();
             var _ = probesOfFollowersWhileTheLeaderMakesMany();
             Eventually.eventually(LocalNode.SOON, () -> {
-                LocalNode next = group.leader();
+                LocalNode next = group.awaitLeader();
                 assertThat(memcached.get(key(STEADY))).isPresent();
                 assertThat(sets(next)).isPositive();
                 assertThat(var(next, "consensus.leadership-changes")).isOdd();
             });
         } finally {
-            watches.forEach(CheckWatch::close);
+            watches.forEach(CheckPoller::close);
         }
     }
 
@@ -176,17 +176,17 @@ class WarmFollowersIT {
         Eventually.eventually(
                 "entry", LocalNode.SOON, () -> memcached.get(key(STEADY)).isPresent());
         awaitLeader(STEADY, 200);
-        try (CheckWatch watch = CheckWatch.of(leader, STEADY)) {
+        try (CheckPoller watch = CheckPoller.start(leader, STEADY)) {
             watch.awaitStatus(200, System.nanoTime());
             followers.forEach(group::stop);
-            leader.await("/leader-check", 404);
+            leader.awaitStatus("/leader-check", 404);
             long gone = System.nanoTime();
             Eventually.eventually(
                     "no entry", LocalNode.SOON, () -> memcached.get(key(STEADY)).isEmpty());
             long sets = sets(leader);
             watch.awaitAnswers(MANY, gone);
-            assertThat(watch.between(gone, System.nanoTime())).noneMatch(seen -> seen.status() == 200);
-            assertThat(watch.between(gone, System.nanoTime()))
+            assertThat(watch.responsesBetween(gone, System.nanoTime())).noneMatch(seen -> seen.status() == 200);
+            assertThat(watch.responsesBetween(gone, System.nanoTime()))
                     .allMatch(seen -> seen.status() == 404 && seen.body().contains("NO_LEADER"));
             assertThat(sets(leader)).isEqualTo(sets);
             assertThat(memcached.get(key(STEADY))).isEmpty();

@@ -8,9 +8,9 @@ import dev.freno.lab.Eventually;
 import dev.freno.lab.HaProxy;
 import dev.freno.lab.HaProxyConfig;
 import dev.freno.lab.HaProxyConfig.Server;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.LabServer;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.MariaDbTestServer;
+import dev.freno.lab.SharedTestCluster;
 import dev.freno.server.group.MovableMoments;
 import dev.freno.server.sources.ProxySqlTable;
 import java.io.IOException;
@@ -42,7 +42,7 @@ class WaveringSourceIT {
 
     private volatile String tablets = "[]";
 
-    private static String tablet(LabServer server, String error) {
+    private static String tablet(MariaDbTestServer server, String error) {
         return "{\"type\":2,\"mysql_hostname\":\"%s\",\"mysql_port\":%d,\"stats\":{\"realtime\":{},\"last_error\":\"%s\"}}"
                 .formatted(server.host(), server.port(), error);
     }
@@ -75,7 +75,7 @@ class WaveringSourceIT {
         return health;
     }
 
-    private static Server checked(LabServer server, ServerSocket health, int fall) {
+    private static Server checked(MariaDbTestServer server, ServerSocket health, int fall) {
         return new Server(
                 server.address(),
                 server.address(),
@@ -103,7 +103,7 @@ class WaveringSourceIT {
                         .formatted(table.port(), ProxySqlTable.USER, ProxySqlTable.SECRET, HOSTGROUP));
     }
 
-    private static void add(ProxySqlTable table, LabServer server) {
+    private static void add(ProxySqlTable table, MariaDbTestServer server) {
         table.add(HOSTGROUP, new InstanceKey(server.host(), server.port()), "ONLINE");
     }
 
@@ -120,7 +120,7 @@ class WaveringSourceIT {
                 reply -> reply.status() == 429 && reply.number("Value") > 3);
     }
 
-    private static void awaitKept(LocalNode node, String store, LabServer server, String why) {
+    private static void awaitKept(LocalNode node, String store, MariaDbTestServer server, String why) {
         Eventually.eventually(
                 server + " of " + store + " is kept",
                 LocalNode.SOON,
@@ -137,8 +137,8 @@ class WaveringSourceIT {
      */
     @Test
     void check_whileAReplicaStandsStillAndItsSourceWavers_isNever200() throws IOException {
-        LabCluster lab = SharedLab.reset();
-        LabServer still = lab.replica(1);
+        MariaDbCluster lab = SharedTestCluster.reset();
+        MariaDbTestServer still = lab.replica(1);
         try (ServerSocket health = health(count -> count % 3 != 0);
                 HaProxy proxy = HaProxy.start(pool(
                         new Server(lab.replica(0).address(), lab.replica(0).address(), ""),
@@ -157,47 +157,48 @@ class WaveringSourceIT {
                                             .formatted(vtctld.getAddress().getPort())))
                     .start(clock)) {
                 STORES.forEach(store -> node.awaitCheck(store, 200));
-                lab.stallReplica(1);
+                lab.stopReplicaSqlThread(1);
                 STORES.forEach(store -> awaitFarBehind(node, store));
-                List<CheckWatch> watches =
-                        STORES.stream().map(store -> CheckWatch.of(node, store)).toList();
+                List<CheckPoller> watches = STORES.stream()
+                        .map(store -> CheckPoller.start(node, store))
+                        .toList();
                 long pages = proxy.pagesServed();
                 String table = "UPDATE stats.stats_mysql_connection_pool SET %s WHERE srv_port = " + still.port();
                 lab.primary().execute(table.formatted("status = 'SHUNNED'"));
                 tablets = "[" + tablet(lab.replica(0), "") + "," + tablet(still, "replication is not running") + "]";
-                clock.move(ASKED_AGAIN);
+                clock.moveMonotonicClock(ASKED_AGAIN);
                 awaitKept(node, "proxysql", still, "SHUNNED");
                 awaitKept(node, "vitess", still, "replication is not running");
                 lab.primary().execute(table.formatted("status = 'ONLINE', hostgroup = 99"));
                 tablets = "[" + tablet(lab.replica(0), "") + "]";
-                clock.move(ASKED_AGAIN);
+                clock.moveMonotonicClock(ASKED_AGAIN);
                 awaitKept(node, "proxysql", still, "moved to hostgroup 99");
                 awaitKept(node, "vitess", still, "missing");
                 Eventually.eventually("HAProxy is asked again", () -> proxy.pagesServed() >= pages + 2);
                 long asked = System.nanoTime();
-                for (CheckWatch watch : watches) {
+                for (CheckPoller watch : watches) {
                     watch.awaitAnswers(100, asked);
                     // For its lag, and not only because a moved clock makes all values old.
                     var _ = watch.awaitStatus(429, asked);
                     watch.close();
-                    assertThat(watch.all()).noneMatch(seen -> seen.status() == 200);
+                    assertThat(watch.responses()).noneMatch(seen -> seen.status() == 200);
                 }
                 // Who has left its pool and is dead holds nobody up.
-                lab.kill(1);
+                lab.killReplica(1);
                 Stream.of("proxysql", "vitess").forEach(store -> node.awaitCheck(store, 200));
             } finally {
                 vtctld.stop(0);
             }
         } finally {
-            lab.heal(1);
+            lab.repairReplica(1);
         }
     }
 
     /** F5: it is no replica, and the store was refused for ever. Its proxy may call it DOWN, since it takes no reads. */
     @Test
     void check_whenTheWriterIsAmongTheReaders_isForTheReplicasAlsoAfterAFailover() throws IOException {
-        LabCluster lab = SharedLab.reset();
-        AtomicReference<LabServer> writer = new AtomicReference<>(lab.primary());
+        MariaDbCluster lab = SharedTestCluster.reset();
+        AtomicReference<MariaDbTestServer> writer = new AtomicReference<>(lab.primary());
         try (ServerSocket first = health(count -> writer.get() != lab.primary());
                 ServerSocket second = health(count -> writer.get() != lab.replica(0));
                 HaProxy proxy = HaProxy.start(pool(
@@ -213,16 +214,16 @@ class WaveringSourceIT {
                 writer.set(lab.replica(0));
                 awaitVerdictOfReplica(lab, node);
             } finally {
-                SharedLab.reset();
+                SharedTestCluster.reset();
             }
         }
     }
 
     /** Yes while all is well, and no while one stands still. */
-    private static void awaitVerdictOfReplica(LabCluster lab, LocalNode node) {
+    private static void awaitVerdictOfReplica(MariaDbCluster lab, LocalNode node) {
         List<String> stores = List.of("haproxy", "proxysql");
         stores.forEach(store -> node.awaitCheck(store, 200));
-        lab.stallReplica(1);
+        lab.stopReplicaSqlThread(1);
         // After a failover the old primary may have to catch up first.
         stores.forEach(store -> Eventually.eventually(
                 "the replica is named",

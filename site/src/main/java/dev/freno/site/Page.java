@@ -54,11 +54,11 @@ record Page(String chapter, String file, String label) {
             new Page("Look up", "docs/architecture.md", "How it is built"));
 
     /** Returns the last segment of the page's URL. The start page is an exception, and is served at /docs. */
-    String name() {
+    String urlName() {
         return file.equals(ROUTES) ? "routes" : file.replaceAll(".*/|\\.\\w+$", "");
     }
 
-    String address() {
-        return NODE + (file.equals(START) ? "docs" : "docs/" + name());
+    String url() {
+        return NODE + (file.equals(START) ? "docs" : "docs/" + urlName());
     }
 }

@@ -19,26 +19,26 @@ final class RoutesPage {
         this.api = api;
     }
 
-    String markdown() {
-        page.append(
-                """
+    String toMarkdown() {
+        page.append("""
                 # All routes
 
                 [HTTP](http.md) explains the interface. This is every route, as in the [OpenAPI description](@/docs/openapi.json) of the node. \
                 %s Each route has a level, which says [who may use it](security.md).
 
                 Any route can also answer a [Message](#body-message): %s.
-                """.formatted(text(api, "/info/description"), text(api, "/components/responses/Refused/description")));
+                """.formatted(
+                        textAt(api, "/info/description"), textAt(api, "/components/responses/Refused/description")));
         for (JsonNode tag : api.get("tags")) {
-            String name = text(tag, "/name");
-            page.append("\n## " + name + "\n\n" + text(tag, "/description") + "\n");
+            String name = textAt(tag, "/name");
+            page.append("\n## " + name + "\n\n" + textAt(tag, "/description") + "\n");
             // Routes with the same access level and responses share one section.
             Map<List<JsonNode>, Map<String, JsonNode>> similarRoutes = new LinkedHashMap<>();
             api.get("paths").properties().forEach(path -> {
                 JsonNode route = resolveReference(path.getValue());
-                if (text(route, "/get/tags/0").equals(name)) {
+                if (textAt(route, "/get/tags/0").equals(name)) {
                     List<JsonNode> kind = List.of(route.get("x-level"), route.at("/get/responses"));
-                    String shown = code(path.getKey().replaceAll("\\{(\\w+)}", ":$1"));
+                    String shown = inlineCode(path.getKey().replaceAll("\\{(\\w+)}", ":$1"));
                     similarRoutes
                             .computeIfAbsent(kind, _ -> new LinkedHashMap<>())
                             .put(shown, route);
@@ -63,24 +63,24 @@ final class RoutesPage {
             // HTTP methods with the same summary share one table row.
             Map<String, String> methods = new LinkedHashMap<>();
             Stream.of("get", "post", "delete").filter(route::has).forEach(method -> {
-                String summary = text(route, "/" + method + "/summary");
+                String summary = textAt(route, "/" + method + "/summary");
                 methods.merge(summary, method.toUpperCase(Locale.ROOT), (one, other) -> one + ", " + other);
             });
             methods.forEach((summary, by) -> routeRows.add(path + " | " + by + " | " + summary));
             for (JsonNode reference : route.path("parameters")) {
                 JsonNode parameter = resolveReference(reference);
-                String sign = text(parameter, "/in").equals("path") ? ":" : "?";
-                parameters.put(sign + text(parameter, "/name"), parameter);
+                String sign = textAt(parameter, "/in").equals("path") ? ":" : "?";
+                parameters.put(sign + textAt(parameter, "/name"), parameter);
             }
         });
         page.append("\n### " + routes.keySet().iterator().next() + (routes.size() > 1 ? " and the like\n" : "\n"));
         addTable("route | by | does", routeRows);
         JsonNode first = routes.values().iterator().next();
-        page.append("\nLevel: " + text(first, "/x-level") + ".\n");
+        page.append("\nLevel: " + textAt(first, "/x-level") + ".\n");
         if (!parameters.isEmpty()) {
             List<String> rows = new ArrayList<>();
-            parameters.forEach((name, parameter) -> rows.add(
-                    code(name) + " | " + describeType(parameter.get("schema")) + " | " + descriptionOf(parameter)));
+            parameters.forEach((name, parameter) -> rows.add(inlineCode(name) + " | "
+                    + describeType(parameter.get("schema")) + " | " + descriptionOf(parameter)));
             addTable("parameter | type | meaning", rows);
         }
         List<String> answers = new ArrayList<>();
@@ -91,7 +91,7 @@ final class RoutesPage {
                 String bodies = answer.path("content").properties().stream()
                         .map(body -> body.getKey().equals("application/json")
                                 ? describeType(body.getValue().get("schema"))
-                                : code(body.getKey()))
+                                : inlineCode(body.getKey()))
                         .collect(Collectors.joining(", or "));
                 answers.add(response.getKey() + " | " + bodies + " | " + descriptionOf(answer));
             }
@@ -107,7 +107,7 @@ final class RoutesPage {
         schema.path("properties").properties().forEach(property -> {
             JsonNode value = property.getValue();
             String name = prefix + property.getKey();
-            rows.add(code(name) + " | " + describeType(value) + " | " + descriptionOf(value));
+            rows.add(inlineCode(name) + " | " + describeType(value) + " | " + descriptionOf(value));
             rows.addAll(propertyRows(name + ".", value.has("items") ? value.get("items") : value));
         });
         return rows;
@@ -118,48 +118,48 @@ final class RoutesPage {
         rows.forEach(row -> page.append("| " + row + " |\n"));
     }
 
-    private static String text(JsonNode node, String pointer) {
+    private static String textAt(JsonNode node, String pointer) {
         return node.at(pointer).asString("");
     }
 
     private static String descriptionOf(JsonNode described) {
-        return text(described, "/description");
+        return textAt(described, "/description");
     }
 
-    private static String code(String text) {
+    private static String inlineCode(String text) {
         return "`" + text + "`";
     }
 
     private JsonNode resolveReference(JsonNode node) {
-        return node.has("$ref") ? api.at(text(node, "/$ref").substring(1)) : node;
+        return node.has("$ref") ? api.at(textAt(node, "/$ref").substring(1)) : node;
     }
 
     private String describeType(JsonNode schema) {
         if (schema.has("$ref")) {
-            String name = text(schema, "/$ref").replaceAll(".*/", "");
+            String name = textAt(schema, "/$ref").replaceAll(".*/", "");
             JsonNode named = resolveReference(schema);
             return named.has("properties")
                     ? "[" + name + "](#body-" + name.toLowerCase(Locale.ROOT) + ")"
                     : describeType(named);
         } else if (schema.has("enum")) {
-            return joined(schema.get("enum"), ", ", value -> code(value.asString()));
+            return joinValues(schema.get("enum"), ", ", value -> inlineCode(value.asString()));
         } else if (schema.has("const")) {
-            return code(text(schema, "/const"));
+            return inlineCode(textAt(schema, "/const"));
         } else if (schema.has("oneOf")) {
-            return joined(schema.get("oneOf"), ", or ", this::describeType);
+            return joinValues(schema.get("oneOf"), ", or ", this::describeType);
         } else if (schema.has("items")) {
             return "list of " + describeType(schema.get("items"));
         } else if (schema.path("additionalProperties").isObject()) {
             return "object of " + describeType(schema.get("additionalProperties"));
         }
         JsonNode type = schema.path("type");
-        String words = type.isArray() ? joined(type, " or ", JsonNode::asString) : type.asString("any");
-        String least = text(schema, "/minimum");
-        String most = text(schema, "/maximum");
+        String words = type.isArray() ? joinValues(type, " or ", JsonNode::asString) : type.asString("any");
+        String least = textAt(schema, "/minimum");
+        String most = textAt(schema, "/maximum");
         return words + (least.isEmpty() ? "" : most.isEmpty() ? " from " + least : " " + least + "–" + most);
     }
 
-    private static String joined(JsonNode list, String between, Function<JsonNode, String> words) {
+    private static String joinValues(JsonNode list, String between, Function<JsonNode, String> words) {
         return list.valueStream().map(words).collect(Collectors.joining(between));
     }
 }

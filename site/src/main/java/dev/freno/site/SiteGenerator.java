@@ -33,19 +33,19 @@ public final class SiteGenerator {
 
     void write() throws IOException {
         // Markdown files next to the README are not pages, but are parsed so that links to them can be checked.
-        Map<String, Document> documents = new TreeMap<>();
+        Map<String, MarkdownDocument> documents = new TreeMap<>();
         for (Path folder : List.of(checkout, checkout.resolve("docs"))) {
-            for (Path path : list(folder)) {
+            for (Path path : listFolder(folder)) {
                 if (path.toString().endsWith(".md")) {
                     String file = checkout.relativize(path).toString();
-                    documents.put(file, Document.parse(file, Files.readString(path)));
+                    documents.put(file, MarkdownDocument.parse(file, Files.readString(path)));
                 }
             }
         }
         String description = Files.readString(checkout.resolve(Page.ROUTES));
         JsonNode routes =
                 JsonMapper.shared().valueToTree(new Load(LoadSettings.builder().build()).loadFromString(description));
-        documents.put(Page.ROUTES, Document.parse(Page.ROUTES, new RoutesPage(routes).markdown()));
+        documents.put(Page.ROUTES, MarkdownDocument.parse(Page.ROUTES, new RoutesPage(routes).toMarkdown()));
         rewriteAndCheckLinks(documents);
 
         Files.createDirectories(target.resolve("above"));
@@ -57,14 +57,14 @@ public final class SiteGenerator {
         }
         writePages(documents);
         Files.writeString(target.resolve("openapi.json"), JsonMapper.shared().writeValueAsString(routes));
-        for (Path image : list(checkout.resolve("docs/images"))) {
+        for (Path image : listFolder(checkout.resolve("docs/images"))) {
             Files.write(target.resolve(image.getFileName()), Files.readAllBytes(image));
         }
         Files.writeString(target.resolve("files.txt"), String.join("\n", listOutputFiles()));
     }
 
-    private void rewriteAndCheckLinks(Map<String, Document> documents) {
-        Links links = new Links(checkout, documents);
+    private void rewriteAndCheckLinks(Map<String, MarkdownDocument> documents) {
+        LinkRewriter links = new LinkRewriter(checkout, documents);
         documents.values().forEach(links::rewriteLinks);
         List<String> problems = new ArrayList<>(links.problems);
         for (String file : documents.keySet()) {
@@ -78,28 +78,28 @@ public final class SiteGenerator {
         }
     }
 
-    private void writePages(Map<String, Document> documents) throws IOException {
-        Html html;
+    private void writePages(Map<String, MarkdownDocument> documents) throws IOException {
+        HtmlPageRenderer html;
         try (InputStream template = SiteGenerator.class.getResourceAsStream("page.html")) {
             byte[] text = Objects.requireNonNull(template).readAllBytes();
-            html = new Html(new String(text, StandardCharsets.UTF_8), documents.keySet());
+            html = new HtmlPageRenderer(new String(text, StandardCharsets.UTF_8), documents.keySet());
         }
         // The search index has one entry per section: page label, section title, relative URL and text.
         List<List<String>> search = new ArrayList<>();
         for (Page page : Page.ALL) {
-            Document document = documents.get(page.file());
+            MarkdownDocument document = documents.get(page.file());
             if (document == null) {
                 continue;
             }
             boolean isStart = page.file().equals(Page.START);
-            String address = isStart ? "../docs" : page.name();
-            for (Document.Section section : document.sections()) {
+            String address = isStart ? "../docs" : page.urlName();
+            for (MarkdownDocument.Section section : document.sections()) {
                 boolean isFirst = section.equals(document.sections().getFirst());
                 String anchor = isFirst ? "" : "#" + section.anchor();
-                search.add(List.of(page.label(), section.title(), address + anchor, section.text()));
+                search.add(List.of(page.label(), section.title(), address + anchor, section.plainText()));
             }
-            String text = html.page(page, document);
-            write(isStart ? "index.html" : page.name() + ".html", text, "../");
+            String text = html.renderPage(page, document);
+            write(isStart ? "index.html" : page.urlName() + ".html", text, "../");
             if (isStart) {
                 // A copy for /docs without a trailing slash, where browsers resolve relative links one level higher.
                 write("above/index.html", text, "./");
@@ -112,7 +112,7 @@ public final class SiteGenerator {
         Files.writeString(target.resolve(name), page.replace("=\"" + Page.NODE, "=\"" + node));
     }
 
-    private static List<Path> list(Path folder) throws IOException {
+    private static List<Path> listFolder(Path folder) throws IOException {
         try (Stream<Path> files = Files.list(folder)) {
             return files.toList();
         }

@@ -19,7 +19,7 @@ class RoutesPageTest {
 
     @Test
     void markdown_hasRoutesThatAreAlikeInOneTableAndTheKeysOfBodies() {
-        assertThat(new RoutesPage(JsonMapper.shared().readTree(API)).markdown())
+        assertThat(new RoutesPage(JsonMapper.shared().readTree(API)).toMarkdown())
                 .contains(
                         "### `/check/:app` and the like",
                         "| `/ask/:app` | GET | May it? |",

@@ -1,7 +1,7 @@
 package dev.freno.cli.change;
 
 import dev.freno.client.change.ChangeJob;
-import dev.freno.client.change.MatchCount;
+import dev.freno.client.change.MatchingRowCounter;
 import java.sql.SQLException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -15,19 +15,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class BackgroundCount implements AutoCloseable {
     /** How long a job pauses after its first chunk for the row count, so that the user sees the number early. */
-    private static final Duration HEAD_START = Duration.ofMillis(500);
+    private static final Duration COUNT_WAIT = Duration.ofMillis(500);
 
     private static final Duration FIRST_INTERVAL = Duration.ofMinutes(10);
 
     private final ChangeJob job;
-    private final ChangeView view;
+    private final ProgressPrinter view;
     private final StatementCanceller canceller;
     private Duration interval = FIRST_INTERVAL;
     private long startedNanos;
     private @Nullable Thread thread;
     private volatile boolean isClosed;
 
-    BackgroundCount(ChangeJob job, ChangeView view, StatementCanceller canceller) {
+    BackgroundCount(ChangeJob job, ProgressPrinter view, StatementCanceller canceller) {
         this.job = job;
         this.view = view;
         this.canceller = canceller;
@@ -36,22 +36,23 @@ final class BackgroundCount implements AutoCloseable {
     /** Starts counting the matching rows in the background. Call it only between two chunks of the job. */
     void start() {
         startedNanos = System.nanoTime();
-        long changedBefore = view.changed();
+        long changedBefore = view.changedRows();
         try {
-            MatchCount count = job.startCount();
+            MatchingRowCounter count = job.startRowCount();
             if (count != null) {
-                thread = Thread.ofPlatform().daemon().name("freno-count").start(() -> report(count, changedBefore));
+                thread =
+                        Thread.ofPlatform().daemon().name("freno-count").start(() -> reportCount(count, changedBefore));
             }
         } catch (SQLException uncounted) {
             thread = null;
         }
     }
 
-    private void report(MatchCount count, long changedBefore) {
+    private void reportCount(MatchingRowCounter count, long changedBefore) {
         try {
-            long rows = count.rows();
+            long rows = count.countRows();
             if (!isClosed) {
-                view.counted(rows, changedBefore, "");
+                view.onRowsCounted(rows, changedBefore, "");
             }
         } catch (SQLException uncounted) {
             // A failed count is not an error: progress is then estimated from the rows read.
@@ -59,11 +60,11 @@ final class BackgroundCount implements AutoCloseable {
     }
 
     /**
-     * Blocks until the number of matching rows is printed, but no longer than {@link #HEAD_START} after counting began.
+     * Blocks until the number of matching rows is printed, but no longer than {@link #COUNT_WAIT} after counting began.
      */
-    void awaitHeadStart() throws InterruptedException {
+    void awaitCountBriefly() throws InterruptedException {
         if (thread != null) {
-            thread.join(HEAD_START.minusNanos(System.nanoTime() - startedNanos));
+            thread.join(COUNT_WAIT.minusNanos(System.nanoTime() - startedNanos));
         }
     }
 
@@ -79,6 +80,6 @@ final class BackgroundCount implements AutoCloseable {
     @Override
     public void close() {
         isClosed = true;
-        canceller.cancelCounts();
+        canceller.cancelRowCounts();
     }
 }

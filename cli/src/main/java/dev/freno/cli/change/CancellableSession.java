@@ -1,6 +1,6 @@
 package dev.freno.cli.change;
 
-import dev.freno.client.change.sql.Sessions.Purpose;
+import dev.freno.client.change.sql.SessionSource.TransactionPurpose;
 import dev.freno.client.change.sql.Sql;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -56,7 +56,7 @@ final class CancellableSession implements InvocationHandler {
     private final @Nullable Backend sessionBackend;
 
     private @Nullable Backend backend;
-    private @Nullable Purpose purpose;
+    private @Nullable TransactionPurpose purpose;
     private boolean isEndingTransaction;
     private boolean isCancelled;
     private volatile boolean isClosed;
@@ -79,7 +79,7 @@ final class CancellableSession implements InvocationHandler {
     }
 
     /** Returns the cancellable session of a connection that {@link #proxy} created; null for any other connection. */
-    static @Nullable CancellableSession behind(Connection connection) {
+    static @Nullable CancellableSession fromProxy(Connection connection) {
         return Proxy.isProxyClass(connection.getClass())
                         && Proxy.getInvocationHandler(connection) instanceof CancellableSession session
                 ? session
@@ -87,11 +87,12 @@ final class CancellableSession implements InvocationHandler {
     }
 
     private static Backend mySqlBackend(Connection connection) throws SQLException {
-        Map<String, String> row = Sql.rows(connection, "SELECT CONNECTION_ID() AS id, " + MYSQL_SERVER + " AS server")
+        Map<String, String> row = Sql.queryRows(
+                        connection, "SELECT CONNECTION_ID() AS id, " + MYSQL_SERVER + " AS server")
                 .getFirst();
         long id = Long.parseLong(Objects.requireNonNull(row.get("id")));
         return other -> {
-            if (Sql.text(other, "SELECT " + MYSQL_SERVER).equals(row.get("server"))) {
+            if (Sql.queryString(other, "SELECT " + MYSQL_SERVER).equals(row.get("server"))) {
                 Sql.execute(other, "KILL QUERY " + id);
             }
         };
@@ -103,7 +104,7 @@ final class CancellableSession implements InvocationHandler {
      */
     private static @Nullable Backend directPostgresBackend(Connection connection) throws SQLException {
         Map<String, String> identity =
-                Sql.rows(connection, "SELECT " + POSTGRES_IDENTITY).getFirst();
+                Sql.queryRows(connection, "SELECT " + POSTGRES_IDENTITY).getFirst();
         String pidAtLogin =
                 Integer.toString(connection.unwrap(PGConnection.class).getBackendPID());
         return pidAtLogin.equals(identity.get("pid")) ? postgresBackend(identity, "backend_start") : null;
@@ -114,7 +115,7 @@ final class CancellableSession implements InvocationHandler {
      * not cancelled.
      */
     private static Backend postgresBackend(Map<String, String> identity, String startColumn) {
-        return other -> Sql.text(
+        return other -> Sql.queryString(
                 other,
                 "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE pid = ? AND usename = session_user"
                         + " AND extract(epoch FROM " + startColumn + ") < ? + 0.001",
@@ -133,7 +134,7 @@ final class CancellableSession implements InvocationHandler {
      *
      * @param postgresIdentity a row with {@link #POSTGRES_IDENTITY} from this transaction; empty on MySQL
      */
-    synchronized void began(Purpose transactionPurpose, Map<String, String> postgresIdentity) {
+    synchronized void onTransactionBegun(TransactionPurpose transactionPurpose, Map<String, String> postgresIdentity) {
         purpose = transactionPurpose;
         if (sessionBackend == null) {
             backend = postgresBackend(postgresIdentity, "xact_start");
@@ -141,7 +142,7 @@ final class CancellableSession implements InvocationHandler {
     }
 
     /** Returns whether the open transaction changes, searches or counts rows; null between transactions. */
-    synchronized @Nullable Purpose purpose() {
+    synchronized @Nullable TransactionPurpose transactionPurpose() {
         return purpose;
     }
 
@@ -165,7 +166,7 @@ final class CancellableSession implements InvocationHandler {
      *
      * @return false if the connection is closed already, or if a commit or rollback is under way, which is left alone
      */
-    synchronized boolean abandon() {
+    synchronized boolean abortConnection() {
         if (isEndingTransaction || isClosed) {
             return false;
         }
@@ -186,14 +187,15 @@ final class CancellableSession implements InvocationHandler {
     public @Nullable Object invoke(Object proxy, Method method, @Nullable Object @Nullable [] arguments)
             throws Throwable {
         return switch (method.getName()) {
-            case "equals" -> arguments != null && arguments[0] instanceof Connection other && equals(behind(other));
+            case "equals" -> arguments != null && arguments[0] instanceof Connection other && equals(fromProxy(other));
             case "commit", "close" -> endTransaction(method, arguments);
-            case "rollback" -> arguments == null ? endTransaction(method, arguments) : forward(method, arguments);
+            case "rollback" ->
+                arguments == null ? endTransaction(method, arguments) : invokeOnConnection(method, arguments);
             case "setAutoCommit" ->
                 arguments != null && Objects.equals(arguments[0], true)
                         ? endTransaction(method, arguments)
-                        : forward(method, arguments);
-            default -> forward(method, arguments);
+                        : invokeOnConnection(method, arguments);
+            default -> invokeOnConnection(method, arguments);
         };
     }
 
@@ -206,7 +208,7 @@ final class CancellableSession implements InvocationHandler {
             isClosed |= method.getName().equals("close");
         }
         try {
-            return forward(method, arguments);
+            return invokeOnConnection(method, arguments);
         } finally {
             synchronized (this) {
                 isEndingTransaction = false;
@@ -216,7 +218,8 @@ final class CancellableSession implements InvocationHandler {
         }
     }
 
-    private @Nullable Object forward(Method method, @Nullable Object @Nullable [] arguments) throws Throwable {
+    private @Nullable Object invokeOnConnection(Method method, @Nullable Object @Nullable [] arguments)
+            throws Throwable {
         try {
             return method.invoke(connection, arguments);
         } catch (InvocationTargetException failure) {

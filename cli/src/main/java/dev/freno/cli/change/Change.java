@@ -18,16 +18,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param task the rows to change, given as options such as {@code --delete-from} or as SQL statements
  * @param name the value of {@code --name}, which names the job's checkpoint; empty to derive a name from the task
- * @param guard the settings that decide when the job may write
- * @param pace how long chunks, waits for locks, and the whole run may take
- * @param mostRows the value of {@code --at-most}: how many rows each statement may match; null for no limit
+ * @param throttling the settings that decide when the job may write
+ * @param timing how long chunks, waits for locks, and the whole run may take
+ * @param maxRows the value of {@code --at-most}: how many rows each statement may match; null for no limit
  */
 public record Change(
         Task task,
         String name,
-        Guard guard,
-        Pace pace,
-        @Nullable Long mostRows) {
+        ThrottleOptions throttling,
+        TimingOptions timing,
+        @Nullable Long maxRows) {
     private static final int NAME_DIGITS = 12;
     private static final int LONGEST_PREFIX = 100;
 
@@ -40,13 +40,13 @@ public record Change(
                     + "|UPDATE(?:\\s+(?:LOW_PRIORITY|IGNORE)(?=\\s))*+)(?:\\s+ONLY(?=[\\s(]))?+\\s+((?:`[^`]*`|\"[^\"]*\"|[^\\s(`\"])+).*");
 
     /** Creates a change without the row limit of {@code --at-most}. */
-    public Change(Task task, String name, Guard guard, Pace pace) {
-        this(task, name, guard, pace, null);
+    public Change(Task task, String name, ThrottleOptions throttling, TimingOptions timing) {
+        this(task, name, throttling, timing, null);
     }
 
     /** Returns a copy of these settings for one job of the command, such as one statement of a script. */
-    Change with(Task job) {
-        return new Change(job, name, guard, pace, mostRows);
+    Change withTask(Task job) {
+        return new Change(job, name, throttling, timing, maxRows);
     }
 
     /**
@@ -56,15 +56,15 @@ public record Change(
         return switch (task) {
             case Task.Delete delete -> delete.table();
             case Task.Update update -> update.table();
-            case Task.Statements own -> {
-                Matcher last = TABLE.matcher(own.text().getLast());
-                yield own.table() != null ? own.table() : last.matches() ? last.group(1) : "";
+            case Task.Statements statements -> {
+                Matcher last = TABLE.matcher(statements.text().getLast());
+                yield statements.table() != null ? statements.table() : last.matches() ? last.group(1) : "";
             }
         };
     }
 
     /** Returns the verb with which messages describe the job's rows: "deleted", "moved" or "changed". */
-    String verb() {
+    String pastTenseVerb() {
         return switch (task) {
             case Task.Delete delete -> delete.archive() == null ? "deleted" : "moved";
             case Task.Update _, Task.Statements _ -> "changed";
@@ -79,7 +79,7 @@ public record Change(
      */
     String checkpointName(String schema) {
         return name.isEmpty()
-                ? "freno change " + digest(schema + "\n" + table() + "\n" + String.join("\n", task.text()))
+                ? "freno change " + shortHash(schema + "\n" + table() + "\n" + String.join("\n", task.text()))
                 : name;
     }
 
@@ -93,10 +93,10 @@ public record Change(
             return checkpointName(schema);
         }
         String prefix = name.isEmpty() ? "freno change" : name.substring(0, Math.min(name.length(), LONGEST_PREFIX));
-        return prefix + " " + digest(schema + "\n" + name + "\n" + identity);
+        return prefix + " " + shortHash(schema + "\n" + name + "\n" + identity);
     }
 
-    private static String digest(String text) {
+    private static String shortHash(String text) {
         try {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
             return HexFormat.of().formatHex(digest).substring(0, NAME_DIGITS);
@@ -117,7 +117,7 @@ public record Change(
      * @param ignored the replicas and replication slots for which the job does not wait, such as {@code slot.cdc}
      * @param maxBusy the highest number of active sessions on the primary at which the job may write; null for no limit
      */
-    public record Guard(
+    public record ThrottleOptions(
             @Nullable String service,
             String store,
             String app,
@@ -131,21 +131,25 @@ public record Change(
     /**
      * The time limits and the speed of a {@code freno change} run.
      *
-     * @param chunk how long a chunk should take
-     * @param lock how long a statement waits for a lock
-     * @param limit how long the job may run; null for no limit
+     * @param chunkTime how long a chunk should take
+     * @param lockTimeout how long a statement waits for a lock
+     * @param runTimeLimit how long the job may run; null for no limit
      * @param isGentle whether the job pauses after each chunk for as long as the chunk took, at most the chunk time
      * @param isChildrenFirst whether a delete removes the child rows in chunks of their own
      */
-    public record Pace(
-            Duration chunk, Duration lock, @Nullable Duration limit, boolean isGentle, boolean isChildrenFirst) {
-        private static final int LONGEST_CHUNKS = 4;
-        private static final Duration LEAST = Duration.ofSeconds(1);
+    public record TimingOptions(
+            Duration chunkTime,
+            Duration lockTimeout,
+            @Nullable Duration runTimeLimit,
+            boolean isGentle,
+            boolean isChildrenFirst) {
+        private static final int TIMEOUT_IN_CHUNK_TIMES = 4;
+        private static final Duration MIN_STATEMENT_TIMEOUT = Duration.ofSeconds(1);
 
         /** Returns the timeout for a chunk's statement, without lock waits: four times the chunk time, at least 1 s. */
-        Duration statement() {
-            Duration several = chunk.multipliedBy(LONGEST_CHUNKS);
-            return several.compareTo(LEAST) < 0 ? LEAST : several;
+        Duration statementTimeout() {
+            Duration several = chunkTime.multipliedBy(TIMEOUT_IN_CHUNK_TIMES);
+            return several.compareTo(MIN_STATEMENT_TIMEOUT) < 0 ? MIN_STATEMENT_TIMEOUT : several;
         }
     }
 }

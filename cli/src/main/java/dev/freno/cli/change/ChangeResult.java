@@ -1,6 +1,6 @@
 package dev.freno.cli.change;
 
-import dev.freno.client.change.sql.TableCount;
+import dev.freno.client.change.sql.TableRowCount;
 import dev.freno.server.net.JsonWriter;
 import java.time.Duration;
 import java.util.Locale;
@@ -28,8 +28,8 @@ record ChangeResult(
         Duration slowed) {
 
     /** Returns the result as one line of JSON, with a final line break. */
-    String json() {
-        JsonWriter json = JsonWriter.plainObject()
+    String toJson() {
+        JsonWriter json = JsonWriter.startObjectWithoutHtmlEscapes()
                 .put("Finished", stoppedBy == null)
                 .put(
                         "StoppedBy",
@@ -39,24 +39,24 @@ record ChangeResult(
                 .put("Error", error)
                 .put("DryRun", isDryRun)
                 .openArray("Tables");
-        for (TableCount count : allRuns.tables()) {
+        for (TableRowCount count : allRuns.tables()) {
             json.openObject()
                     .put("Table", count.table())
-                    .put("Action", RowTotals.verb(count.action()))
-                    .put("Rows", thisRun.rowsLike(count))
+                    .put("Action", RowTotals.pastTenseVerb(count.action()))
+                    .put("Rows", thisRun.rowsOfSameTableAndAction(count))
                     .put("RowsOfAllRuns", count.rows())
                     .closeObject();
         }
         return json.closeArray()
                 .put("KeptRows", keptRows)
-                .put("Seconds", seconds(elapsed))
-                .put("HeldSeconds", seconds(held))
-                .put("SlowedSeconds", seconds(slowed))
-                .line()
+                .put("Seconds", toSeconds(elapsed))
+                .put("HeldSeconds", toSeconds(held))
+                .put("SlowedSeconds", toSeconds(slowed))
+                .finish()
                 .toString();
     }
 
-    private static double seconds(Duration time) {
+    private static double toSeconds(Duration time) {
         return time.toMillis() / 1e3;
     }
 }

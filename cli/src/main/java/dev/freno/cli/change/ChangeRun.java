@@ -9,7 +9,7 @@ import dev.freno.client.Freno;
 import dev.freno.client.NotPermittedException;
 import dev.freno.client.ThrottleListener;
 import dev.freno.client.change.ChangeJob;
-import dev.freno.client.change.Step.AfterStop;
+import dev.freno.client.change.Step.RestartBehavior;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlFailure;
 import java.io.IOException;
@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ChangeRun {
     private final Change change;
-    private final long typedNanos;
-    private final Output output;
-    private final ChangeLog log;
-    private final ChangeView view;
+    private final long commandStartNanos;
+    private final OutputSettings output;
+    private final RunLog log;
+    private final ProgressPrinter view;
     private final StopSwitch stop = new StopSwitch();
     private Database database;
     private boolean isFinished;
@@ -39,7 +39,7 @@ public final class ChangeRun {
     private @Nullable String error;
 
     /** The rows that a dry run has changed and rolled back; null in a real run. */
-    private @Nullable RowTotals tried;
+    private @Nullable RowTotals dryRunRows;
 
     /**
      * The output settings of a {@code freno change} run.
@@ -47,10 +47,10 @@ public final class ChangeRun {
      * @param isQuiet whether lines are only printed if the run fails or is interrupted
      * @param command builds a command line to suggest to the user, for the same database and the given statements
      */
-    public record Output(Terminal terminal, boolean isQuiet, Function<List<String>, String> command) {
+    public record OutputSettings(Terminal terminal, boolean isQuiet, Function<List<String>, String> command) {
         /** Returns an output that prints every line to the terminal, as without {@code --quiet}. */
-        public static Output to(Terminal terminal) {
-            return new Output(terminal, false, work -> "freno change " + String.join(" ", work));
+        public static OutputSettings toTerminal(Terminal terminal) {
+            return new OutputSettings(terminal, false, work -> "freno change " + String.join(" ", work));
         }
     }
 
@@ -60,19 +60,19 @@ public final class ChangeRun {
      * @param url the database's address, including the account
      * @param age how long ago the command was started
      */
-    public ChangeRun(Change change, DatabaseUrl url, Duration age, boolean isDryRun, Output output) {
+    public ChangeRun(Change change, DatabaseUrl url, Duration age, boolean isDryRun, OutputSettings output) {
         this.change = change;
-        this.typedNanos = System.nanoTime() - age.toNanos();
+        this.commandStartNanos = System.nanoTime() - age.toNanos();
         this.database = new Database(url);
-        this.tried = isDryRun ? RowTotals.NONE : null;
+        this.dryRunRows = isDryRun ? RowTotals.NONE : null;
         this.output = output;
-        this.log = new ChangeLog(output.terminal(), output.isQuiet(), System::currentTimeMillis);
-        this.view = new ChangeView(log, change.verb(), System::currentTimeMillis);
+        this.log = new RunLog(output.terminal(), output.isQuiet(), System::currentTimeMillis);
+        this.view = new ProgressPrinter(log, change.pastTenseVerb(), System::currentTimeMillis);
     }
 
     /** Asks the run to stop because of Ctrl-C or SIGTERM, and returns without waiting. Thread-safe. */
     public void stop() {
-        stop.request(StopSwitch.Cause.SIGNAL);
+        stop.requestStop(StopSwitch.Cause.SIGNAL);
     }
 
     /**
@@ -82,9 +82,9 @@ public final class ChangeRun {
      */
     public void logIn() throws IOException {
         try {
-            database = database.loggedIn();
+            database = database.verifyLogin();
         } catch (SQLException refused) {
-            throw failure(database.explain(refused, change.task().text()));
+            throw recordFailure(database.explainError(refused, change.task().text()));
         }
     }
 
@@ -96,29 +96,29 @@ public final class ChangeRun {
      */
     public boolean run() throws IOException {
         try {
-            watchAndRun();
+            watchReplicasAndRun();
         } catch (SQLException refused) {
-            throw failure(database.explain(refused, change.task().text()));
-        } catch (NotPermittedException | IllegalArgumentException | IllegalStateException wrong) {
-            throw failure(new IOException(wrong.getMessage(), wrong));
+            throw recordFailure(database.explainError(refused, change.task().text()));
+        } catch (NotPermittedException | IllegalArgumentException | IllegalStateException failure) {
+            throw recordFailure(new IOException(failure.getMessage(), failure));
         } catch (IOException failed) {
-            throw failure(failed);
+            throw recordFailure(failed);
         }
         if (!isFinished && stop.cause() == StopSwitch.Cause.SIGNAL) {
-            log.printHeldBack();
+            log.printBufferedLines();
         }
         return isFinished;
     }
 
-    private IOException failure(IOException failure) {
+    private IOException recordFailure(IOException failure) {
         error = String.valueOf(failure.getMessage());
-        log.printHeldBack();
+        log.printBufferedLines();
         return failure;
     }
 
     /** Returns the run's outcome as one line of JSON. Also works after {@link #logIn} or {@link #run} has thrown. */
-    public String json() {
-        return view.result(stoppedBy(), error, tried, keptRows).json();
+    public String resultAsJson() {
+        return view.result(stoppedBy(), error, dryRunRows, keptRows).toJson();
     }
 
     private StopSwitch.@Nullable Cause stoppedBy() {
@@ -133,58 +133,59 @@ public final class ChangeRun {
         return isRequested ? requested : StopSwitch.Cause.ERROR;
     }
 
-    private void watchAndRun() throws SQLException, IOException {
-        Change.Guard guard = change.guard();
-        ServerRoles.require(database, guard);
+    private void watchReplicasAndRun() throws SQLException, IOException {
+        Change.ThrottleOptions guard = change.throttling();
+        ServerRoles.requirePrimaryAndReplicas(database, guard);
         if (guard.service() == null) {
-            try (WatchedDatabase node = WatchedDatabase.start(database, guard, view::say)) {
-                runAsking(node.freno(), node.store(), node::newcomer);
+            try (WatchedDatabase node = WatchedDatabase.start(database, guard, view::printLine)) {
+                runThrottled(node.throttleClient(), node.storeName(), node::checkForNewReplica);
             }
             return;
         }
         try (Connection connection = database.connect()) {
-            view.say(database.title(connection) + ": asking " + guard.service().replaceFirst("//.*@", "//") + " about "
-                    + guard.store());
+            view.printLine(database.describeServer(connection) + ": asking "
+                    + guard.service().replaceFirst("//.*@", "//") + " about " + guard.store());
         }
-        runAsking(service(guard.service()), guard.store(), () -> null);
+        runThrottled(createServiceClient(guard.service()), guard.store(), () -> null);
     }
 
     /** Creates a client for the service of {@code --freno}, which logs in with {@code FRENO_TOKEN} if that is set. */
-    private static Freno service(String url) {
+    private static Freno createServiceClient(String url) {
         String token = System.getenv().getOrDefault("FRENO_TOKEN", "").strip();
         return token.isEmpty() ? Freno.at(url) : Freno.at(url).withToken(token);
     }
 
-    private void runAsking(Freno unobserved, String store, Supplier<@Nullable String> findNewReplica)
+    private void runThrottled(Freno client, String store, Supplier<@Nullable String> findNewReplica)
             throws SQLException, IOException {
-        String app = change.guard().app();
-        Freno freno = tried == null
-                ? unobserved.withListener(view)
-                : unobserved.withListener(view).withListener(new FirstRefusal());
+        String app = change.throttling().app();
+        Freno freno = dryRunRows == null
+                ? client.withListener(view)
+                : client.withListener(view).withListener(new FirstRefusalPrinter());
         try (RunMonitor monitor = new RunMonitor(view, stop);
-                JobSessions sessions = new JobSessions(database, change.pace(), view::say)) {
-            stop.whenRequested(() -> sessions.canceller().stopJob(change.pace().statement()));
-            if (change.pace().limit() != null) {
-                monitor.stopAfter(change.pace().limit());
+                JobSessions sessions = new JobSessions(database, change.timing(), view::printLine)) {
+            stop.onStopRequested(
+                    () -> sessions.canceller().startCancelling(change.timing().statementTimeout()));
+            if (change.timing().runTimeLimit() != null) {
+                monitor.stopAfter(change.timing().runTimeLimit());
             }
             RunContext run =
                     new RunContext(sessions, freno.throttler(app, store), view, stop, isPostgres(), !output.isQuiet());
-            if (tried != null) {
-                tryJobs(run);
+            if (dryRunRows != null) {
+                dryRunJobs(run);
                 return;
             }
-            monitor.checkWhileHeld(
+            monitor.refreshLagWhileThrottled(
                     () -> {
                         var _ = freno.checkAsync(app, store);
                     },
-                    change.guard().service() == null);
-            monitor.stopForNewReplicas(findNewReplica);
+                    change.throttling().service() == null);
+            monitor.stopOnNewReplica(findNewReplica);
             if (isPostgres()) {
                 monitor.explainWaitingCommits(database);
             }
             runJobs(run);
-            if (!isFinished && monitor.newReplica() != null) {
-                throw new IOException(monitor.newReplica());
+            if (!isFinished && monitor.newReplicaError() != null) {
+                throw new IOException(monitor.newReplicaError());
             }
         }
     }
@@ -198,12 +199,12 @@ public final class ChangeRun {
                 job.work().task(),
                 new ChangeJob.Options(
                         job.name(),
-                        typedNanos,
-                        change.pace().chunk(),
+                        commandStartNanos,
+                        change.timing().chunkTime(),
                         0,
-                        change.pace().isChildrenFirst()),
+                        change.timing().isChildrenFirst()),
                 job.sessions(),
-                view::say);
+                view::printLine);
     }
 
     /**
@@ -215,7 +216,7 @@ public final class ChangeRun {
             return "";
         }
         try (Connection connection = database.connect()) {
-            return Sql.text(connection, "SELECT current_schema()");
+            return Sql.queryString(connection, "SELECT current_schema()");
         }
     }
 
@@ -226,43 +227,43 @@ public final class ChangeRun {
      */
     private void runJobs(RunContext run) throws SQLException, IOException {
         List<ChangeJob> jobs = new ArrayList<>();
-        List<ChangeLoop> loops = new ArrayList<>();
+        List<ChunkLoop> loops = new ArrayList<>();
         JobList list;
         try {
             String schema = currentSchema();
-            list = JobList.check(change, run, output.command());
+            list = JobList.validateScript(change, run, output.command());
             while (list.hasNext()) {
                 JobList.Job next = list.next(schema);
                 try (ChangeJob job = newJob(next)) {
                     jobs.add(job);
-                    loops.add(new ChangeLoop(next.work(), job, run));
+                    loops.add(new ChunkLoop(next.work(), job, run));
                     keptRows = loops.getLast().run();
                     if (keptRows > 0) {
-                        throw endWithKeptRows(next.work().table(), list, jobs);
+                        throw reportKeptRows(next.work().table(), list, jobs);
                     }
                 }
             }
         } catch (InterruptedException stopped) {
-            view.endStopped(advice(loops, "The"));
+            view.printStoppedSummary(describeRerun(loops, "The"));
             return;
         } catch (SQLException | IllegalArgumentException | IllegalStateException failed) {
             if (isCausedByStop(failed)) {
-                view.endStopped(advice(loops, "The"));
+                view.printStoppedSummary(describeRerun(loops, "The"));
                 return;
             }
             // Advise repeating the command only after an SQL error. The other exceptions carry their own advice.
             boolean isFixable = failed instanceof SQLException && view.hasChangedRows();
             if (view.hasChangedRows() || !(failed instanceof IllegalArgumentException)) {
-                view.endStopped(isFixable ? advice(loops, "When that is fixed, the") : "");
+                view.printStoppedSummary(isFixable ? describeRerun(loops, "When that is fixed, the") : "");
             }
             throw failed;
         }
-        run.sessions().canceller().jobIsOver();
-        view.endFinished();
+        run.sessions().canceller().stopCancelling();
+        view.printFinishedSummary();
         isFinished = true;
-        list.end();
+        list.finishScript();
         for (ChangeJob job : jobs) {
-            job.report();
+            job.markReported();
         }
     }
 
@@ -273,23 +274,23 @@ public final class ChangeRun {
      * time. Other jobs stay finished, because a scheduler that retries after exit status 1 would otherwise update or
      * insert all other rows a second time.
      */
-    private IOException endWithKeptRows(String table, JobList list, List<ChangeJob> jobs) throws SQLException {
-        String statement = list.withSettings(jobs.getLast().keptRowsStatement());
+    private IOException reportKeptRows(String table, JobList list, List<ChangeJob> jobs) throws SQLException {
+        String statement = list.prependSetStatements(jobs.getLast().keptRowsStatement());
         if (list.hasNext()) {
-            view.say("The remaining statements of the script were not run.");
+            view.printLine("The remaining statements of the script were not run.");
         }
         boolean startsAnew = view.onlyRemovesRows();
-        view.endStopped(
+        view.printStoppedSummary(
                 startsAnew
                         ? "The same command would start a new job."
                         : "The same command changes no row again. With another --name, it would start over.");
         if (startsAnew) {
-            list.end();
+            list.finishScript();
             for (ChangeJob job : jobs) {
-                job.report();
+                job.markReported();
             }
         }
-        return new IOException(KeptRows.message(keptRows, table, statement, output.command()));
+        return new IOException(KeptRowsMessage.build(keptRows, table, statement, output.command()));
     }
 
     /**
@@ -307,28 +308,29 @@ public final class ChangeRun {
      * Returns a sentence on whether repeating the command resumes or starts over. For a script, the riskiest case among
      * its jobs applies.
      */
-    private static String advice(List<ChangeLoop> loops, String opening) {
-        List<AfterStop> answers = loops.stream().map(ChangeLoop::afterStop).toList();
-        if (answers.contains(AfterStop.STARTS_OVER)) {
+    private static String describeRerun(List<ChunkLoop> loops, String opening) {
+        List<RestartBehavior> answers =
+                loops.stream().map(ChunkLoop::rerunBehaviour).toList();
+        if (answers.contains(RestartBehavior.STARTS_OVER)) {
             return "There is no checkpoint: the same command would start over, and could change other rows, or the same"
                     + " rows a second time.";
         }
         return opening
-                + (answers.contains(AfterStop.REPEATS_SAFELY)
+                + (answers.contains(RestartBehavior.REPEATS_SAFELY)
                         ? " same command changes the remaining rows."
                         : " same command continues from here.");
     }
 
-    private void tryJobs(RunContext run) throws SQLException {
+    private void dryRunJobs(RunContext run) throws SQLException {
         try {
             RowTotals rows = RowTotals.NONE;
-            JobList list = JobList.check(change, run, output.command());
+            JobList list = JobList.validateScript(change, run, output.command());
             while (list.hasNext()) {
                 JobList.Job next = list.next(null);
-                stop.interruptibly(() -> run.throttler().awaitPermission(Duration.ZERO));
+                stop.runInterruptibly(() -> run.throttler().awaitPermission(Duration.ZERO));
                 try (ChangeJob job = newJob(next)) {
-                    rows = rows.plus(new ChangeTrial(next.work(), job, run).run());
-                    tried = rows;
+                    rows = rows.plus(new JobDryRun(next.work(), job, run).run());
+                    dryRunRows = rows;
                 }
             }
             isFinished = true;
@@ -340,19 +342,19 @@ public final class ChangeRun {
             }
         }
         if (!isFinished) {
-            view.say("Stopped before the end of the dry run. Nothing was changed.");
+            view.printLine("Stopped before the end of the dry run. Nothing was changed.");
         }
     }
 
     /** Prints the reason for the first refused check of a dry run, because a dry run has no progress line for that. */
-    private final class FirstRefusal implements ThrottleListener {
+    private final class FirstRefusalPrinter implements ThrottleListener {
         private boolean isPrinted;
 
         @Override
         public synchronized void refused(Answer answer) {
             if (!isPrinted) {
                 isPrinted = true;
-                view.say("waiting: " + HeldBecause.of(answer));
+                view.printLine("waiting: " + WaitReasons.describeRefusal(answer));
             }
         }
 

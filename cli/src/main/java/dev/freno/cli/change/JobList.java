@@ -4,7 +4,7 @@ import dev.freno.client.change.RetryPolicy;
 import dev.freno.client.change.script.Refusal;
 import dev.freno.client.change.script.Script;
 import dev.freno.client.change.script.ScriptRun;
-import dev.freno.client.change.sql.Sessions;
+import dev.freno.client.change.sql.SessionSource;
 import dev.freno.client.change.sql.SqlFailure;
 import java.sql.SQLException;
 import java.util.List;
@@ -20,7 +20,7 @@ final class JobList {
     private final RunContext run;
     private final Script script;
     private final ScriptRun scriptRun;
-    private int begun;
+    private int startedJobs;
 
     /**
      * A job that is ready to start.
@@ -28,13 +28,14 @@ final class JobList {
      * @param sessions opens connections on which the script's {@code SET} statements are applied
      * @param name the name of the job's checkpoint; null in a dry run
      */
-    record Job(Change work, Sessions sessions, @Nullable String name) {}
+    record Job(
+            Change work, SessionSource sessions, @Nullable String name) {}
 
     private JobList(Change change, RunContext run, Script script) {
         this.change = change;
         this.run = run;
         this.script = script;
-        this.scriptRun = new ScriptRun(script, change.mostRows(), run.view()::say);
+        this.scriptRun = new ScriptRun(script, change.maxRows(), run.view()::printLine);
     }
 
     /**
@@ -43,24 +44,28 @@ final class JobList {
      * @param command builds the user's command line with other statements, to suggest it in an error
      * @throws IllegalArgumentException with the reason, and with a command that freno would accept if there is one
      */
-    static JobList check(Change change, RunContext run, Function<List<String>, String> command)
+    static JobList validateScript(Change change, RunContext run, Function<List<String>, String> command)
             throws SQLException, InterruptedException {
         Script script;
         try {
-            script = retrying(
-                    run, () -> Script.check(change.task(), change.pace().isChildrenFirst(), run.sessions()));
+            script = runWithRetries(
+                    run, () -> Script.validate(change.task(), change.timing().isChildrenFirst(), run.sessions()));
         } catch (Refusal refusal) {
-            throw new IllegalArgumentException(refusal.getMessage() + "\n" + advice(refusal, command), refusal);
+            throw new IllegalArgumentException(
+                    refusal.getMessage() + "\n" + adviseOnRefusal(refusal, command), refusal);
         }
-        script.notices().forEach(run.view()::say);
+        script.notices().forEach(run.view()::printLine);
         for (int i = 0; i < script.jobs().size(); i++) {
             String place = script.jobs().size() == 1 ? "" : " for job " + (i + 1);
-            script.jobs().get(i).warnings().forEach(warning -> run.view().say("Warning" + place + ": " + warning));
+            script.jobs()
+                    .get(i)
+                    .warnings()
+                    .forEach(warning -> run.view().printLine("Warning" + place + ": " + warning));
         }
         return new JobList(change, run, script);
     }
 
-    private static String advice(Refusal refusal, Function<List<String>, String> command) {
+    private static String adviseOnRefusal(Refusal refusal, Function<List<String>, String> command) {
         if (!refusal.advice().isEmpty()) {
             return "Nothing was changed. freno has checked this command, and accepts it:\n"
                     + command.apply(refusal.advice());
@@ -71,7 +76,7 @@ final class JobList {
     }
 
     boolean hasNext() {
-        return begun < script.jobs().size();
+        return startedJobs < script.jobs().size();
     }
 
     /**
@@ -80,29 +85,29 @@ final class JobList {
      * @param schema PostgreSQL's current schema, for the checkpoint's name; empty on MySQL; null in a dry run
      */
     Job next(@Nullable String schema) throws SQLException, InterruptedException {
-        Script.Job job = script.jobs().get(begun);
-        begun++;
+        Script.Job job = script.jobs().get(startedJobs);
+        startedJobs++;
         if (script.jobs().size() > 1) {
-            run.view().say("Job " + begun + " of " + script.jobs().size() + ": " + job.sql());
+            run.view().printLine("Job " + startedJobs + " of " + script.jobs().size() + ": " + job.sql());
         }
         String name = schema == null ? null : change.checkpointName(schema, job.identity());
-        Sessions sessions = retrying(run, () -> scriptRun.begin(name, run.sessions()));
-        return new Job(change.with(job.task()), sessions, name);
+        SessionSource sessions = runWithRetries(run, () -> scriptRun.beginNextJob(name, run.sessions()));
+        return new Job(change.withTask(job.task()), sessions, name);
     }
 
     /**
      * Prefixes a statement with the script's current {@code SET} statements, so that the statement can run on its own.
      */
-    String withSettings(String statement) {
+    String prependSetStatements(String statement) {
         return statement.isEmpty() ? "" : scriptRun.settingsAsScript() + statement;
     }
 
     /** Ends the script's run. Call it after the last job, and before any checkpoint is marked as reported. */
-    void end() throws SQLException {
-        scriptRun.end();
+    void finishScript() throws SQLException {
+        scriptRun.finishScript();
     }
 
-    private interface Attempt<T> {
+    private interface SqlQuery<T> {
         T get() throws SQLException;
     }
 
@@ -110,7 +115,7 @@ final class JobList {
      * Retries a preparatory query after a transient error, such as a failover or a locked table, as a chunk would be
      * retried.
      */
-    private static <T> T retrying(RunContext run, Attempt<T> attempt) throws SQLException, InterruptedException {
+    private static <T> T runWithRetries(RunContext run, SqlQuery<T> attempt) throws SQLException, InterruptedException {
         RetryPolicy retries = new RetryPolicy();
         while (true) {
             try {

@@ -1,19 +1,19 @@
 package dev.freno.cli.change;
 
-import dev.freno.cli.terminal.Words;
+import dev.freno.cli.terminal.DisplayFormat;
 import dev.freno.client.change.Step;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** The progress and the estimated end of one job. Not thread-safe: {@link ChangeView} synchronizes all access. */
+/** The progress and the estimated end of one job. Not thread-safe: {@link ProgressPrinter} synchronizes all access. */
 final class JobProgress {
     /** Progress is shown as at most 99 % before the last chunk, because more rows may match than were counted. */
     private static final double MOST_SHARE = 0.99;
 
     private final Step.Ready start;
-    private final Forecast byRowsRead = new Forecast();
-    private final Forecast byRowsChanged = new Forecast();
-    private Step.@Nullable Done latest;
+    private final CompletionForecast byRowsRead = new CompletionForecast();
+    private final CompletionForecast byRowsChanged = new CompletionForecast();
+    private Step.@Nullable ChunkDone latest;
 
     /** The number of matching rows that was printed to the user after the first count; negative before that. */
     private long announcedRows = -1;
@@ -28,10 +28,10 @@ final class JobProgress {
     }
 
     /** Records a committed chunk, with the job's elapsed time and the part of that time that was spent waiting. */
-    void add(Step.Done chunk, Duration elapsed, Duration held) {
+    void recordChunk(Step.ChunkDone chunk, Duration elapsed, Duration held) {
         latest = chunk;
-        byRowsRead.add(elapsed, held, chunk.seen() - start.seen());
-        byRowsChanged.add(elapsed, held, changedInThisRun());
+        byRowsRead.addSample(elapsed, held, chunk.seen() - start.seen());
+        byRowsChanged.addSample(elapsed, held, rowsChangedInThisRun());
     }
 
     /** Records a count of the matching rows, and returns how many rows began to match since the previous count. */
@@ -47,24 +47,24 @@ final class JobProgress {
         return announcedRows >= 0;
     }
 
-    long changedAtCount() {
+    long rowsChangedAtLastCount() {
         return changedAtCount;
     }
 
     /** Returns how many more rows this run has changed than its first count found; 0 if it has changed fewer. */
     long excessRows() {
-        return hasCount() ? Math.max(0, changedInThisRun() - announcedRows) : 0;
+        return hasCount() ? Math.max(0, rowsChangedInThisRun() - announcedRows) : 0;
     }
 
     /**
      * Returns how many rows the job's first statement has changed in this run. Only the first statement is used,
      * because the count of matching rows is made for that statement too.
      */
-    long changedInThisRun() {
+    long rowsChangedInThisRun() {
         return latest == null ? 0 : latest.changed() - start.changed();
     }
 
-    long chunks() {
+    long chunkCount() {
         return latest == null ? 0 : latest.chunks();
     }
 
@@ -76,12 +76,12 @@ final class JobProgress {
         return start.isDone() || (latest != null && latest.isLast());
     }
 
-    RowTotals earlierRuns() {
+    RowTotals rowsOfEarlierRuns() {
         return new RowTotals(start.tables());
     }
 
-    RowTotals allRuns() {
-        return latest == null ? earlierRuns() : new RowTotals(latest.tables());
+    RowTotals rowsOfAllRuns() {
+        return latest == null ? rowsOfEarlierRuns() : new RowTotals(latest.tables());
     }
 
     private long expectedRows() {
@@ -92,33 +92,35 @@ final class JobProgress {
      * Whether a percentage can be shown for the job. The server's estimate of the table's size can be outdated or
      * missing.
      */
-    boolean isShareKnown() {
-        return latest == null || latest.isLast() || latest.about() > latest.seen() || expectedRows() > 0;
+    boolean hasCompletedFraction() {
+        return latest == null || latest.isLast() || latest.estimatedRows() > latest.seen() || expectedRows() > 0;
     }
 
     /** Returns the completed fraction of the job, from 0 to 1. */
-    double share() {
+    double completedFraction() {
         if (isFinished()) {
             return 1;
         }
-        long done = expectedRows() > 0 ? start.changed() + changedInThisRun() : latest == null ? 0 : latest.seen();
-        long total = expectedRows() > 0 ? start.changed() + expectedRows() : latest == null ? 0 : latest.about();
+        long done = expectedRows() > 0 ? start.changed() + rowsChangedInThisRun() : latest == null ? 0 : latest.seen();
+        long total =
+                expectedRows() > 0 ? start.changed() + expectedRows() : latest == null ? 0 : latest.estimatedRows();
         return total == 0 ? 0 : Math.min(MOST_SHARE, (double) done / total);
     }
 
     long rowsPerSecond() {
-        return Math.round(byRowsChanged.speed());
+        return Math.round(byRowsChanged.rowsPerSecond());
     }
 
     /** Returns the job's estimated end, such as "done at 14:32"; empty while it is too early to estimate. */
-    String forecast(long nowMillis) {
+    String describeEstimatedEnd(long nowMillis) {
         // After the last matching row, the job still has to read the rest of the table.
-        boolean hasMatchesAhead = changedInThisRun() < MOST_SHARE * expectedRows();
-        long total = latest == null ? 0 : hasMatchesAhead ? expectedRows() : latest.about() - start.seen();
-        Duration remaining = total <= 0 ? null : (hasMatchesAhead ? byRowsChanged : byRowsRead).rest(total);
+        boolean hasMatchesAhead = rowsChangedInThisRun() < MOST_SHARE * expectedRows();
+        long total = latest == null ? 0 : hasMatchesAhead ? expectedRows() : latest.estimatedRows() - start.seen();
+        Duration remaining = total <= 0 ? null : (hasMatchesAhead ? byRowsChanged : byRowsRead).remainingTime(total);
         return remaining == null
                 ? ""
                 : (hasMatchesAhead ? "done at " : "done by ")
-                        + Words.time(nowMillis + remaining.toMillis()).replaceFirst(":\\d\\d$", "");
+                        + DisplayFormat.localTime(nowMillis + remaining.toMillis())
+                                .replaceFirst(":\\d\\d$", "");
     }
 }

@@ -2,7 +2,7 @@ package dev.freno.cli.change;
 
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
-import dev.freno.client.change.sql.Sessions;
+import dev.freno.client.change.sql.SessionSource;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlFailure;
 import java.sql.Connection;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only the job's thread may use this class, except that other threads may use it to count rows.
  */
-final class JobSessions implements Sessions, AutoCloseable {
+final class JobSessions implements SessionSource, AutoCloseable {
     private static final int MOST_DOUBLINGS = 7;
 
     /** A statement timeout that was raised for slow chunks is halved again after this many successful chunks. */
@@ -61,9 +61,9 @@ final class JobSessions implements Sessions, AutoCloseable {
                     + " THEN set_config('client_connection_check_interval', '1000', true) END";
 
     private final Database database;
-    private final Change.Pace pace;
+    private final Change.TimingOptions pace;
     private final StatementCanceller canceller;
-    private @Nullable StatementLimit statementLimit;
+    private @Nullable SlowStatementKiller statementLimit;
 
     /** The timeouts that were last set on the job's connection. MySQL and MariaDB keep them across transactions. */
     private @Nullable SessionLimits sessionLimits;
@@ -74,7 +74,7 @@ final class JobSessions implements Sessions, AutoCloseable {
     private record SessionLimits(Connection connection, Duration statementTimeout) {}
 
     /** Prepares the job's sessions without connecting. {@code warnings} receives complete sentences, on any thread. */
-    JobSessions(Database database, Change.Pace pace, Consumer<String> warnings) {
+    JobSessions(Database database, Change.TimingOptions pace, Consumer<String> warnings) {
         this.database = database;
         this.pace = pace;
         this.canceller = new StatementCanceller(database, warnings);
@@ -86,21 +86,21 @@ final class JobSessions implements Sessions, AutoCloseable {
     }
 
     @Override
-    public void begin(Connection connection, Purpose purpose) throws SQLException {
+    public void prepareTransaction(Connection connection, TransactionPurpose purpose) throws SQLException {
         Duration statementTimeout =
                 switch (purpose) {
-                    case CHANGE -> pace.statement().multipliedBy(1L << doublings);
+                    case CHANGE -> pace.statementTimeout().multipliedBy(1L << doublings);
                     case SEARCH -> SEARCH_TIMEOUT;
                     case COUNT -> COUNT_TIMEOUT;
                 };
-        Duration withLockWait = statementTimeout.plus(pace.lock());
+        Duration withLockWait = statementTimeout.plus(pace.lockTimeout());
         SessionLimits limits = new SessionLimits(connection, statementTimeout);
         Map<String, String> postgresIdentity = Map.of();
         if (database.url().kind() == DatabaseUrl.Kind.POSTGRESQL) {
-            postgresIdentity = limitPostgres(connection, withLockWait);
+            postgresIdentity = setPostgresTimeouts(connection, withLockWait);
         } else if (!limits.equals(sessionLimits)) {
-            limitMySql(connection, statementTimeout);
-            if (purpose != Purpose.COUNT) {
+            setMySqlTimeouts(connection, statementTimeout);
+            if (purpose != TransactionPurpose.COUNT) {
                 sessionLimits = limits;
                 killSlowStatements(connection, withLockWait);
             }
@@ -108,9 +108,9 @@ final class JobSessions implements Sessions, AutoCloseable {
         connection.setNetworkTimeout(
                 Runnable::run,
                 Math.toIntExact(NETWORK_TIMEOUT.plus(withLockWait).toMillis()));
-        CancellableSession session = CancellableSession.behind(connection);
+        CancellableSession session = CancellableSession.fromProxy(connection);
         if (session != null) {
-            session.began(purpose, postgresIdentity);
+            session.onTransactionBegun(purpose, postgresIdentity);
         }
     }
 
@@ -119,22 +119,23 @@ final class JobSessions implements Sessions, AutoCloseable {
      * application afterwards. Also sets {@code extra_float_digits}, so that a role's setting cannot round
      * floating-point keys, which freno reads as text. Returns the row that identifies the backend.
      */
-    private Map<String, String> limitPostgres(Connection connection, Duration statementTimeout) throws SQLException {
-        return Sql.rows(
+    private Map<String, String> setPostgresTimeouts(Connection connection, Duration statementTimeout)
+            throws SQLException {
+        return Sql.queryRows(
                         connection,
                         "SELECT set_config('lock_timeout', ?, true), set_config('statement_timeout', ?, true),"
                                 + " set_config('idle_in_transaction_session_timeout', ?, true),"
                                 + " set_config('extra_float_digits', '3', true), " + CHECK_CLIENT_CONNECTION + ", "
                                 + CancellableSession.POSTGRES_IDENTITY,
-                        Long.toString(Math.max(1, pace.lock().toMillis())),
+                        Long.toString(Math.max(1, pace.lockTimeout().toMillis())),
                         Long.toString(statementTimeout.toMillis()),
                         Long.toString(IDLE_TRANSACTION_TIMEOUT.toMillis()))
                 .getFirst();
     }
 
-    private void limitMySql(Connection connection, Duration statementTimeout) throws SQLException {
+    private void setMySqlTimeouts(Connection connection, Duration statementTimeout) throws SQLException {
         // The lock timeouts take whole seconds. Round up, because MariaDB would take 0 for "do not wait".
-        long lockSeconds = Math.max(1, pace.lock().plusMillis(999).toSeconds());
+        long lockSeconds = Math.max(1, pace.lockTimeout().plusMillis(999).toSeconds());
         String lockTimeouts = "SET innodb_lock_wait_timeout = " + lockSeconds + ", lock_wait_timeout = " + lockSeconds;
         if (Database.isMariaDb(connection)) {
             // MariaDB before 10.3 lacks idle_transaction_timeout, so a versioned SQL comment sets it.
@@ -153,18 +154,18 @@ final class JobSessions implements Sessions, AutoCloseable {
 
     private void killSlowStatements(Connection connection, Duration timeout) throws SQLException {
         if (!Database.isMariaDb(connection)) {
-            statementLimit = statementLimit == null ? new StatementLimit(database) : statementLimit;
-            statementLimit.watch(connection, timeout);
+            statementLimit = statementLimit == null ? new SlowStatementKiller(database) : statementLimit;
+            statementLimit.watchConnection(connection, timeout);
         }
     }
 
     /** Returns a hint for the user if PostgreSQL's row level security may have hidden the table's rows from the job. */
-    Optional<String> hiddenRows(String table) {
+    Optional<String> rowSecurityHint(String table) {
         if (database.url().kind() != DatabaseUrl.Kind.POSTGRESQL) {
             return Optional.empty();
         }
         try (Connection connection = database.connect()) {
-            return Optional.of(database.hiddenRows(connection, table)).filter(why -> !why.isEmpty());
+            return Optional.of(database.rowSecurityHint(connection, table)).filter(why -> !why.isEmpty());
         } catch (SQLException unknown) {
             return Optional.empty(); // a missing hint is no reason to report a finished job as failed
         }
@@ -174,13 +175,13 @@ final class JobSessions implements Sessions, AutoCloseable {
         return canceller;
     }
 
-    void succeeded() {
+    void onChunkSucceeded() {
         if (doublings > 0 && ++successfulChunks % CHUNKS_PER_HALVING == 0) {
             doublings--;
         }
     }
 
-    void failed(SqlFailure failure) {
+    void onChunkFailed(SqlFailure failure) {
         if (failure.kind() == SqlFailure.Kind.SLOW && doublings < MOST_DOUBLINGS) {
             doublings++;
         }
@@ -188,7 +189,7 @@ final class JobSessions implements Sessions, AutoCloseable {
 
     @Override
     public void close() {
-        canceller.jobIsOver();
+        canceller.stopCancelling();
         if (statementLimit != null) {
             statementLimit.close();
         }

@@ -1,7 +1,7 @@
 package dev.freno.cli.change;
 
-import dev.freno.client.change.sql.TableCount;
-import dev.freno.client.change.sql.TableCount.Action;
+import dev.freno.client.change.sql.TableRowCount;
+import dev.freno.client.change.sql.TableRowCount.Action;
 import java.util.List;
 import java.util.Locale;
 
@@ -12,11 +12,11 @@ import java.util.Locale;
  *
  * @param tables one entry for each table and action, in the order of the statements
  */
-record RowTotals(List<TableCount> tables) {
+record RowTotals(List<TableRowCount> tables) {
     static final RowTotals NONE = new RowTotals(List.of());
 
     RowTotals plus(RowTotals other) {
-        return new RowTotals(TableCount.sum(tables, other.tables));
+        return new RowTotals(TableRowCount.sum(tables, other.tables));
     }
 
     RowTotals minus(RowTotals other) {
@@ -26,15 +26,15 @@ record RowTotals(List<TableCount> tables) {
     }
 
     /** Returns the number of rows in these totals that have the same table and action as {@code entry}. */
-    long rowsLike(TableCount entry) {
+    long rowsOfSameTableAndAction(TableRowCount entry) {
         return tables.stream()
                 .filter(count -> count.table().equals(entry.table()) && count.action() == entry.action())
-                .mapToLong(TableCount::rows)
+                .mapToLong(TableRowCount::rows)
                 .sum();
     }
 
-    long sum() {
-        return tables.stream().mapToLong(TableCount::rows).sum();
+    long totalRows() {
+        return tables.stream().mapToLong(TableRowCount::rows).sum();
     }
 
     /** Whether the rows were copied to one table and deleted from another. */
@@ -46,17 +46,17 @@ record RowTotals(List<TableCount> tables) {
     }
 
     /** Returns one verb for all tables, such as "deleted" or "moved", or "changed" if the tables' actions differ. */
-    String verb(String withoutTables) {
+    String pastTenseVerb(String withoutTables) {
         if (tables.isEmpty()) {
             return withoutTables;
         }
         Action first = tables.getFirst().action();
         return isMove()
                 ? "moved"
-                : tables.stream().allMatch(count -> count.action() == first) ? verb(first) : "changed";
+                : tables.stream().allMatch(count -> count.action() == first) ? pastTenseVerb(first) : "changed";
     }
 
-    static String verb(Action action) {
+    static String pastTenseVerb(Action action) {
         return action.name().toLowerCase(Locale.ROOT);
     }
 
@@ -69,14 +69,14 @@ record RowTotals(List<TableCount> tables) {
      */
     String describe(String auxiliary, String withoutTables) {
         if (tables.size() <= 1) {
-            return rows(sum()) + " " + auxiliary + verb(withoutTables);
+            return formatRows(totalRows()) + " " + auxiliary + pastTenseVerb(withoutTables);
         }
         if (isMove()) {
-            return rows(tables.getLast().rows()) + " " + auxiliary + "moved from "
+            return formatRows(tables.getLast().rows()) + " " + auxiliary + "moved from "
                     + tables.getLast().table() + " to " + tables.getFirst().table();
         }
         List<String> parts = tables.stream()
-                .map(count -> rows(count.rows()) + " " + auxiliary + verb(count.action()) + " "
+                .map(count -> formatRows(count.rows()) + " " + auxiliary + pastTenseVerb(count.action()) + " "
                         + preposition(count.action()) + " " + count.table())
                 .toList();
         return String.join(", ", parts.subList(0, parts.size() - 1)) + " and " + parts.getLast();
@@ -91,20 +91,20 @@ record RowTotals(List<TableCount> tables) {
     }
 
     /** Formats a number of rows, such as "1 row" or "1,200 rows". */
-    static String rows(long count) {
-        return number(count) + (count == 1 ? " row" : " rows");
+    static String formatRows(long count) {
+        return formatNumber(count) + (count == 1 ? " row" : " rows");
     }
 
     /** Formats a number of matching rows, such as "1 row matches" or "1,200 rows match". */
-    static String rowsMatch(long count) {
-        return rows(count) + (count == 1 ? " matches" : " match");
+    static String formatMatchingRows(long count) {
+        return formatRows(count) + (count == 1 ? " matches" : " match");
     }
 
     /**
      * Formats a count with thousands separators. {@code String.format} would load the JDK's locale data, which delays a
      * short job.
      */
-    static String number(long count) {
+    static String formatNumber(long count) {
         return Long.toString(count).replaceAll("(?<=\\d)(?=(\\d{3})+$)", ",");
     }
 }

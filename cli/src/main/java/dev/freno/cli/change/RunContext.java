@@ -3,7 +3,7 @@ package dev.freno.cli.change;
 import dev.freno.client.Throttler;
 import dev.freno.client.change.RetryPolicy;
 import dev.freno.client.change.sql.SqlFailure;
-import dev.freno.client.change.sql.TableCount;
+import dev.freno.client.change.sql.TableRowCount;
 import java.sql.SQLException;
 import java.util.List;
 
@@ -16,7 +16,7 @@ import java.util.List;
 record RunContext(
         JobSessions sessions,
         Throttler throttler,
-        ChangeView view,
+        ProgressPrinter view,
         StopSwitch stop,
         boolean isPostgres,
         boolean countsRows) {
@@ -33,13 +33,13 @@ record RunContext(
             // Thrown even after a stop request, because the error may report that a commit's outcome is unknown.
             throw failure.cause();
         }
-        sessions.failed(failure);
-        stop.interruptibly(() -> retries.failed(failure, () -> view.say(warning)));
+        sessions.onChunkFailed(failure);
+        stop.runInterruptibly(() -> retries.waitBeforeRetry(failure, () -> view.printLine(warning)));
     }
 
-    void noteTableGrowth(List<TableCount> tables) {
+    void warnAboutTableBloat(List<TableRowCount> tables) {
         if (isPostgres) {
-            view.noteTableGrowth(tables);
+            view.warnAboutTableBloat(tables);
         }
     }
 }

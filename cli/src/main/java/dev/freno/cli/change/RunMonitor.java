@@ -35,68 +35,69 @@ final class RunMonitor implements AutoCloseable {
 
     private final ScheduledExecutorService timers = Executors.newScheduledThreadPool(
             THREADS, Thread.ofPlatform().daemon().name("freno-monitor").factory());
-    private final ChangeView view;
+    private final ProgressPrinter view;
     private final StopSwitch stop;
     private volatile @Nullable String newReplica;
     private String lastCommitWait = "";
 
-    RunMonitor(ChangeView view, StopSwitch stop) {
+    RunMonitor(ProgressPrinter view, StopSwitch stop) {
         this.view = view;
         this.stop = stop;
-        every(REDRAW, view::tick);
+        scheduleRepeating(REDRAW, view::refreshProgress);
     }
 
-    private void every(Duration interval, Runnable task) {
+    private void scheduleRepeating(Duration interval, Runnable task) {
         var _ = timers.scheduleWithFixedDelay(task, interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     void stopAfter(Duration limit) {
-        var _ = timers.schedule(() -> stop.request(StopSwitch.Cause.DEADLINE), limit.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = timers.schedule(
+                () -> stop.requestStop(StopSwitch.Cause.DEADLINE), limit.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /**
      * Sends an extra check every second while the job waits, to keep the displayed lag current. The job's own check is
      * a long poll, which returns only seconds later.
      */
-    void checkWhileHeld(Runnable check, boolean canIgnoreReplicas) {
-        every(CHECK_WHILE_HELD, () -> {
-            if (view.isHeld()) {
+    void refreshLagWhileThrottled(Runnable check, boolean canIgnoreReplicas) {
+        scheduleRepeating(CHECK_WHILE_HELD, () -> {
+            if (view.isThrottled()) {
                 check.run();
             }
-            Answer refusal = view.refusalFor(LONG_HOLD);
-            String advice = refusal == null || !canIgnoreReplicas ? "" : HeldBecause.ignoreAdvice(refusal);
+            Answer refusal = view.refusalLastingAtLeast(LONG_HOLD);
+            String advice = refusal == null || !canIgnoreReplicas ? "" : WaitReasons.suggestIgnoreFlag(refusal);
             if (!advice.isEmpty()) {
-                view.sayOnce(advice);
+                view.printLineOnce(advice);
             }
         });
     }
 
     /** Polls for new replicas every minute, and stops the run if one has appeared that the run does not watch. */
-    void stopForNewReplicas(Supplier<@Nullable String> findNewReplica) {
-        every(POLL_REPLICAS, () -> {
+    void stopOnNewReplica(Supplier<@Nullable String> findNewReplica) {
+        scheduleRepeating(POLL_REPLICAS, () -> {
             String message = findNewReplica.get();
             if (message != null) {
                 newReplica = message;
-                stop.request(StopSwitch.Cause.NEW_REPLICA);
+                stop.requestStop(StopSwitch.Cause.NEW_REPLICA);
             }
         });
     }
 
     /** Returns the error message about the unwatched replica that stopped the run; null if there is no such replica. */
-    @Nullable String newReplica() {
+    @Nullable String newReplicaError() {
         return newReplica;
     }
 
     /** Prints a message if a commit waits for a synchronous PostgreSQL standby, which would look like a hanging job. */
     void explainWaitingCommits(Database database) {
-        every(POLL_COMMIT, () -> {
-            if (view.isHeld() || !view.isStalled()) {
+        scheduleRepeating(POLL_COMMIT, () -> {
+            if (view.isThrottled() || !view.isStalled()) {
                 return;
             }
             try (Connection other = database.connect()) {
-                String wait = HeldBecause.commit(other);
+                String wait = WaitReasons.describeWaitingCommit(other);
                 if (!wait.isEmpty() && !wait.equals(lastCommitWait)) {
-                    view.say(wait);
+                    view.printLine(wait);
                 }
                 lastCommitWait = wait;
             } catch (SQLException unreachable) {

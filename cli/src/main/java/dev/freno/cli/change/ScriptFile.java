@@ -34,7 +34,7 @@ public final class ScriptFile {
             if (bytes.length > MOST_BYTES) {
                 throw new IllegalArgumentException(title + " is larger than " + MOST_MEBIBYTES + " MiB");
             }
-            return charset(bytes)
+            return detectCharset(bytes)
                     .newDecoder()
                     .decode(ByteBuffer.wrap(bytes))
                     .toString()
@@ -51,7 +51,7 @@ public final class ScriptFile {
         }
     }
 
-    private static Charset charset(byte[] bytes) {
+    private static Charset detectCharset(byte[] bytes) {
         int first = bytes.length < 2
                 ? 0
                 : Short.toUnsignedInt(ByteBuffer.wrap(bytes).getShort());

@@ -2,7 +2,7 @@ package dev.freno.cli.change;
 
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
-import dev.freno.client.change.sql.Sessions.Purpose;
+import dev.freno.client.change.sql.SessionSource.TransactionPurpose;
 import dev.freno.client.change.sql.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -50,16 +50,18 @@ final class StatementCanceller {
     }
 
     /**
-     * Cancels the job's statements in the background until {@link #jobIsOver} is called: searches for keys and row
+     * Cancels the job's statements in the background until {@link #stopCancelling} is called: searches for keys and row
      * counts at once, and all other statements after a grace period. The grace period lets a normal chunk finish, which
      * matters for tables that cannot roll back, such as MyISAM tables.
      */
-    void stopJob(Duration gracePeriod) {
+    void startCancelling(Duration gracePeriod) {
         long graceEndNanos = System.nanoTime() + gracePeriod.toNanos();
         Predicate<CancellableSession> isDue = session -> {
-            Purpose purpose = session.purpose();
+            TransactionPurpose purpose = session.transactionPurpose();
             return !isJobOver
-                    && (purpose == Purpose.SEARCH || purpose == Purpose.COUNT || System.nanoTime() > graceEndNanos);
+                    && (purpose == TransactionPurpose.SEARCH
+                            || purpose == TransactionPurpose.COUNT
+                            || System.nanoTime() > graceEndNanos);
         };
         Thread.ofVirtual().name("freno-cancel").start(() -> {
             try {
@@ -74,20 +76,20 @@ final class StatementCanceller {
     }
 
     /** Stops cancelling statements, so that the checkpoints of finished jobs can still be updated after Ctrl-C. */
-    void jobIsOver() {
+    void stopCancelling() {
         isJobOver = true;
     }
 
     /** Cancels the background queries that count matching rows, and returns when those queries have ended. */
-    void cancelCounts() {
+    void cancelRowCounts() {
         try {
-            cancel(session -> session.purpose() == Purpose.COUNT);
+            cancel(session -> session.transactionPurpose() == TransactionPurpose.COUNT);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private List<CancellableSession> openSessions(Predicate<CancellableSession> isDue) {
+    private List<CancellableSession> findOpenSessions(Predicate<CancellableSession> isDue) {
         return sessions.stream()
                 .filter(session -> !session.isClosed() && isDue.test(session))
                 .toList();
@@ -95,19 +97,19 @@ final class StatementCanceller {
 
     private void cancel(Predicate<CancellableSession> isDue) throws InterruptedException {
         long giveUpNanos = System.nanoTime() + GIVE_UP.toNanos();
-        while (!openSessions(isDue).isEmpty()) {
+        while (!findOpenSessions(isDue).isEmpty()) {
             if (System.nanoTime() > giveUpNanos) {
-                abandon(openSessions(isDue));
+                abortConnections(findOpenSessions(isDue));
                 return;
             }
             try (Connection other = database.connect()) {
                 other.setNetworkTimeout(Runnable::run, Math.toIntExact(GIVE_UP.toMillis()));
                 other.setAutoCommit(false);
-                while (!openSessions(isDue).isEmpty() && System.nanoTime() <= giveUpNanos) {
+                while (!findOpenSessions(isDue).isEmpty() && System.nanoTime() <= giveUpNanos) {
                     // Behind PgBouncer, make this connection obtain a server connection first. During cancel() the job
                     // cannot release its own, so waiting for a free one there could hang.
-                    Sql.text(other, "SELECT 1");
-                    for (CancellableSession session : openSessions(isDue)) {
+                    Sql.queryString(other, "SELECT 1");
+                    for (CancellableSession session : findOpenSessions(isDue)) {
                         session.cancel(other);
                     }
                     other.rollback();
@@ -119,9 +121,9 @@ final class StatementCanceller {
         }
     }
 
-    private void abandon(List<CancellableSession> stuck) {
+    private void abortConnections(List<CancellableSession> stuck) {
         for (CancellableSession session : stuck) {
-            if (session.abandon()) {
+            if (session.abortConnection()) {
                 warnings.accept("Warning: freno could not cancel a statement, and has closed its connection."
                         + " The statement may still be running on the server.");
             }

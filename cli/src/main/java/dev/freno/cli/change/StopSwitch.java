@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Passes a stop request, such as Ctrl-C or the time limit, to the thread that runs the job.
  *
- * <p>The job's thread is interrupted only while it is inside {@link #interruptibly}. An interrupt at any other time could
+ * <p>The job's thread is interrupted only while it is inside {@link #runInterruptibly}. An interrupt at any other time could
  * close the socket in the middle of a commit, and leave the outcome of that chunk unknown. Statements that are running
  * are ended on the server instead, by {@link StatementCanceller}.
  *
@@ -29,7 +29,7 @@ final class StopSwitch {
     }
 
     /** A blocking action that is safe to interrupt, because no SQL statement of the job runs meanwhile. */
-    interface Wait {
+    interface BlockingAction {
         void run() throws SQLException, InterruptedException;
     }
 
@@ -37,7 +37,7 @@ final class StopSwitch {
     private @Nullable Thread waitingThread;
 
     /** Asks the run to stop, and returns without waiting. If several stops are requested, the first cause is kept. */
-    synchronized void request(Cause why) {
+    synchronized void requestStop(Cause why) {
         cause.complete(why);
         if (waitingThread != null) {
             waitingThread.interrupt();
@@ -50,7 +50,7 @@ final class StopSwitch {
     }
 
     /** Registers an action, which must not block, to run when a stop is requested. Runs it now after such a request. */
-    void whenRequested(Runnable action) {
+    void onStopRequested(Runnable action) {
         var _ = cause.thenRun(action);
     }
 
@@ -59,9 +59,9 @@ final class StopSwitch {
      *
      * @throws InterruptedException if the stop was requested before or during the wait
      */
-    void interruptibly(Wait wait) throws SQLException, InterruptedException {
+    void runInterruptibly(BlockingAction wait) throws SQLException, InterruptedException {
         synchronized (this) {
-            throwIfRequested();
+            throwIfStopRequested();
             waitingThread = Thread.currentThread();
         }
         try {
@@ -74,10 +74,10 @@ final class StopSwitch {
                 }
             }
         }
-        throwIfRequested();
+        throwIfStopRequested();
     }
 
-    void throwIfRequested() throws InterruptedException {
+    void throwIfStopRequested() throws InterruptedException {
         if (cause.isDone()) {
             throw new InterruptedException("the run was stopped");
         }

@@ -2,14 +2,14 @@ package dev.freno.cli.change;
 
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
-import dev.freno.cli.login.Right;
-import dev.freno.cli.terminal.Words;
+import dev.freno.cli.login.Privilege;
+import dev.freno.cli.terminal.DisplayFormat;
 import dev.freno.cli.watch.Replicas;
 import dev.freno.cli.watch.StoreDefinition;
 import dev.freno.client.CheckService;
 import dev.freno.client.Freno;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.PrivateNode;
+import dev.freno.server.EmbeddedNode;
 import dev.freno.server.config.StoreConfig;
 import dev.freno.server.events.Event;
 import java.io.IOException;
@@ -28,43 +28,43 @@ final class WatchedDatabase implements AutoCloseable {
     private static final String NAME = "main";
 
     private static final Duration FIRST_ANSWER = Duration.ofSeconds(5);
-    private static final Duration LOOK = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     private final Database database;
-    private final Change.Guard guard;
+    private final Change.ThrottleOptions guard;
     private final Replicas replicas;
-    private final PrivateNode node;
+    private final EmbeddedNode node;
     private final String store;
 
     /**
      * Finds the database's replicas, and starts watching their lag. Fails if some replica cannot be watched.
      *
-     * @param say prints a line for the user; may be called on any thread
+     * @param print prints a line for the user; may be called on any thread
      */
-    static WatchedDatabase start(Database database, Change.Guard guard, Consumer<String> say)
+    static WatchedDatabase start(Database database, Change.ThrottleOptions guard, Consumer<String> print)
             throws SQLException, IOException {
         try (Connection connection = database.connect()) {
             Replicas replicas = Replicas.of(database, connection, guard);
-            if (guard.maxBusy() != null && !database.seesSessions(connection)) {
+            if (guard.maxBusy() != null && !database.canSeeOtherSessions(connection)) {
                 throw new IOException("'" + database.url().user() + "' may not see how many sessions are at work, which"
-                        + " --max-busy needs: " + database.grant(connection, Right.SEE_SESSIONS));
+                        + " --max-busy needs: " + database.grantStatement(connection, Privilege.SEE_SESSIONS));
             }
-            if (!replicas.missing().isEmpty()) {
-                throw new IOException(database.url().server().host() + " " + replicas.missing() + """
+            if (!replicas.problem().isEmpty()) {
+                throw new IOException(database.url().server().host() + " " + replicas.problem() + """
                         . Nothing was changed.
                           --replica HOST      watches this one; name each of them
                           --ignore-replicas   watches none""");
             }
-            requirePositions(database, replicas.logins());
-            say.accept(database.title(connection));
-            say.accept(
+            requirePositionPrivilege(database, replicas.addresses());
+            print.accept(database.describeServer(connection));
+            print.accept(
                     replicas.names().isEmpty()
                             ? guard.ignoresReplicas() || !guard.ignored().isEmpty()
                                     ? "Watching no replicas"
                                     : "No replicas"
-                            : "Watching " + Replicas.enumerate(replicas.names()) + ", limit "
-                                    + Words.number(guard.maxLagSeconds()) + " s of lag");
-            return new WatchedDatabase(database, guard, replicas, say);
+                            : "Watching " + Replicas.formatNames(replicas.names()) + ", limit "
+                                    + DisplayFormat.number(guard.maxLagSeconds()) + " s of lag");
+            return new WatchedDatabase(database, guard, replicas, print);
         }
     }
 
@@ -72,18 +72,18 @@ final class WatchedDatabase implements AutoCloseable {
      * Fails early if the account may not read the replication position of a MySQL server, because the job would wait
      * forever.
      */
-    private static void requirePositions(Database database, List<InstanceKey> replicas)
+    private static void requirePositionPrivilege(Database database, List<InstanceKey> replicas)
             throws IOException, SQLException {
         if (replicas.isEmpty() || database.url().kind() != DatabaseUrl.Kind.MYSQL) {
             return;
         }
         for (InstanceKey server : Stream.concat(Stream.of(database.url().server()), replicas.stream())
                 .toList()) {
-            if (!database.seesPosition(server)) {
+            if (!database.canReadReplicationPosition(server)) {
                 try (Connection connection = database.connect(server)) {
                     throw new IOException("'" + database.url().user() + "' may not read how far " + server
                             + " is. Without GTIDs, that needs a right: "
-                            + database.grant(connection, Right.READ_POSITION) + ". Nothing was changed");
+                            + database.grantStatement(connection, Privilege.READ_POSITION) + ". Nothing was changed");
                 }
             }
         }
@@ -97,22 +97,22 @@ final class WatchedDatabase implements AutoCloseable {
      * @throws IllegalStateException if a server refuses the node's login although it accepts the job's, because the job
      *     would then wait forever
      */
-    WatchedDatabase(Database database, Change.Guard guard, Replicas replicas, Consumer<String> warnings) {
+    WatchedDatabase(Database database, Change.ThrottleOptions guard, Replicas replicas, Consumer<String> warnings) {
         this.database = database;
         this.guard = guard;
         this.replicas = replicas;
         DatabaseUrl url = database.url();
-        this.store = url.kind().store() + "/" + NAME;
+        this.store = url.kind().storeType() + "/" + NAME;
         CompletableFuture<String> refusal = new CompletableFuture<>();
-        this.node = PrivateNode.start(List.of(defineStore(database, guard, replicas.logins())), event -> {
-            if (event instanceof Event.HostFails fails && fails.failure().isRefusal()) {
+        this.node = EmbeddedNode.start(List.of(defineStore(database, guard, replicas.addresses())), event -> {
+            if (event instanceof Event.HostFails fails && fails.failure().isLoginRefused()) {
                 refusal.complete(fails.host()
                         + " refuses the login of the watcher in this process, but not that of the job: "
                         + fails.detail());
             }
-            warn(event, warnings);
+            warnAboutEvent(event, warnings);
         });
-        String refused = firstRefusal(refusal, guard.app());
+        String refused = awaitFirstProbe(refusal, guard.app());
         if (!refused.isEmpty()) {
             node.close();
             throw new IllegalStateException(refused);
@@ -123,12 +123,12 @@ final class WatchedDatabase implements AutoCloseable {
      * Waits briefly for the node's first metric value. Returns the error if a server refuses the node's account, or
      * else empty.
      */
-    private String firstRefusal(CompletableFuture<String> refusal, String app) {
+    private String awaitFirstProbe(CompletableFuture<String> refusal, String app) {
         long endNanos = System.nanoTime() + FIRST_ANSWER.toNanos();
         while (!refusal.isDone()
                 && System.nanoTime() < endNanos
-                && freno().checkAsync(app, store).join().value().isEmpty()) {
-            LockSupport.parkNanos(LOOK.toNanos());
+                && throttleClient().checkAsync(app, store).join().value().isEmpty()) {
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
         return refusal.getNow("");
     }
@@ -137,17 +137,19 @@ final class WatchedDatabase implements AutoCloseable {
      * Warns if the job stops waiting for a replication slot, because the primary's disk can fill up. Also passes on a
      * server's refusal of the account, because only the server's message names the missing privilege.
      */
-    static void warn(Event event, Consumer<String> warnings) {
-        if (event instanceof Event.HostAbandoned abandoned) {
+    static void warnAboutEvent(Event event, Consumer<String> warnings) {
+        if (event instanceof Event.ConsumerAbandoned abandoned) {
             warnings.accept(
                     "Warning: " + abandoned.host() + " " + abandoned.detail() + ". The job does not wait for it.");
-        } else if (event instanceof Event.HostFails refusal && refusal.failure().isRefusal()) {
-            warnings.accept("Warning: " + refusal.host() + ": "
-                    + refusal.failure().text() + " (" + refusal.detail() + "). The job waits until that is fixed.");
+        } else if (event instanceof Event.HostFails refusal && refusal.failure().isLoginRefused()) {
+            warnings.accept(
+                    "Warning: " + refusal.host() + ": " + refusal.failure().description() + " (" + refusal.detail()
+                            + "). The job waits until that is fixed.");
         }
     }
 
-    private static StoreConfig defineStore(Database database, Change.Guard guard, List<InstanceKey> replicas) {
+    private static StoreConfig defineStore(
+            Database database, Change.ThrottleOptions guard, List<InstanceKey> replicas) {
         boolean isMySql = database.url().kind() == DatabaseUrl.Kind.MYSQL;
         // On MySQL, the primary goes into the key Primary instead of the hosts, because a primary can itself replicate
         // from another primary, and that lag must not count.
@@ -180,7 +182,7 @@ final class WatchedDatabase implements AutoCloseable {
      * Returns a message if an unwatched replica has connected to the primary, so that the job must stop; otherwise
      * null.
      */
-    @Nullable String newcomer() {
+    @Nullable String checkForNewReplica() {
         if (guard.ignoresReplicas()
                 || !guard.replicas().isEmpty()
                 || database.url().kind() == DatabaseUrl.Kind.POSTGRESQL) {
@@ -189,30 +191,30 @@ final class WatchedDatabase implements AutoCloseable {
         }
         try (Connection connection = database.connect()) {
             Replicas present = Replicas.of(database, connection, guard);
-            List<String> added = present.joinedSince(replicas);
+            List<String> added = present.replicasAddedSince(replicas);
             if (!added.isEmpty()) {
-                return Replicas.enumerate(added)
+                return Replicas.formatNames(added)
                         + " joined while the job was running, and only the next run watches it."
                         + " Run the same command again";
-            } else if (present.hasUnwatchedSince(replicas)) {
+            } else if (present.hasNewUnwatchableReplica(replicas)) {
                 return "a replica joined while the job was running, and cannot be watched: "
-                        + database.url().server().host() + " " + present.missing();
+                        + database.url().server().host() + " " + present.problem();
             }
-        } catch (SQLException later) {
+        } catch (SQLException unreachable) {
             // If the primary is unreachable, the job's own connection fails too, and reports the error.
         }
         return null;
     }
 
     /** Returns a freno client that sends its checks to the in-process node. */
-    Freno freno() {
-        return Freno.in(target -> node.checks()
-                .answer(target)
+    Freno throttleClient() {
+        return Freno.in(target -> node.localChecks()
+                .answerCheck(target)
                 .thenApply(answer -> new CheckService.Reply(answer.status(), answer.body())));
     }
 
     /** Returns the store name that the job uses in its checks. */
-    String store() {
+    String storeName() {
         return store;
     }
 

@@ -4,9 +4,9 @@ import dev.freno.server.Features;
 import dev.freno.server.config.ConfigLoader;
 import dev.freno.server.config.ConfigLoader.ConfigResult;
 import dev.freno.server.config.ConfigLoader.ConfigSources;
-import dev.freno.server.config.ConfigLoader.Overrides;
+import dev.freno.server.config.ConfigLoader.FlagOverrides;
+import dev.freno.server.config.ConfigProblem;
 import dev.freno.server.config.NodeConfig;
-import dev.freno.server.config.Problem;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -52,8 +52,8 @@ public final class Configurations {
 
     /** Returns the configuration files to read: the given file, or the default files if it is null. */
     public static ConfigSources sources(@Nullable Path file) {
-        ConfigSources files = file == null ? ConfigSources.USUAL : ConfigSources.only(file);
-        return files.withState(stateDirectory(System.getenv(), System.getProperty("user.name", "")));
+        ConfigSources files = file == null ? ConfigSources.DEFAULT : ConfigSources.singleFile(file);
+        return files.withStateDirectory(stateDirectory(System.getenv(), System.getProperty("user.name", "")));
     }
 
     /**
@@ -72,20 +72,20 @@ public final class Configurations {
         return home.isAbsolute() ? home.resolve(".local/state/freno") : null;
     }
 
-    public static ConfigResult load(ConfigSources sources, Overrides overrides) {
-        return ConfigLoader.load(sources, overrides, variables(), Features.PLUGINS);
+    public static ConfigResult load(ConfigSources sources, FlagOverrides overrides) {
+        return ConfigLoader.load(sources, overrides, environmentVariables(), Features.PLUGINS);
     }
 
     /**
      * Prints the warnings and errors from loading a configuration. Returns the configuration, or null if it is invalid.
      */
-    public static @Nullable NodeConfig config(ConfigResult result, PrintWriter out) {
+    public static @Nullable NodeConfig printProblemsAndGetConfig(ConfigResult result, PrintWriter out) {
         result.warnings().forEach(warning -> out.println("warning: " + warning));
         return switch (result) {
             case ConfigResult.Loaded loaded -> loaded.config();
             case ConfigResult.Invalid invalid -> {
                 invalid.problems().forEach(problem -> out.println("error: " + problem));
-                if (invalid.problems().stream().anyMatch(Problem::lacksVariable)
+                if (invalid.problems().stream().anyMatch(ConfigProblem::isUnsetVariable)
                         && Files.exists(SERVICE_ENVIRONMENT)
                         && !Files.isReadable(SERVICE_ENVIRONMENT)) {
                     out.println("note: only root can read the service's variables in " + SERVICE_ENVIRONMENT
@@ -97,8 +97,8 @@ public final class Configurations {
     }
 
     /** Returns this process's environment, completed from the service's environment file if that file is readable. */
-    public static Map<String, String> variables() {
-        Map<String, String> variables = variables(SERVICE_ENVIRONMENT);
+    public static Map<String, String> environmentVariables() {
+        Map<String, String> variables = environmentVariables(SERVICE_ENVIRONMENT);
         variables.putAll(System.getenv());
         return variables;
     }
@@ -107,8 +107,8 @@ public final class Configurations {
      * Returns a sentence that names the variables changed in {@code /etc/default/freno} since the node started, which
      * need a restart. Empty if there are none, or if this user may not read them.
      */
-    public static String outdated(long process) {
-        List<String> names = outdated(SERVICE_ENVIRONMENT, Path.of("/proc", Long.toString(process)));
+    public static String changedSinceStart(long process) {
+        List<String> names = changedSinceStart(SERVICE_ENVIRONMENT, Path.of("/proc", Long.toString(process)));
         return names.isEmpty()
                 ? ""
                 : "Changed in " + SERVICE_ENVIRONMENT + ", in force after 'systemctl restart freno': "
@@ -119,13 +119,13 @@ public final class Configurations {
      * Returns the names of the variables whose value in the running service differs from its environment file. The
      * values are not returned, because they may be passwords.
      */
-    static List<String> outdated(Path file, Path process) {
+    static List<String> changedSinceStart(Path file, Path process) {
         try {
             // A node that was started by hand, outside systemd, does not use the environment file.
             if (!Files.readString(process.resolve("cgroup")).strip().endsWith(SERVICE_CGROUP)) {
                 return List.of();
             }
-            Map<String, String> latest = variables(file);
+            Map<String, String> latest = environmentVariables(file);
             latest.remove(LOCALE);
             String environment = new String(Files.readAllBytes(process.resolve("environ")), StandardCharsets.UTF_8);
             return Stream.of(environment.split("\0", -1))
@@ -140,7 +140,7 @@ public final class Configurations {
         }
     }
 
-    static Map<String, String> variables(Path file) {
+    static Map<String, String> environmentVariables(Path file) {
         Map<String, String> variables = new HashMap<>();
         try {
             Matcher assignments = ASSIGNMENT.matcher(Files.readString(file));

@@ -10,10 +10,10 @@ import picocli.CommandLine.Spec;
 
 /** The base class of freno's commands, with the {@code --help} flag, the output streams and the exit codes. */
 public abstract class FrenoCommand implements Callable<Integer> {
-    public static final int FINE = 0;
-    public static final int FAILED = 1;
-    public static final int MISUSED = 2;
-    public static final int NO_ANSWER = 3;
+    public static final int EXIT_OK = 0;
+    public static final int EXIT_FAILED = 1;
+    public static final int EXIT_USAGE = 2;
+    public static final int EXIT_NO_ANSWER = 3;
 
     @Spec
     protected CommandSpec spec;
@@ -47,7 +47,7 @@ public abstract class FrenoCommand implements Callable<Integer> {
         try {
             return work.run();
         } catch (IOException e) {
-            return failed(FAILED, String.valueOf(e.getMessage()));
+            return failWith(EXIT_FAILED, String.valueOf(e.getMessage()));
         } finally {
             out().flush();
         }
@@ -55,11 +55,11 @@ public abstract class FrenoCommand implements Callable<Integer> {
 
     /** Returns standard output for human-readable text, with terminal control characters filtered out. */
     protected final PrintWriter out() {
-        return new PlainWriter(programOut());
+        return new PlainWriter(rawOut());
     }
 
     /** Returns unfiltered standard output, for machine-readable text such as JSON. */
-    protected final PrintWriter programOut() {
+    protected final PrintWriter rawOut() {
         return spec.commandLine().getOut();
     }
 
@@ -68,12 +68,12 @@ public abstract class FrenoCommand implements Callable<Integer> {
     }
 
     /** Prints one or more lines to standard error, so that they stay out of piped output. */
-    protected final void tell(String text) {
+    protected final void printToStderr(String text) {
         write(err(), text);
     }
 
     /** Prints one or more lines to standard output. */
-    protected final void show(String text) {
+    protected final void printToStdout(String text) {
         write(out(), text);
     }
 
@@ -82,8 +82,8 @@ public abstract class FrenoCommand implements Callable<Integer> {
         to.flush();
     }
 
-    protected final int failed(int code, String why) {
-        tell("error: " + why);
+    protected final int failWith(int code, String why) {
+        printToStderr("error: " + why);
         return code;
     }
 }

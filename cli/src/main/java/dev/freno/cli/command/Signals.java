@@ -24,7 +24,7 @@ public final class Signals {
      *
      * @param name the signal's name without {@code SIG}
      */
-    public static void handle(String name, Runnable task) {
+    public static void installHandler(String name, Runnable task) {
         try {
             Class<?> signal = Class.forName("sun.misc.Signal");
             Class<?> handler = Class.forName("sun.misc.SignalHandler");
@@ -45,7 +45,7 @@ public final class Signals {
      * {@code /bin/kill}.
      */
     @SuppressWarnings("restricted")
-    public static void hangUp(long process) throws IOException {
+    public static void sendSighup(long process) throws IOException {
         if (process < 1 || process > Integer.MAX_VALUE) {
             // Kill() with 0 or a negative id would signal a whole process group.
             throw new IOException("there is no process " + process);

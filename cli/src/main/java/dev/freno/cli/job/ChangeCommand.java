@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
             "       ${COMMAND-FULL-NAME} --database URL --update TABLE --set ASSIGNMENTS --where CONDITION"
         },
         sortOptions = false,
-        preprocessor = CommentArguments.class,
+        preprocessor = SqlCommentPreprocessor.class,
         exitCodeList = {
             "0:all is done, or --until or --run-time has stopped it",
             "1:it failed; the message says whether anything was changed",
@@ -197,30 +197,30 @@ public final class ChangeCommand extends FrenoCommand {
         DatabaseUrl url;
         try {
             url = ReplicaFlag.addAccounts(database.url(), replicas);
-            ReplicaFlag.passwordWarning(replicas, url.kind()).ifPresent(this::tell);
+            ReplicaFlag.passwordWarning(replicas, url.kind()).ifPresent(this::printToStderr);
             change = buildChange(url);
         } catch (IllegalArgumentException wrong) {
             throw new ParameterException(spec.commandLine(), String.valueOf(wrong.getMessage()), wrong);
         }
-        LogLevels.quiet();
+        LogLevels.logErrorsOnly();
         try (Terminal terminal = openTerminal()) {
             ChangeRun run = new ChangeRun(
                     change,
                     url,
                     processUptime(),
                     dryRun,
-                    new ChangeRun.Output(
+                    new ChangeRun.OutputSettings(
                             terminal,
                             quiet,
-                            work -> AdvisedCommand.of(spec.commandLine().getParseResult(), work)));
+                            work -> SuggestedCommand.of(spec.commandLine().getParseResult(), work)));
             try {
                 // Before the signal handlers, so that Ctrl-C at the password prompt ends the process as usual.
                 run.logIn();
                 AtomicBoolean isInterrupted = stopOnSignals(run);
-                return !run.run() && isInterrupted.get() ? INTERRUPTED : FINE;
+                return !run.run() && isInterrupted.get() ? INTERRUPTED : EXIT_OK;
             } finally {
                 if (json) {
-                    programOut().print(run.json());
+                    rawOut().print(run.resultAsJson());
                 }
             }
         }
@@ -229,7 +229,7 @@ public final class ChangeCommand extends FrenoCommand {
     private Terminal openTerminal() {
         return json
                 ? new Terminal(System.err, false, false, Optional::empty)
-                : Terminal.standard(quiet, System.getenv());
+                : Terminal.forStandardOutput(quiet, System.getenv());
     }
 
     /**
@@ -239,7 +239,7 @@ public final class ChangeCommand extends FrenoCommand {
     private static AtomicBoolean stopOnSignals(ChangeRun run) {
         AtomicBoolean isInterrupted = new AtomicBoolean();
         for (String signal : List.of("INT", "TERM")) {
-            Signals.handle(signal, () -> {
+            Signals.installHandler(signal, () -> {
                 if (isInterrupted.getAndSet(true)) {
                     System.exit(INTERRUPTED);
                 }
@@ -276,12 +276,14 @@ public final class ChangeCommand extends FrenoCommand {
         if (service != null && store == null) {
             throw new IllegalArgumentException("--store is missing: which store does the job write to?");
         }
-        Change.Guard guard = new Change.Guard(
+        Change.ThrottleOptions guard = new Change.ThrottleOptions(
                 service,
-                store == null ? "" : store.contains("/") ? store : kind.store() + "/" + store,
+                store == null ? "" : store.contains("/") ? store : kind.storeType() + "/" + store,
                 app,
                 maxLag,
-                replicas.stream().map(host -> ReplicaFlag.server(host, kind)).toList(),
+                replicas.stream()
+                        .map(host -> ReplicaFlag.parseServer(host, kind))
+                        .toList(),
                 ignoreReplicas,
                 ignored,
                 maxBusy);
@@ -289,7 +291,7 @@ public final class ChangeCommand extends FrenoCommand {
                 task,
                 name == null ? "" : name,
                 guard,
-                new Change.Pace(chunkTime, lockTimeout, runTimeLimit(), gentle, childrenFirst),
+                new Change.TimingOptions(chunkTime, lockTimeout, runTimeLimit(), gentle, childrenFirst),
                 atMost);
     }
 

@@ -1,10 +1,10 @@
 package dev.freno.cli.job;
 
-import dev.freno.cli.request.JobFlags;
-import dev.freno.cli.request.NodeClient.NodeAnswer;
-import dev.freno.cli.request.NodeCommand.Request;
+import dev.freno.cli.request.CheckFlags;
+import dev.freno.cli.request.NodeClient.NodeResponse;
+import dev.freno.cli.request.NodeCommand.SingleRequestCommand;
 import dev.freno.cli.request.NodeRequest;
-import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonFields;
 import dev.freno.server.responses.CheckResponse;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
@@ -20,22 +20,22 @@ import picocli.CommandLine.Mixin;
             "2:wrong arguments, or a login is missing",
             "3:no node answers, so it must wait"
         })
-public final class CheckCommand extends Request {
+public final class CheckCommand extends SingleRequestCommand {
     @Mixin
-    private JobFlags job = new JobFlags();
+    private CheckFlags job = new CheckFlags();
 
     @Override
-    protected NodeRequest target() {
-        return job.target("/check");
+    protected NodeRequest buildRequest() {
+        return job.buildRequest("/check");
     }
 
     @Override
-    protected boolean hasPrintableResult(NodeAnswer answer) {
+    protected boolean hasPrintableResult(NodeResponse answer) {
         return CheckResponse.read(answer.fields()).reason() != null;
     }
 
     @Override
-    protected void show(Fields answer, PrintWriter out) {
+    protected void printAnswer(JsonFields answer, PrintWriter out) {
         out.println(job.describeAnswer(CheckResponse.read(answer)));
     }
 }

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
             "126:the command cannot be run",
             "other:the exit code of the command"
         })
-public final class RunCommand extends JobCommand {
+public final class RunCommand extends WaitingCommand {
     private static final int CANNOT_RUN = 126;
     private static final Duration INTERVAL = Duration.ofMillis(250);
     private static final Duration PAUSED_CHECK_WAIT = Duration.ofSeconds(1);
@@ -48,23 +48,23 @@ public final class RunCommand extends JobCommand {
     @Override
     protected int run(NodeClient node) throws InterruptedException {
         int outcome = awaitPermission(node, limit);
-        if (outcome != FINE) {
+        if (outcome != EXIT_OK) {
             return outcome;
         }
-        try (HeldProcess process = HeldProcess.start(command)) {
+        try (PausableProcess process = PausableProcess.start(command)) {
             forwardSignals(process);
-            while (!process.awaitEnd(INTERVAL)) {
-                if (pause && ask(node, Duration.ZERO) != FINE) {
-                    process.hold();
-                    while (process.isHeld() && awaitPermission(node, PAUSED_CHECK_WAIT) != FINE) {
-                        process.awaitEnd(INTERVAL);
+            while (!process.awaitExit(INTERVAL)) {
+                if (pause && sendCheck(node, Duration.ZERO) != EXIT_OK) {
+                    process.pause();
+                    while (process.isPaused() && awaitPermission(node, PAUSED_CHECK_WAIT) != EXIT_OK) {
+                        process.awaitExit(INTERVAL);
                     }
-                    process.release();
+                    process.resume();
                 }
             }
             return process.exitCode();
         } catch (IOException e) {
-            return failed(CANNOT_RUN, String.valueOf(e.getMessage()));
+            return failWith(CANNOT_RUN, String.valueOf(e.getMessage()));
         }
     }
 
@@ -72,11 +72,11 @@ public final class RunCommand extends JobCommand {
      * Forwards SIGTERM, SIGHUP and SIGINT to the child process. A terminal itself sends Ctrl-C to both processes, and
      * resumes both after Ctrl-Z.
      */
-    private static void forwardSignals(HeldProcess process) {
-        Signals.handle("TERM", () -> process.end("TERM"));
-        Signals.handle("HUP", () -> process.end("HUP"));
-        Signals.handle("INT", hasTerminal() ? process::interruptedByTerminal : process::interrupt);
-        Signals.handle("CONT", process::holdAgain);
+    private static void forwardSignals(PausableProcess process) {
+        Signals.installHandler("TERM", () -> process.terminate("TERM"));
+        Signals.installHandler("HUP", () -> process.terminate("HUP"));
+        Signals.installHandler("INT", hasTerminal() ? process::resumeForCtrlC : process::interrupt);
+        Signals.installHandler("CONT", process::pauseAgainIfNeeded);
     }
 
     private static boolean hasTerminal() {

@@ -12,7 +12,7 @@ import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.spi.FilterReply;
-import dev.freno.server.group.raft.RaftNoise;
+import dev.freno.server.group.raft.RatisLogFilter;
 import java.io.File;
 import java.util.Map;
 import org.slf4j.LoggerFactory;
@@ -44,7 +44,7 @@ public final class LogConfiguration extends ContextAwareBase implements Configur
         @Override
         public FilterReply decide(ILoggingEvent event) {
             boolean isError = event.getLevel().isGreaterOrEqual(Level.ERROR);
-            return RaftNoise.isNoise(event.getLoggerName(), isError, event.getMessage()) && !isDebugging()
+            return RatisLogFilter.shouldSuppress(event.getLoggerName(), isError, event.getMessage()) && !isDebugging()
                     ? FilterReply.DENY
                     : FilterReply.NEUTRAL;
         }
@@ -56,7 +56,7 @@ public final class LogConfiguration extends ContextAwareBase implements Configur
 
     @Override
     public ExecutionStatus configure(LoggerContext logging) {
-        LogText.install();
+        LogSanitizer.install();
         String file = System.getProperty("logback.configurationFile", "");
         if (file.contains("://") || new File(file).isFile()) {
             return ExecutionStatus.INVOKE_NEXT_IF_ANY;

@@ -21,18 +21,18 @@ public final class LogLevels {
         SLF4JBridgeHandler.install();
     }
 
-    public static void quiet() {
+    public static void logErrorsOnly() {
         bridgeJavaUtilLogging();
         setLoggerLevel(FRENO_LOGGER, Level.ERROR);
         setLoggerLevel(org.slf4j.Logger.ROOT_LOGGER_NAME, Level.ERROR);
     }
 
-    public static void normal() {
+    public static void enableInfo() {
         bridgeJavaUtilLogging();
         setLoggerLevel(FRENO_LOGGER, Level.INFO);
     }
 
-    public static void debug() {
+    public static void enableDebug() {
         bridgeJavaUtilLogging();
         setLoggerLevel(FRENO_LOGGER, Level.DEBUG);
         setLoggerLevel(org.slf4j.Logger.ROOT_LOGGER_NAME, Level.INFO);
@@ -42,7 +42,7 @@ public final class LogLevels {
      * Flushes queued log lines for at most a second, and stops Logback. Does not initialize Logback if it was never
      * used.
      */
-    public static void end() {
+    public static void flushAndStop() {
         if (isUsed && LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
             context.stop();
         }

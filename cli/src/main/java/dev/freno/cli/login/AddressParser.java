@@ -1,7 +1,7 @@
 package dev.freno.cli.login;
 
 import dev.freno.cli.login.DatabaseUrl.Kind;
-import dev.freno.cli.login.DatabaseUrl.Route;
+import dev.freno.cli.login.DatabaseUrl.Transport;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -55,9 +55,9 @@ final class AddressParser {
             throw new IllegalArgumentException(NO_ADDRESS);
         }
         Map<String, String> settings = new LinkedHashMap<>();
-        values.forEach(
-                (name, value) -> DriverOptions.put(settings, Kind.POSTGRESQL, name, value, name + " in the address"));
-        return DatabaseUrl.named(Kind.POSTGRESQL, "").withSettings(settings);
+        values.forEach((name, value) ->
+                DriverOptions.addOption(settings, Kind.POSTGRESQL, name, value, name + " in the address"));
+        return DatabaseUrl.forDatabaseName(Kind.POSTGRESQL, "").withSettings(settings);
     }
 
     private static DatabaseUrl parseUrl(Matcher url) {
@@ -76,22 +76,22 @@ final class AddressParser {
             if (!host.matches()) {
                 throw new IllegalArgumentException(NO_ADDRESS);
             }
-            hosts.add(decode(host.group("host")).replaceAll("[\\[\\]]", ""));
+            hosts.add(urlDecode(host.group("host")).replaceAll("[\\[\\]]", ""));
             ports.add(host.group("port") == null ? "" : host.group("port"));
         }
         Map<String, String> settings = new LinkedHashMap<>();
         Matcher options = URL_OPTION.matcher(url.group("options") == null ? "" : url.group("options"));
         while (options.find()) {
             String name = options.group("name");
-            DriverOptions.put(settings, kind, name, decode(options.group("value")), name + " in the address");
+            DriverOptions.addOption(settings, kind, name, urlDecode(options.group("value")), name + " in the address");
         }
         // As in libpq, a URL parameter such as ?port=5433 overrides the host, port, user or database before the "?".
-        DatabaseUrl address = new DatabaseUrl(kind, settings, Route.TCP, Map.of())
-                .or("host", String.join(",", hosts))
-                .or("port", ports.stream().allMatch(String::isEmpty) ? "" : String.join(",", ports))
-                .or("dbname", decode(url.group("database")))
-                .or("user", decode(url.group("user")))
-                .or("password", decode(url.group("password")));
+        DatabaseUrl address = new DatabaseUrl(kind, settings, Transport.TCP, Map.of())
+                .withDefault("host", String.join(",", hosts))
+                .withDefault("port", ports.stream().allMatch(String::isEmpty) ? "" : String.join(",", ports))
+                .withDefault("dbname", urlDecode(url.group("database")))
+                .withDefault("user", urlDecode(url.group("user")))
+                .withDefault("password", urlDecode(url.group("password")));
         return kind == Kind.MYSQL ? withMySqlSocket(address) : address;
     }
 
@@ -101,7 +101,7 @@ final class AddressParser {
     private static DatabaseUrl withMySqlSocket(DatabaseUrl address) {
         String host = address.setting("host");
         if (host.startsWith("/")) {
-            return address.with("socket", host).with("host", "").withRoute(Route.SOCKET);
+            return address.withSetting("socket", host).withSetting("host", "").withTransport(Transport.SOCKET);
         }
         if (address.setting("socket").isEmpty()) {
             return address;
@@ -109,10 +109,10 @@ final class AddressParser {
         if (!host.matches("(?i)|localhost")) {
             throw new IllegalArgumentException("the address has both a host and a socket: leave out one of them");
         }
-        return address.withRoute(Route.SOCKET);
+        return address.withTransport(Transport.SOCKET);
     }
 
-    static String decode(@Nullable String text) {
+    static String urlDecode(@Nullable String text) {
         try {
             return text == null ? "" : URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {

@@ -61,7 +61,7 @@ final class ClientCertificate extends X509ExtendedKeyManager {
     /** Loads a client certificate and its private key. The passphrase is empty if none was given. */
     static ClientCertificate fromFiles(Path certificate, Path keyFile, String passphrase) throws IOException {
         try {
-            List<Certificate> chain = PemFiles.certificates(certificate);
+            List<Certificate> chain = PemFiles.readCertificates(certificate);
             PublicKey publicKey = chain.getFirst().getPublicKey();
             PrivateKey key = KeyFactory.getInstance(publicKey.getAlgorithm())
                     .generatePrivate(readKey(keyFile, publicKey, passphrase));
@@ -104,7 +104,7 @@ final class ClientCertificate extends X509ExtendedKeyManager {
             return passphrase.isEmpty() ? new PKCS8EncodedKeySpec(content) : decrypt(content, passphrase, file);
         }
         if (pem.group("body").contains("Proc-Type:")) {
-            throw new IOException(adviseConversion(file));
+            throw new IOException(adviseKeyConversion(file));
         }
         byte[] der = Base64.getMimeDecoder().decode(pem.group("body"));
         return switch (pem.group("kind")) {
@@ -119,7 +119,7 @@ final class ClientCertificate extends X509ExtendedKeyManager {
         };
     }
 
-    private static String adviseConversion(Path file) {
+    private static String adviseKeyConversion(Path file) {
         return "freno cannot read the encryption of " + file + ". Convert the key: openssl pkcs8 -topk8 -in " + file
                 + " -out NEW_FILE";
     }
@@ -130,7 +130,7 @@ final class ClientCertificate extends X509ExtendedKeyManager {
         try {
             encrypted = new EncryptedPrivateKeyInfo(der);
         } catch (IOException unknownCipher) {
-            throw new IOException(adviseConversion(file), unknownCipher);
+            throw new IOException(adviseKeyConversion(file), unknownCipher);
         }
         return encrypted.getKeySpec(SecretKeyFactory.getInstance(encrypted.getAlgName())
                 .generateSecret(new PBEKeySpec(passphrase.toCharArray())));
@@ -148,11 +148,11 @@ final class ClientCertificate extends X509ExtendedKeyManager {
         elements.writeBytes(DER_VERSION_0);
         elements.writeBytes(
                 Arrays.copyOfRange(encoded, algorithmStart, algorithmStart + 2 + encoded[algorithmStart + 1]));
-        elements.writeBytes(der(DER_OCTET_STRING, key));
-        return new PKCS8EncodedKeySpec(der(DER_SEQUENCE, elements.toByteArray()));
+        elements.writeBytes(encodeDer(DER_OCTET_STRING, key));
+        return new PKCS8EncodedKeySpec(encodeDer(DER_SEQUENCE, elements.toByteArray()));
     }
 
-    private static byte[] der(int tag, byte[] content) {
+    private static byte[] encodeDer(int tag, byte[] content) {
         ByteArrayOutputStream element = new ByteArrayOutputStream();
         element.write(tag);
         if (content.length > 0xff) {

@@ -5,9 +5,9 @@ import dev.freno.client.change.sql.Sql;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.config.Secret;
 import dev.freno.server.config.StoreConfig;
-import dev.freno.server.config.Tls;
+import dev.freno.server.config.TlsSettings;
 import dev.freno.server.net.ServerLogin;
-import dev.freno.server.net.ServerLogins;
+import dev.freno.server.net.ServerLoginProvider;
 import dev.freno.server.net.SqlConnection;
 import dev.freno.server.stores.probe.ServerSettings;
 import java.io.Console;
@@ -27,14 +27,14 @@ import org.mariadb.jdbc.client.tls.MariaDbX509TrustingManager;
  *
  * @param url the complete address, including the account
  */
-public record Database(DatabaseUrl url) implements ServerLogins {
+public record Database(DatabaseUrl url) implements ServerLoginProvider {
     /** The TLS mode that encrypts if the server offers TLS: MySQL's {@code PREFERRED}, and libpq's {@code prefer}. */
     public static final String PREFER = "prefer";
 
     public static final int MISSING_RIGHT_IN_MYSQL = 1227;
 
     /** The query for the name of a MySQL server's replication group. It returns no name without group replication. */
-    public static final String GROUP = "SHOW VARIABLES LIKE 'group_replication_group_name'";
+    public static final String GROUP_NAME_QUERY = "SHOW VARIABLES LIKE 'group_replication_group_name'";
 
     static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
@@ -62,7 +62,7 @@ public record Database(DatabaseUrl url) implements ServerLogins {
 
     private static Connection open(DatabaseUrl server) throws SQLException {
         try {
-            loginAt(server); // load the TLS files first, because the drivers' errors would not name an unusable file
+            buildLogin(server); // load the TLS files first, because the drivers' errors would not name an unusable file
         } catch (IOException unusableFile) {
             throw new SQLException(unusableFile.getMessage(), unusableFile);
         }
@@ -72,23 +72,23 @@ public record Database(DatabaseUrl url) implements ServerLogins {
     @Override
     public ServerLogin loginFor(InstanceKey server) throws IOException {
         try {
-            return loginAt(url.forServer(server));
+            return buildLogin(url.forServer(server));
         } catch (IllegalArgumentException unusablePasswordFile) {
             throw new IOException(unusablePasswordFile.getMessage(), unusablePasswordFile);
         }
     }
 
-    private static ServerLogin loginAt(DatabaseUrl server) throws IOException {
-        boolean isPlain = server.tlsMode() == Tls.Mode.DISABLED;
+    private static ServerLogin buildLogin(DatabaseUrl server) throws IOException {
+        boolean isPlain = server.tlsMode() == TlsSettings.Mode.DISABLED;
         TlsFiles files = TlsFiles.of(server);
         return new ServerLogin(
                 server.user(),
                 new Secret(server.password()),
-                RoutedSocket.target(server),
+                RedirectedSocket.targetAddress(server),
                 server.tlsMode(),
                 server.isTlsOptional(),
-                isPlain ? new MariaDbX509TrustingManager() : files.trust(),
-                isPlain ? null : files.clientKey());
+                isPlain ? new MariaDbX509TrustingManager() : files.trustManager(),
+                isPlain ? null : files.clientKeyManager());
     }
 
     /**
@@ -102,7 +102,7 @@ public record Database(DatabaseUrl url) implements ServerLogins {
                 store.source(),
                 store.ignoredHosts(),
                 store.httpCheck(),
-                store.signals(),
+                store.httpMetrics(),
                 store.features());
     }
 
@@ -110,33 +110,38 @@ public record Database(DatabaseUrl url) implements ServerLogins {
      * Returns the TLS settings to write into a generated configuration file. A configuration has no mode "TLS if
      * offered", so this method may connect to find out whether the primary offers TLS over TCP.
      */
-    public Tls tls() {
-        DatabaseUrl byTcp = url.forServer(url.server()).withRoute(DatabaseUrl.Route.TCP);
+    public TlsSettings detectTlsSettings() {
+        DatabaseUrl byTcp = url.forServer(url.server()).withTransport(DatabaseUrl.Transport.TCP);
         if (!byTcp.isTlsOptional()) {
-            Tls.Mode mode = byTcp.tlsMode();
-            return new Tls(
-                    mode, mode.verifiesCertificates() ? TlsFiles.of(byTcp).authorities() : null);
+            TlsSettings.Mode mode = byTcp.tlsMode();
+            return new TlsSettings(
+                    mode, mode.verifiesCertificates() ? TlsFiles.of(byTcp).caFile() : null);
         }
         try {
-            open(url.kind() == Kind.MYSQL ? byTcp.with("sslMode", "trust") : byTcp.with("sslmode", "require"))
+            open(url.kind() == Kind.MYSQL
+                            ? byTcp.withSetting("sslMode", "trust")
+                            : byTcp.withSetting("sslmode", "require"))
                     .close();
-            return new Tls(Tls.Mode.REQUIRED, null);
+            return new TlsSettings(TlsSettings.Mode.REQUIRED, null);
         } catch (SQLException failure) {
             // If an account may only log in by Unix socket, the server refuses it after the TLS handshake, so TLS
             // works.
-            return url.socket() != null && isLogin(failure) ? new Tls(Tls.Mode.REQUIRED, null) : Tls.DISABLED;
+            return url.socket() != null && isLoginRefused(failure)
+                    ? new TlsSettings(TlsSettings.Mode.REQUIRED, null)
+                    : TlsSettings.DISABLED;
         }
     }
 
     /** Returns a note for each part of this login that a configuration file cannot express, such as a Unix socket. */
-    public List<String> notConfigurable() {
+    public List<String> describeUnconfigurableSettings() {
         DatabaseUrl primary = url.forServer(url.server());
         List<String> gaps = new ArrayList<>();
         if (primary.socket() != null) {
             gaps.add("A configuration cannot name the socket " + primary.socket()
                     + ": the node needs an account that logs in by TCP.");
         }
-        if (primary.tlsMode() != Tls.Mode.DISABLED && TlsFiles.of(primary).hasClientCertificate()) {
+        if (primary.tlsMode() != TlsSettings.Mode.DISABLED
+                && TlsFiles.of(primary).hasClientCertificate()) {
             gaps.add("A configuration cannot name a client certificate: the node needs an account with a password.");
         }
         if (!url.replicaLogins().isEmpty()) {
@@ -146,7 +151,7 @@ public record Database(DatabaseUrl url) implements ServerLogins {
     }
 
     /** Whether the server has refused the account or its password. */
-    public static boolean isLogin(SQLException failure) {
+    public static boolean isLoginRefused(SQLException failure) {
         return String.valueOf(failure.getSQLState()).startsWith("28");
     }
 
@@ -155,57 +160,58 @@ public record Database(DatabaseUrl url) implements ServerLogins {
      * worked. Prompts in the terminal for a password or a key's passphrase that is needed and was not found.
      */
     @SuppressWarnings("SystemConsoleNull") // in JDK 25, System.console() is null without a terminal
-    public Database loggedIn() throws SQLException {
+    public Database verifyLogin() throws SQLException {
         try {
             return new Database(ServerSearch.find(url));
         } catch (SQLException refused) {
-            boolean wantsPassphrase = SqlConnection.cause(refused, ClientCertificate.PassphraseNeeded.class) != null;
-            boolean wantsPassword = url.password().isEmpty() && LoginErrors.wantsPassword(refused);
+            boolean wantsPassphrase =
+                    SqlConnection.findCause(refused, ClientCertificate.PassphraseNeeded.class) != null;
+            boolean wantsPassword = url.password().isEmpty() && LoginErrors.needsPassword(refused);
             Console console = wantsPassphrase || wantsPassword ? System.console() : null;
             if (console == null || !console.isTerminal()) {
                 throw refused;
             }
             char[] secret = wantsPassphrase
                     ? console.readPassword("Passphrase of the client certificate's key: ")
-                    : console.readPassword("Password of %s at %s: ", url.user(), ServerSearch.place(url));
+                    : console.readPassword("Password of %s at %s: ", url.user(), ServerSearch.describeEndpoint(url));
             if (secret == null || secret.length == 0) {
                 throw refused;
             }
             String setting = wantsPassphrase ? TlsFiles.passphraseSetting(url.kind()) : "password";
-            return new Database(url.with(setting, new String(secret))).loggedIn();
+            return new Database(url.withSetting(setting, new String(secret))).verifyLogin();
         }
     }
 
     /** Turns an SQL error into a message for the user, with a remedy if one is known. May connect to the database. */
-    public IOException explain(SQLException failure) {
-        return explain(failure, List.of());
+    public IOException explainError(SQLException failure) {
+        return explainError(failure, List.of());
     }
 
     /**
      * Turns a job's SQL error into a message for the user. The job's statements determine the privileges of a suggested
      * {@code GRANT}.
      */
-    public IOException explain(SQLException failure, List<String> statements) {
+    public IOException explainError(SQLException failure, List<String> statements) {
         return new IOException(LoginErrors.explain(url, failure, statements), failure);
     }
 
     /**
      * Returns the statement that grants a privilege to the session's account, such as {@code GRANT pg_monitor TO job}.
      */
-    public String grant(Connection connection, Right right) throws SQLException {
-        return new Grants(connection, url, List.of()).forRight(right);
+    public String grantStatement(Connection connection, Privilege right) throws SQLException {
+        return new GrantStatements(connection, url, List.of()).forPrivilege(right);
     }
 
     /**
      * Describes the database for the user, as in "shop on db1:5433, schema sales (PostgreSQL 17.5)". The default port
      * and schema are left out.
      */
-    public String title(Connection connection) throws SQLException {
+    public String describeServer(Connection connection) throws SQLException {
         InstanceKey server = url.server();
-        String schema = url.kind() == Kind.POSTGRESQL ? Sql.text(connection, "SELECT current_schema()") : "";
+        String schema = url.kind() == Kind.POSTGRESQL ? Sql.queryString(connection, "SELECT current_schema()") : "";
         DatabaseMetaData product = connection.getMetaData();
         return url.database() + " on "
-                + (server.port() == url.kind().port() ? server.host() : server)
+                + (server.port() == url.kind().defaultPort() ? server.host() : server)
                 + (schema.isEmpty() || schema.equals("public") ? "" : ", schema " + schema)
                 + " (" + product.getDatabaseProductName() + " " + product.getDatabaseMajorVersion() + "."
                 + product.getDatabaseMinorVersion() + ")";
@@ -216,12 +222,13 @@ public record Database(DatabaseUrl url) implements ServerLogins {
      *
      * @param table the table as the job's SQL names it; empty if the name is not known
      */
-    public String hiddenRows(Connection connection, String table) throws SQLException {
+    public String rowSecurityHint(Connection connection, String table) throws SQLException {
         if (url.kind() == Kind.MYSQL || table.isEmpty()) {
             return "";
         }
         try {
-            String user = Sql.text(connection, "SELECT current_user WHERE row_security_active(to_regclass(?))", table);
+            String user =
+                    Sql.queryString(connection, "SELECT current_user WHERE row_security_active(to_regclass(?))", table);
             return user.isEmpty()
                     ? ""
                     : "Row level security applies to '" + user + "', so it may hide rows of " + table + ".";
@@ -236,12 +243,12 @@ public record Database(DatabaseUrl url) implements ServerLogins {
     }
 
     /** Whether the account may count the active sessions of other accounts. */
-    public boolean seesSessions(Connection connection) throws SQLException {
+    public boolean canSeeOtherSessions(Connection connection) throws SQLException {
         if (url.kind() == Kind.POSTGRESQL) {
-            return "t".equals(Sql.text(connection, "SELECT pg_has_role('pg_read_all_stats', 'usage')"));
+            return "t".equals(Sql.queryString(connection, "SELECT pg_has_role('pg_read_all_stats', 'usage')"));
         }
         try {
-            return !Sql.text(connection, "SELECT COUNT(*) FROM information_schema.innodb_trx")
+            return !Sql.queryString(connection, "SELECT COUNT(*) FROM information_schema.innodb_trx")
                     .isEmpty();
         } catch (SQLException denied) {
             return false;
@@ -252,11 +259,11 @@ public record Database(DatabaseUrl url) implements ServerLogins {
      * Whether the account may read a MySQL server's replication position, which needs a privilege if GTIDs are off.
      * Also true if the server is unreachable.
      */
-    public boolean seesPosition(InstanceKey server) {
+    public boolean canReadReplicationPosition(InstanceKey server) {
         try (Connection connection = connect(server)) {
             return isMariaDb(connection)
-                    || Sql.text(connection, "SELECT @@global.gtid_mode").startsWith("ON")
-                    || rows(connection, "SHOW REPLICA STATUS", "SHOW SLAVE STATUS") != null;
+                    || Sql.queryString(connection, "SELECT @@global.gtid_mode").startsWith("ON")
+                    || queryWithFallback(connection, "SHOW REPLICA STATUS", "SHOW SLAVE STATUS") != null;
         } catch (SQLException refused) {
             return refused.getErrorCode() != MISSING_RIGHT_IN_MYSQL;
         }
@@ -269,8 +276,8 @@ public record Database(DatabaseUrl url) implements ServerLogins {
     /**
      * Runs a {@code SHOW VARIABLES LIKE} or {@code SHOW STATUS LIKE}, and returns the value; empty if there is no row.
      */
-    public static String value(Connection connection, String show) throws SQLException {
-        return Sql.rows(connection, show).stream()
+    public static String queryVariable(Connection connection, String show) throws SQLException {
+        return Sql.queryRows(connection, show).stream()
                 .map(row -> row.getOrDefault("value", ""))
                 .findFirst()
                 .orElse("");
@@ -280,15 +287,15 @@ public record Database(DatabaseUrl url) implements ServerLogins {
      * Runs a query such as {@code SHOW REPLICA STATUS}, and after a syntax error its older form, {@code SHOW SLAVE
      * STATUS}.
      */
-    public static List<Map<String, String>> rows(Connection connection, String sql, String olderSql)
+    public static List<Map<String, String>> queryWithFallback(Connection connection, String sql, String olderSql)
             throws SQLException {
         try {
-            return Sql.rows(connection, sql);
+            return Sql.queryRows(connection, sql);
         } catch (SQLException refused) {
             if (refused.getErrorCode() != UNKNOWN_STATEMENT_IN_MYSQL) {
                 throw refused;
             }
-            return Sql.rows(connection, olderSql);
+            return Sql.queryRows(connection, olderSql);
         }
     }
 }

@@ -44,9 +44,9 @@ public final class DatabaseFlags {
                     + " Write host, user and password under [client] into a file that only you can read, and pass"
                     + " that file with --defaults-file");
         }
-        Login login = Login.ofThisProcess();
+        LoginResolver login = LoginResolver.ofThisProcess();
         return (defaultsFile == null ? login : login.withDefaultsFile(defaultsFile))
-                .find(database == null ? "" : database);
+                .resolveAddress(database == null ? "" : database);
     }
 
     /**
@@ -72,9 +72,9 @@ public final class DatabaseFlags {
     private static Database logIn(DatabaseUrl url) throws IOException {
         Database unchecked = new Database(url);
         try {
-            return unchecked.loggedIn();
+            return unchecked.verifyLogin();
         } catch (SQLException refused) {
-            throw unchecked.explain(refused);
+            throw unchecked.explainError(refused);
         }
     }
 }

@@ -1,7 +1,7 @@
 package dev.freno.cli.login;
 
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.config.Tls;
+import dev.freno.server.config.TlsSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -12,16 +12,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The address of a database and the login to it, for example {@code postgresql://job@db1/shop}. {@link Login} adds the
+ * The address of a database and the login to it, for example {@code postgresql://job@db1/shop}. {@link LoginResolver} adds the
  * settings that the user left out. Immutable.
  *
  * @param settings freno's own settings ({@link DriverOptions#OWN}), and options of the JDBC driver under the driver's
  *     names
- * @param route whether to connect by TCP, or to the Unix socket in the setting {@code socket}
+ * @param transport whether to connect by TCP, or to the Unix socket in the setting {@code socket}
  * @param replicaLogins the settings that differ on replicas, by {@code host:port} or {@link #ALL_REPLICAS}
  */
 public record DatabaseUrl(
-        Kind kind, Map<String, String> settings, Route route, Map<String, Map<String, String>> replicaLogins) {
+        Kind kind, Map<String, String> settings, Transport transport, Map<String, Map<String, String>> replicaLogins) {
     static final String ALL_REPLICAS = "*";
 
     /** The setting that marks an address as used only for monitoring, added by {@link #forMonitoring}. */
@@ -51,17 +51,17 @@ public record DatabaseUrl(
         }
 
         /** Returns the store type in the URL of a check: "mysql" or "postgresql". */
-        public String store() {
+        public String storeType() {
             return store;
         }
 
         /** Returns the database product's default TCP port. */
-        public int port() {
+        public int defaultPort() {
             return port;
         }
 
         /** Names the variable and the file in which freno looks for a password, such as "PGPASSWORD or ~/.pgpass". */
-        public String passwordPlaces() {
+        public String passwordSources() {
             return passwordPlaces;
         }
     }
@@ -69,7 +69,7 @@ public record DatabaseUrl(
     /**
      * Whether to connect by TCP or by Unix socket. The first login settles on either {@link #TCP} or {@link #SOCKET}.
      */
-    public enum Route {
+    public enum Transport {
         TCP,
         SOCKET,
         /**
@@ -100,17 +100,17 @@ public record DatabaseUrl(
      * Returns the address that {@code psql NAME} or {@code mysql NAME} would use, without a fallback from socket to
      * TCP.
      */
-    static DatabaseUrl named(Kind kind, String database) {
-        return new DatabaseUrl(kind, Map.of(), Route.SOCKET, Map.of()).or("dbname", database);
+    static DatabaseUrl forDatabaseName(Kind kind, String database) {
+        return new DatabaseUrl(kind, Map.of(), Transport.SOCKET, Map.of()).withDefault("dbname", database);
     }
 
     /** Returns a copy of this address with a default for a setting. A value that the address already has is kept. */
-    DatabaseUrl or(String setting, String value) {
-        return value.isEmpty() || !setting(setting).isEmpty() ? this : with(setting, value);
+    DatabaseUrl withDefault(String setting, String value) {
+        return value.isEmpty() || !setting(setting).isEmpty() ? this : withSetting(setting, value);
     }
 
     /** Returns a copy of this address in which one setting, such as {@code host}, has the given value. */
-    public DatabaseUrl with(String setting, String value) {
+    public DatabaseUrl withSetting(String setting, String value) {
         Map<String, String> changed = new HashMap<>(settings);
         changed.put(setting, value);
         return withSettings(changed);
@@ -121,7 +121,7 @@ public record DatabaseUrl(
      * because a monitoring account often has no privilege on it.
      */
     DatabaseUrl forMonitoring() {
-        return with(MONITORING, "true");
+        return withSetting(MONITORING, "true");
     }
 
     boolean isForMonitoring() {
@@ -134,10 +134,10 @@ public record DatabaseUrl(
     }
 
     DatabaseUrl withSettings(Map<String, String> replacement) {
-        return new DatabaseUrl(kind, replacement, route, replicaLogins);
+        return new DatabaseUrl(kind, replacement, transport, replicaLogins);
     }
 
-    DatabaseUrl withRoute(Route replacement) {
+    DatabaseUrl withTransport(Transport replacement) {
         return new DatabaseUrl(kind, settings, replacement, replicaLogins);
     }
 
@@ -147,7 +147,7 @@ public record DatabaseUrl(
         }
         Map<String, Map<String, String>> changed = new HashMap<>(replicaLogins);
         changed.put(replica, Map.copyOf(login));
-        return new DatabaseUrl(kind, settings, route, changed);
+        return new DatabaseUrl(kind, settings, transport, changed);
     }
 
     /** Returns a setting of this database address; empty if the setting is missing. */
@@ -176,7 +176,7 @@ public record DatabaseUrl(
                 throw new IllegalArgumentException("freno cannot connect to the abstract socket " + hosts[i]
                         + ": use a socket in a directory, or TCP");
             }
-            String port = listed("port", isOnePort ? 0 : i);
+            String port = settingElement("port", isOnePort ? 0 : i);
             if (!port.matches("\\d{0,5}")) {
                 throw new IllegalArgumentException("the port of the database is not a number");
             }
@@ -188,7 +188,7 @@ public record DatabaseUrl(
     }
 
     /** Returns one element of a comma-separated setting, such as the second host; empty if the list is shorter. */
-    private String listed(String setting, int index) {
+    private String settingElement(String setting, int index) {
         String[] elements = setting(setting).split(",", -1);
         return index < elements.length ? elements[index].strip() : "";
     }
@@ -197,17 +197,17 @@ public record DatabaseUrl(
      * Splits an address with several hosts into one address per server, each with its socket and {@code .pgpass}
      * password.
      */
-    List<DatabaseUrl> perServer() {
+    List<DatabaseUrl> splitByServer() {
         List<InstanceKey> servers = servers();
         List<DatabaseUrl> addresses = new ArrayList<>();
         for (int i = 0; i < servers.size(); i++) {
             InstanceKey server = servers.get(i);
-            DatabaseUrl address = at(server).with("hostaddr", listed("hostaddr", i));
-            String host = listed("host", i);
+            DatabaseUrl address = withHostAndPort(server).withSetting("hostaddr", settingElement("hostaddr", i));
+            String host = settingElement("host", i);
             if (kind == Kind.POSTGRESQL && host.startsWith("/")) {
-                address = address.with(
+                address = address.withSetting(
                                 "socket", postgresSocket(host, server.port()).toString())
-                        .withRoute(Route.SOCKET);
+                        .withTransport(Transport.SOCKET);
             }
             addresses.add(address.withPasswordFromFile());
         }
@@ -218,8 +218,8 @@ public record DatabaseUrl(
         return Path.of(directory, ".s.PGSQL." + port);
     }
 
-    private DatabaseUrl at(InstanceKey server) {
-        return with("host", server.host()).with("port", Integer.toString(server.port()));
+    private DatabaseUrl withHostAndPort(InstanceKey server) {
+        return withSetting("host", server.host()).withSetting("port", Integer.toString(server.port()));
     }
 
     /**
@@ -228,32 +228,32 @@ public record DatabaseUrl(
      */
     private DatabaseUrl withPasswordFromFile() {
         String file = setting("passfile");
-        String password = file.isEmpty() ? "" : PasswordFile.find(Path.of(file), this);
-        return password.isEmpty() ? this : with("password", password);
+        String password = file.isEmpty() ? "" : PasswordFile.findPassword(Path.of(file), this);
+        return password.isEmpty() ? this : withSetting("password", password);
     }
 
     /** Returns the address and login for one server. A replica gets the account for replicas, and is reached by TCP. */
     DatabaseUrl forServer(InstanceKey server) {
         if (server.equals(server())) {
-            return perServer().getFirst();
+            return splitByServer().getFirst();
         }
         Map<String, String> login = new HashMap<>(replicaLogins.getOrDefault(ALL_REPLICAS, Map.of()));
         login.putAll(replicaLogins.getOrDefault(server.toString(), Map.of()));
         // freno only monitors replicas. So select no database there and skip the job's init-command, for which the
         // replica's account may lack the privileges.
-        DatabaseUrl replica = at(server)
+        DatabaseUrl replica = withHostAndPort(server)
                 .forMonitoring()
-                .with(kind == Kind.MYSQL ? "initSql" : "hostaddr", "")
-                .withRoute(Route.TCP);
+                .withSetting(kind == Kind.MYSQL ? "initSql" : "hostaddr", "")
+                .withTransport(Transport.TCP);
         for (Map.Entry<String, String> setting : login.entrySet()) {
-            replica = replica.with(setting.getKey(), setting.getValue());
+            replica = replica.withSetting(setting.getKey(), setting.getValue());
         }
         return login.containsKey("password") ? replica : replica.withPasswordFromFile();
     }
 
     /** The Unix socket to try first; null for TCP. */
     @Nullable Path socket() {
-        return route == Route.SOCKET || route == Route.SOCKET_THEN_TCP
+        return transport == Transport.SOCKET || transport == Transport.SOCKET_THEN_TCP
                 ? setting("socket").isEmpty() ? null : Path.of(setting("socket"))
                 : null;
     }
@@ -262,30 +262,30 @@ public record DatabaseUrl(
      * Returns the TLS mode for a session with one server. If {@link #isTlsOptional} is true, a server without TLS is
      * accepted too.
      */
-    Tls.Mode tlsMode() {
-        Tls.Mode mode =
+    TlsSettings.Mode tlsMode() {
+        TlsSettings.Mode mode =
                 switch (tlsSetting()) {
-                    case "disable" -> Tls.Mode.DISABLED;
-                    case "allow", "prefer", "require", "trust" -> Tls.Mode.REQUIRED;
-                    case "verify-ca" -> Tls.Mode.VERIFY_CA;
-                    case "verify-full" -> Tls.Mode.VERIFY_FULL;
+                    case "disable" -> TlsSettings.Mode.DISABLED;
+                    case "allow", "prefer", "require", "trust" -> TlsSettings.Mode.REQUIRED;
+                    case "verify-ca" -> TlsSettings.Mode.VERIFY_CA;
+                    case "verify-full" -> TlsSettings.Mode.VERIFY_FULL;
                     default ->
                         throw new IllegalArgumentException("'" + tlsSetting() + "' is no TLS mode. Use "
                                 + (kind == Kind.MYSQL
                                         ? "DISABLED, PREFERRED, REQUIRED, VERIFY_CA or VERIFY_IDENTITY"
                                         : "disable, allow, prefer, require, verify-ca or verify-full"));
                 };
-        if (socket() == null || mode == Tls.Mode.DISABLED) {
+        if (socket() == null || mode == TlsSettings.Mode.DISABLED) {
             return mode;
         }
         // Verify no certificate on a Unix socket, which file permissions protect. PostgreSQL has no TLS on a socket,
         // but a MySQL account with REQUIRE SSL may need it there.
-        return kind == Kind.POSTGRESQL ? Tls.Mode.DISABLED : Tls.Mode.REQUIRED;
+        return kind == Kind.POSTGRESQL ? TlsSettings.Mode.DISABLED : TlsSettings.Mode.REQUIRED;
     }
 
     /** Whether freno falls back to an unencrypted session if the server does not offer TLS. */
     boolean isTlsOptional() {
-        return tlsMode() == Tls.Mode.REQUIRED
+        return tlsMode() == TlsSettings.Mode.REQUIRED
                 && (socket() != null || tlsSetting().matches("allow|prefer"));
     }
 
@@ -296,7 +296,7 @@ public record DatabaseUrl(
     private String tlsSetting() {
         String mode = setting(kind == Kind.MYSQL ? "sslMode" : "sslmode");
         if (mode.isEmpty()) {
-            return kind == Kind.MYSQL && TlsFiles.hasAuthority(settings) ? "verify-ca" : Database.PREFER;
+            return kind == Kind.MYSQL && TlsFiles.hasCaCertificate(settings) ? "verify-ca" : Database.PREFER;
         }
         return mode.toLowerCase(Locale.ROOT).replace('_', '-');
     }
@@ -316,7 +316,7 @@ public record DatabaseUrl(
     }
 
     /** The options for the JDBC driver, such as {@code sslmode}. */
-    public Map<String, String> options() {
+    public Map<String, String> driverOptions() {
         Map<String, String> options = new TreeMap<>(settings);
         options.keySet().removeAll(DriverOptions.OWN);
         return options;

@@ -16,10 +16,10 @@ import java.util.stream.Stream;
  */
 final class DriverOptions {
     private static final Set<String> OWN_FOR_POSTGRESQL =
-            words("host hostaddr port dbname user password passfile service");
+            splitWords("host hostaddr port dbname user password passfile service");
 
     private static final Set<String> OWN_FOR_MYSQL =
-            words("host port socket protocol dbname user password sslcapath mysqlcert mysqlkey mysqlkeypassword");
+            splitWords("host port socket protocol dbname user password sslcapath mysqlcert mysqlkey mysqlkeypassword");
 
     /**
      * The connection settings that freno evaluates itself, such as host and port, instead of passing them to the
@@ -33,14 +33,14 @@ final class DriverOptions {
      * Connection options that freno ignores, because they do not affect a job: those for pools, for idle connections,
      * or for the types of a programming language.
      */
-    private static final Set<String> WITHOUT_EFFECT = words("""
+    private static final Set<String> WITHOUT_EFFECT = splitWords("""
             adapter autoreconnect characterencoding charset clientencoding connectionlimit connmaxage encoding
             fallbackapplicationname keepalives keepalivescount keepalivesidle keepalivesinterval loadbalancehosts
             maxconnections minconnections pgbouncer pool poolsize pooltimeout preparedstatements reconnect serverversion
             servertimezone sslcompression sslsni statementcachesize tcpusertimeout useunicode zerodatetimebehavior""");
 
     /** JDBC driver options that freno rejects, because they would lead to another server or freno sets them itself. */
-    private static final Set<String> REFUSED = words("""
+    private static final Set<String> REFUSED = splitWords("""
             connectexecutor gssencmode pghost pgport pgdbname pipe replication socketfactory
             socketfactoryarg sslfactory sslfactoryarg targetservertype tlssockettype""");
 
@@ -102,7 +102,7 @@ final class DriverOptions {
 
     private DriverOptions() {}
 
-    private static Set<String> words(String text) {
+    private static Set<String> splitWords(String text) {
         return Set.of(text.split("\\s+"));
     }
 
@@ -113,14 +113,16 @@ final class DriverOptions {
      * @param source where the option comes from, for the error message
      * @throws IllegalArgumentException if freno does not support the option
      */
-    static void put(Map<String, String> settings, DatabaseUrl.Kind kind, String option, String value, String source) {
+    static void addOption(
+            Map<String, String> settings, DatabaseUrl.Kind kind, String option, String value, String source) {
         boolean isMySql = kind == DatabaseUrl.Kind.MYSQL;
         String written = option.toLowerCase(Locale.ROOT).replaceAll("[-_]", "");
         String word = (isMySql ? MYSQL_NAMES : POSTGRESQL_NAMES).getOrDefault(written, written);
         if (WITHOUT_EFFECT.contains(word) || FULFILLED.contains(word + "=" + value)) {
             return;
         }
-        String name = (isMySql ? OWN_FOR_MYSQL : OWN_FOR_POSTGRESQL).contains(word) ? word : driverOption(kind, word);
+        String name =
+                (isMySql ? OWN_FOR_MYSQL : OWN_FOR_POSTGRESQL).contains(word) ? word : findDriverOptionName(kind, word);
         if (name.isEmpty() || REFUSED.contains(word)) {
             throw new IllegalArgumentException(
                     "freno cannot do what " + source + " asks for. If the job does not need it, leave it out");
@@ -141,7 +143,7 @@ final class DriverOptions {
     /**
      * Returns an option's name as the JDBC driver spells it, such as {@code sslMode}; empty if there is no such option.
      */
-    private static String driverOption(DatabaseUrl.Kind kind, String word) {
+    private static String findDriverOptionName(DatabaseUrl.Kind kind, String word) {
         String url = "jdbc:" + kind.driver + "://localhost/";
         try {
             return Stream.of(DriverManager.getDriver(url).getPropertyInfo(url, new Properties()))

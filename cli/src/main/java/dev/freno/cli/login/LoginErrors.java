@@ -30,24 +30,24 @@ final class LoginErrors {
     private LoginErrors() {}
 
     /** Whether any of the failed login attempts, by Unix socket or by TCP, could succeed with a password. */
-    static boolean wantsPassword(SQLException failure) {
-        return attempts(failure).anyMatch(LoginErrors::isAboutPassword);
+    static boolean needsPassword(SQLException failure) {
+        return failedAttempts(failure).anyMatch(LoginErrors::isPasswordError);
     }
 
-    private static boolean isAboutPassword(SQLException failure) {
+    private static boolean isPasswordError(SQLException failure) {
         String message = String.valueOf(failure.getMessage());
         if (NO_PASSWORD.equals(failure.getSQLState())) {
             return message.contains("password");
         }
-        return Database.isLogin(failure)
+        return Database.isLoginRefused(failure)
                 && !REFUSED_WITHOUT_PASSWORD.matcher(message).find();
     }
 
-    private static boolean isPeerRefusal(SQLException failure) {
+    private static boolean isPeerAuthenticationError(SQLException failure) {
         return String.valueOf(failure.getMessage()).contains("Peer authentication");
     }
 
-    private static Stream<SQLException> attempts(SQLException failure) {
+    private static Stream<SQLException> failedAttempts(SQLException failure) {
         return Stream.concat(
                 Stream.of(failure),
                 Stream.of(failure.getSuppressed())
@@ -57,32 +57,33 @@ final class LoginErrors {
 
     static String explain(DatabaseUrl url, SQLException failure, List<String> statements) {
         List<String> lines = new ArrayList<>();
-        attempts(failure)
+        failedAttempts(failure)
                 .map(attempt ->
                         url.server().host() + ": " + SqlFailure.of(attempt).message())
                 .distinct()
                 .forEach(lines::add);
-        if (isPeerRefusal(failure)) {
+        if (isPeerAuthenticationError(failure)) {
             lines.add("On the socket, the server accepts only the system user of that name. Run freno with sudo -u "
                     + url.user() + ", or connect by TCP with the host localhost");
         }
-        if (UNKNOWN_ROLE.matcher(String.valueOf(failure.getMessage())).find() && Database.isLogin(failure)) {
+        if (UNKNOWN_ROLE.matcher(String.valueOf(failure.getMessage())).find() && Database.isLoginRefused(failure)) {
             lines.add("Run freno as a system user that has a role, as with sudo -u postgres, or name a role in the"
                     + " address");
         }
-        if (wantsPassword(failure)) {
-            lines.add("The password comes from " + url.kind().passwordPlaces());
+        if (needsPassword(failure)) {
+            lines.add("The password comes from " + url.kind().passwordSources());
             if (url.kind() == Kind.MYSQL) {
-                lines.addAll(ignoredFiles(Login.ofThisProcess().home()));
+                lines.addAll(describeIgnoredFiles(LoginResolver.ofThisProcess().home()));
             }
         }
         if (url.kind() == Kind.MYSQL
                 && url.isTlsOptional()
-                && SqlConnection.cause(failure, SSLException.class) != null) {
+                && SqlConnection.findCause(failure, SSLException.class) != null) {
             lines.add("The server offers TLS, but the handshake failed. If the server has nothing newer than TLS 1.1,"
                     + " ssl-mode=DISABLED in the address or in ~/.my.cnf connects without encryption");
         }
-        List<String> grants = Grants.isMissingRight(failure) ? grants(url, failure, statements) : List.of();
+        List<String> grants =
+                GrantStatements.isPermissionError(failure) ? suggestGrants(url, failure, statements) : List.of();
         if (!grants.isEmpty()) {
             lines.add("An administrator can allow it:");
             grants.forEach(grant -> lines.add("  " + grant + ";"));
@@ -90,7 +91,7 @@ final class LoginErrors {
         return String.join("\n", lines);
     }
 
-    private static List<String> ignoredFiles(Path home) {
+    private static List<String> describeIgnoredFiles(Path home) {
         List<String> notes = new ArrayList<>();
         if (OptionFiles.isWorldWritable(home.resolve(".my.cnf"))) {
             notes.add("Like mysql, freno ignores ~/.my.cnf because everybody can write to it: chmod 600 ~/.my.cnf");
@@ -105,10 +106,11 @@ final class LoginErrors {
      * Returns the {@code GRANT} statements that fix a permission error. That needs a session, so if the account may not
      * open the job's database, freno connects to {@code postgres}, or on MySQL to no database.
      */
-    private static List<String> grants(DatabaseUrl url, SQLException failure, List<String> statements) {
+    private static List<String> suggestGrants(DatabaseUrl url, SQLException failure, List<String> statements) {
         for (String database : List.of(url.database(), url.kind() == Kind.MYSQL ? "" : "postgres")) {
-            try (Connection connection = new Database(ServerSearch.find(url.with("dbname", database))).connect()) {
-                return new Grants(connection, url, statements).forFailure(failure);
+            try (Connection connection =
+                    new Database(ServerSearch.find(url.withSetting("dbname", database))).connect()) {
+                return new GrantStatements(connection, url, statements).forFailure(failure);
             } catch (SQLException refused) {
                 // If no login succeeds, the user sees only the server's error message, without a suggested GRANT.
             }

@@ -1,7 +1,7 @@
 package dev.freno.cli.login;
 
 import dev.freno.cli.login.DatabaseUrl.Kind;
-import dev.freno.cli.login.DatabaseUrl.Route;
+import dev.freno.cli.login.DatabaseUrl.Transport;
 import dev.freno.cli.login.OptionFiles.Option;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,33 +43,33 @@ final class MySqlDefaults {
     private static final Map<String, String> VARIABLES =
             Map.of("MYSQL_HOST", "host", "MYSQL_TCP_PORT", "port", "MYSQL_PWD", "password");
 
-    private final Login login;
+    private final LoginResolver login;
 
-    MySqlDefaults(Login login) {
+    MySqlDefaults(LoginResolver login) {
         this.login = login;
     }
 
     /**
      * Fills in the settings that a MySQL address lacks: first from the option files, then from environment variables.
      */
-    DatabaseUrl complete(DatabaseUrl address) {
-        List<Option> options = OptionFiles.read(files());
+    DatabaseUrl applyTo(DatabaseUrl address) {
+        List<Option> options = OptionFiles.read(optionFiles());
         Map<String, String> settings = new HashMap<>(address.settings());
         addOptions(settings, options, this::isClientGroup);
-        VARIABLES.forEach((variable, option) -> login.addVariable(settings, Kind.MYSQL, variable, option));
+        VARIABLES.forEach((variable, option) -> login.addOptionFromVariable(settings, Kind.MYSQL, variable, option));
         Map<String, String> ofReplicas = new HashMap<>();
         addOptions(ofReplicas, options, REPLICA_GROUP::equals);
         ofReplicas.keySet().removeAll(Set.of("host", "port", "socket", "protocol", "dbname"));
         DatabaseUrl complete = address.withSettings(settings)
-                .or("user", login.systemUser())
+                .withDefault("user", login.systemUser())
                 .withReplicaLogin(DatabaseUrl.ALL_REPLICAS, ofReplicas);
         if (complete.database().isEmpty()) {
             throw new IllegalArgumentException("the address names no database, such as shop in mysql://job@db1/shop");
         }
-        return withRoute(complete, address);
+        return chooseTransport(complete, address);
     }
 
-    private List<Path> files() {
+    private List<Path> optionFiles() {
         Path defaultsFile = login.defaultsFile();
         if (defaultsFile != null) {
             if (!TextFiles.isReadable(defaultsFile)) {
@@ -83,7 +83,7 @@ final class MySqlDefaults {
         }
         List<Path> files = new ArrayList<>(login.system().optionFiles());
         Stream.of("MARIADB_HOME", "MYSQL_HOME")
-                .map(login::variable)
+                .map(login::environmentVariable)
                 .filter(directory -> !directory.isEmpty())
                 .findFirst()
                 .ifPresent(directory -> files.add(Path.of(directory, "my.cnf")));
@@ -92,7 +92,7 @@ final class MySqlDefaults {
     }
 
     private boolean isClientGroup(String group) {
-        String suffix = login.variable("MYSQL_GROUP_SUFFIX").toLowerCase(Locale.ROOT);
+        String suffix = login.environmentVariable("MYSQL_GROUP_SUFFIX").toLowerCase(Locale.ROOT);
         return CLIENT_GROUPS.stream().anyMatch(name -> group.equals(name) || group.equals(name + suffix));
     }
 
@@ -104,7 +104,7 @@ final class MySqlDefaults {
         Map<String, Option> last = new HashMap<>();
         options.stream().filter(option -> groups.test(option.group())).forEach(option -> {
             boolean isNegated = option.name().matches("(skip|disable)-.*");
-            String name = fullName(option.name().replaceFirst("^(skip|disable|enable)-", ""));
+            String name = expandOptionName(option.name().replaceFirst("^(skip|disable|enable)-", ""));
             if (isNegated && !name.equals("ssl") && !name.equals(VERIFY)) {
                 last.remove(name);
             } else if (!name.isEmpty()) {
@@ -115,7 +115,7 @@ final class MySqlDefaults {
         last.forEach((name, option) -> {
             if (!name.equals("ssl") && !name.equals(VERIFY) && !option.value().isEmpty()) {
                 String value = name.startsWith("ssl-") ? login.expandHome(option.value()) : option.value();
-                DriverOptions.put(settings, Kind.MYSQL, name, value, name + " in " + option.file());
+                DriverOptions.addOption(settings, Kind.MYSQL, name, value, name + " in " + option.file());
             }
         });
         if (!tlsMode.isEmpty()) {
@@ -127,7 +127,7 @@ final class MySqlDefaults {
      * Expands an abbreviated option, such as {@code pass} for {@code password}, as MariaDB's client does. Returns empty
      * for an option that does not concern the login.
      */
-    private static String fullName(String name) {
+    private static String expandOptionName(String name) {
         if (LOGIN_OPTIONS.contains(name)) {
             return name;
         }
@@ -163,30 +163,31 @@ final class MySqlDefaults {
     /**
      * Chooses between Unix socket and TCP. As in {@code mysql}, the host {@code localhost} or no host means the socket.
      */
-    private DatabaseUrl withRoute(DatabaseUrl complete, DatabaseUrl address) {
+    private DatabaseUrl chooseTransport(DatabaseUrl complete, DatabaseUrl address) {
         String protocol = complete.setting("protocol").toLowerCase(Locale.ROOT);
         if (!protocol.matches("|tcp|socket")) {
             throw new IllegalArgumentException("freno has no protocol '" + protocol + "': use tcp or socket");
         }
         if (!address.setting("socket").isEmpty()) {
-            return complete.with("host", "localhost"); // a socket in the URL overrides an option file's host
+            return complete.withSetting("host", "localhost"); // a socket in the URL overrides an option file's host
         }
         if (!complete.setting("host").matches("(?i)|localhost") || protocol.equals("tcp")) {
-            return complete.with("socket", "").withRoute(Route.TCP);
+            return complete.withSetting("socket", "").withTransport(Transport.TCP);
         }
-        DatabaseUrl local = complete.with("socket", socket(complete.setting("socket")));
-        if (protocol.equals("socket") || address.route() == Route.SOCKET) {
-            return local.withRoute(Route.SOCKET);
+        DatabaseUrl local = complete.withSetting("socket", findSocket(complete.setting("socket")));
+        if (protocol.equals("socket") || address.transport() == Transport.SOCKET) {
+            return local.withTransport(Transport.SOCKET);
         }
-        return local.withRoute(address.setting("port").isEmpty() ? Route.SOCKET_THEN_TCP : Route.TCP_THEN_SOCKET);
+        return local.withTransport(
+                address.setting("port").isEmpty() ? Transport.SOCKET_THEN_TCP : Transport.TCP_THEN_SOCKET);
     }
 
     /**
      * Returns the first MySQL socket that exists. The default paths are tried only if no file or variable names a
      * socket.
      */
-    private String socket(String ofOptionFiles) {
-        List<Path> named = Stream.of(ofOptionFiles, login.variable("MYSQL_UNIX_PORT"))
+    private String findSocket(String ofOptionFiles) {
+        List<Path> named = Stream.of(ofOptionFiles, login.environmentVariable("MYSQL_UNIX_PORT"))
                 .filter(path -> !path.isEmpty())
                 .map(Path::of)
                 .toList();

@@ -1,7 +1,7 @@
 package dev.freno.cli.login;
 
 import dev.freno.client.change.sql.Sql;
-import dev.freno.server.config.Tls;
+import dev.freno.server.config.TlsSettings;
 import dev.freno.server.net.DriverSockets;
 import dev.freno.server.net.MySqlGreeting;
 import java.io.IOException;
@@ -62,11 +62,11 @@ final class MySqlSessions {
         options.setProperty("allowPublicKeyRetrieval", "true");
         options.setProperty("connectionAttributes", "program_name:" + url.programName());
         options.setProperty("jdbcCompliantTruncation", "false"); // true would add STRICT_TRANS_TABLES to sql_mode
-        options.putAll(url.options());
-        options.setProperty("socketFactory", Sockets.class.getName());
+        options.putAll(url.driverOptions());
+        options.setProperty("socketFactory", DriverSocketFactory.class.getName());
         options.setProperty("tlsSocketType", TLS_PLUGIN);
-        options.setProperty("sslMode", driverMode(url.tlsMode()));
-        RoutedSocket.addTarget(options, url);
+        options.setProperty("sslMode", driverSslMode(url.tlsMode()));
+        RedirectedSocket.addTargetToOptions(options, url);
         TlsFiles.of(url).addTo(options);
         String jdbcUrl = "jdbc:mariadb://" + url.server() + "/" + (url.isForMonitoring() ? "" : url.database());
         Connection connection;
@@ -75,7 +75,7 @@ final class MySqlSessions {
                     ? openWithTlsIfOffered(url, jdbcUrl, options)
                     : DriverManager.getConnection(jdbcUrl, options);
         } catch (SQLException refused) {
-            throw reworded(refused, url);
+            throw clarifyError(refused, url);
         }
         try {
             Sql.execute(connection, PREPARE_SESSION);
@@ -90,7 +90,7 @@ final class MySqlSessions {
      * Turns an error about an unavailable authentication plugin into "Access denied". To hide which accounts exist,
      * MySQL asks an unknown account for a random plugin, which the driver or the server may lack.
      */
-    private static SQLException reworded(SQLException refused, DatabaseUrl url) {
+    private static SQLException clarifyError(SQLException refused, DatabaseUrl url) {
         Matcher method = UNAVAILABLE_METHOD.matcher(String.valueOf(refused.getMessage()));
         if (!method.find()) {
             return refused;
@@ -105,7 +105,7 @@ final class MySqlSessions {
                 refused);
     }
 
-    private static String driverMode(Tls.Mode mode) {
+    private static String driverSslMode(TlsSettings.Mode mode) {
         return switch (mode) {
             case DISABLED -> "disable";
             case REQUIRED -> "trust";
@@ -121,13 +121,13 @@ final class MySqlSessions {
     private static Connection openWithTlsIfOffered(DatabaseUrl url, String jdbcUrl, Properties options)
             throws SQLException {
         int timeoutMillis = Configuration.parse(jdbcUrl, options).connectTimeout();
-        GreetedSocket socket = new GreetedSocket(options);
+        GreetingReplaySocket socket = new GreetingReplaySocket(options);
         try {
             socket.connect(
                     new InetSocketAddress(url.server().host(), url.server().port()), timeoutMillis);
             socket.setSoTimeout(timeoutMillis);
             if (!socket.readGreeting().offersTls()) {
-                options.setProperty("sslMode", driverMode(Tls.Mode.DISABLED));
+                options.setProperty("sslMode", driverSslMode(TlsSettings.Mode.DISABLED));
             }
         } catch (IOException unreachable) {
             String reason =
@@ -149,10 +149,10 @@ final class MySqlSessions {
     /**
      * A socket from which freno reads MySQL's handshake packet first. The JDBC driver then reads the same packet again.
      */
-    private static final class GreetedSocket extends RoutedSocket {
+    private static final class GreetingReplaySocket extends RedirectedSocket {
         private @Nullable MySqlGreeting greeting;
 
-        GreetedSocket(Properties options) {
+        GreetingReplaySocket(Properties options) {
             super(options);
         }
 
@@ -163,7 +163,7 @@ final class MySqlSessions {
 
         @Override
         public InputStream getInputStream() throws IOException {
-            return greeting == null ? super.getInputStream() : greeting.followedBy(super.getInputStream());
+            return greeting == null ? super.getInputStream() : greeting.prependTo(super.getInputStream());
         }
     }
 
@@ -171,7 +171,7 @@ final class MySqlSessions {
      * The {@code socketFactory} for MariaDB's driver. The driver also calls it from other threads, to cancel a
      * statement.
      */
-    public static final class Sockets extends ConfigurableSocketFactory {
+    public static final class DriverSocketFactory extends ConfigurableSocketFactory {
         private Properties options = new Properties();
 
         @Override
@@ -181,7 +181,7 @@ final class MySqlSessions {
 
         @Override
         public Socket createSocket() {
-            return DriverSockets.NEXT.isBound() ? DriverSockets.NEXT.get() : new RoutedSocket(options);
+            return DriverSockets.NEXT.isBound() ? DriverSockets.NEXT.get() : new RedirectedSocket(options);
         }
 
         @Override
@@ -219,7 +219,7 @@ final class MySqlSessions {
                 throws SQLException {
             try {
                 return new TrustManager[] {
-                    TlsFiles.of(configuration.nonMappedOptions()).trust()
+                    TlsFiles.of(configuration.nonMappedOptions()).trustManager()
                 };
             } catch (IOException unusable) {
                 throw new SQLException(unusable.getMessage(), unusable);
@@ -231,7 +231,7 @@ final class MySqlSessions {
                 throws SQLException {
             try {
                 KeyManager clientKey =
-                        TlsFiles.of(configuration.nonMappedOptions()).clientKey();
+                        TlsFiles.of(configuration.nonMappedOptions()).clientKeyManager();
                 return clientKey == null ? null : new KeyManager[] {clientKey};
             } catch (IOException unusable) {
                 throw new SQLException(unusable.getMessage(), unusable);

@@ -74,13 +74,14 @@ final class OptionFiles {
         }
         openFiles.add(file.normalize());
         String group = "";
-        for (String line : TextFiles.lines(file)) {
+        for (String line : TextFiles.readLines(file)) {
             Matcher beforeComment = WITHOUT_COMMENT.matcher(line);
             String text = beforeComment.lookingAt() ? beforeComment.group().strip() : "";
             Matcher include = INCLUDE.matcher(text);
             if (include.matches()) {
                 Path included = Path.of(include.group("path"));
-                (include.group("directory") == null ? List.of(included) : filesIn(included)).forEach(this::readFile);
+                (include.group("directory") == null ? List.of(included) : listOptionFiles(included))
+                        .forEach(this::readFile);
             } else if (text.startsWith("[")) {
                 group = text.replaceAll("^\\[\\s*|\\s*].*$", "").toLowerCase(Locale.ROOT);
             } else if (!text.isEmpty() && !text.startsWith(";")) {
@@ -93,7 +94,7 @@ final class OptionFiles {
         openFiles.removeLast();
     }
 
-    private static List<Path> filesIn(Path directory) {
+    private static List<Path> listOptionFiles(Path directory) {
         try (Stream<Path> files = Files.list(directory)) {
             return files.filter(file -> file.toString().endsWith(".cnf"))
                     .sorted()

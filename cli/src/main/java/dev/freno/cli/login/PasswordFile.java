@@ -20,7 +20,7 @@ final class PasswordFile {
      * Returns the password of the first {@code .pgpass} line that matches a server's address; empty if no line matches.
      * A Unix socket matches the host {@code localhost}, and the name of the socket's directory.
      */
-    static String find(Path file, DatabaseUrl url) {
+    static String findPassword(Path file, DatabaseUrl url) {
         Path socket = url.socket();
         List<List<String>> wanted = List.of(
                 socket == null
@@ -29,7 +29,7 @@ final class PasswordFile {
                 List.of(Integer.toString(url.server().port())),
                 List.of(url.database()),
                 List.of(url.user()));
-        for (String line : TextFiles.lines(file)) {
+        for (String line : TextFiles.readLines(file)) {
             Matcher fields = LINE.matcher(line);
             boolean matches = fields.matches() && !line.startsWith("#");
             for (int i = 0; matches && i < wanted.size(); i++) {

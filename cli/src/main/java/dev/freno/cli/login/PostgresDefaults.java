@@ -1,7 +1,7 @@
 package dev.freno.cli.login;
 
 import dev.freno.cli.login.DatabaseUrl.Kind;
-import dev.freno.cli.login.DatabaseUrl.Route;
+import dev.freno.cli.login.DatabaseUrl.Transport;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -26,9 +26,9 @@ final class PostgresDefaults {
     private static final List<Map.Entry<String, String>> SESSION_VARIABLES =
             List.of(Map.entry("PGTZ", "TimeZone"), Map.entry("PGDATESTYLE", "DateStyle"), Map.entry("PGGEQO", "geqo"));
 
-    private final Login login;
+    private final LoginResolver login;
 
-    PostgresDefaults(Login login) {
+    PostgresDefaults(LoginResolver login) {
         this.login = login;
     }
 
@@ -36,29 +36,30 @@ final class PostgresDefaults {
      * Fills in the settings that a PostgreSQL address lacks: first from {@code pg_service.conf}, then from environment
      * variables.
      */
-    DatabaseUrl complete(DatabaseUrl address) {
+    DatabaseUrl applyTo(DatabaseUrl address) {
         Map<String, String> settings = new HashMap<>(address.settings());
-        addService(settings, settings.getOrDefault("service", login.variable("PGSERVICE")));
+        addServiceFileSettings(settings, settings.getOrDefault("service", login.environmentVariable("PGSERVICE")));
         for (String option : OPTIONS_WITH_VARIABLE) {
-            login.addVariable(settings, Kind.POSTGRESQL, "PG" + option.toUpperCase(Locale.ROOT), option);
+            login.addOptionFromVariable(settings, Kind.POSTGRESQL, "PG" + option.toUpperCase(Locale.ROOT), option);
         }
         addSessionVariables(settings);
-        DatabaseUrl url = address.withSettings(settings).or("user", login.systemUser());
-        url = withDefaultSocket(withTlsFiles(url.or("dbname", url.user()).or("host", url.setting("hostaddr"))));
+        DatabaseUrl url = address.withSettings(settings).withDefault("user", login.systemUser());
+        url = withDefaultSocket(
+                withTlsFiles(url.withDefault("dbname", url.user()).withDefault("host", url.setting("hostaddr"))));
         if (!url.password().isEmpty()) {
-            return url.with("passfile", "");
+            return url.withSetting("passfile", "");
         }
-        url = url.or("passfile", login.home().resolve(".pgpass").toString());
-        return url.with("password", url.perServer().getFirst().password());
+        url = url.withDefault("passfile", login.home().resolve(".pgpass").toString());
+        return url.withSetting("password", url.splitByServer().getFirst().password());
     }
 
-    private void addService(Map<String, String> settings, String service) {
+    private void addServiceFileSettings(Map<String, String> settings, String service) {
         if (service.isEmpty()) {
             return;
         }
-        Path userFile = pathOf("PGSERVICEFILE", login.home().resolve(".pg_service.conf"));
-        Path systemFile =
-                pathOf("PGSYSCONFDIR", login.system().postgresSettings()).resolve("pg_service.conf");
+        Path userFile = pathFromVariable("PGSERVICEFILE", login.home().resolve(".pg_service.conf"));
+        Path systemFile = pathFromVariable("PGSYSCONFDIR", login.system().postgresSettings())
+                .resolve("pg_service.conf");
         Path file = Stream.of(userFile, systemFile)
                 .filter(candidate -> !readService(candidate, service).isEmpty())
                 .findFirst()
@@ -66,17 +67,17 @@ final class PostgresDefaults {
                         "there is no service '" + service + "' in " + userFile + " or " + systemFile));
         readService(file, service)
                 .forEach((option, value) ->
-                        DriverOptions.put(settings, Kind.POSTGRESQL, option, value, option + " in " + file));
+                        DriverOptions.addOption(settings, Kind.POSTGRESQL, option, value, option + " in " + file));
     }
 
-    private Path pathOf(String variable, Path byDefault) {
-        return login.variable(variable).isEmpty() ? byDefault : Path.of(login.variable(variable));
+    private Path pathFromVariable(String variable, Path byDefault) {
+        return login.environmentVariable(variable).isEmpty() ? byDefault : Path.of(login.environmentVariable(variable));
     }
 
     private static Map<String, String> readService(Path file, String service) {
         Map<String, String> options = new LinkedHashMap<>();
         String section = "";
-        for (String line : TextFiles.lines(file)) {
+        for (String line : TextFiles.readLines(file)) {
             String text = line.strip();
             if (text.startsWith("[")) {
                 section = text;
@@ -94,7 +95,7 @@ final class PostgresDefaults {
      */
     private void addSessionVariables(Map<String, String> settings) {
         for (Map.Entry<String, String> variable : SESSION_VARIABLES) {
-            String value = login.variable(variable.getKey());
+            String value = login.environmentVariable(variable.getKey());
             if (!value.isEmpty()) {
                 settings.merge(
                         "options",
@@ -105,20 +106,20 @@ final class PostgresDefaults {
     }
 
     private DatabaseUrl withTlsFiles(DatabaseUrl url) {
-        DatabaseUrl withFiles = url.or("sslrootcert", existingTlsFile("root.crt"))
-                .or("sslcert", existingTlsFile("postgresql.crt"))
-                .or("sslkey", existingTlsFile("postgresql.key"))
-                .or("sslkey", existingTlsFile("postgresql.pk8"));
+        DatabaseUrl withFiles = url.withDefault("sslrootcert", existingTlsFile("root.crt"))
+                .withDefault("sslcert", existingTlsFile("postgresql.crt"))
+                .withDefault("sslkey", existingTlsFile("postgresql.key"))
+                .withDefault("sslkey", existingTlsFile("postgresql.pk8"));
         String authority = withFiles.setting("sslrootcert");
         if (authority.equals(TlsFiles.SYSTEM_AUTHORITIES)) {
             if (!withFiles.setting("sslmode").matches("|verify-full")) {
                 throw new IllegalArgumentException("sslrootcert=system needs sslmode=verify-full");
             }
-            return withFiles.with("sslmode", "verify-full");
+            return withFiles.withSetting("sslmode", "verify-full");
         }
         // As in libpq, sslmode=require also verifies the server's certificate if a CA file is configured.
         return withFiles.setting("sslmode").equals("require") && !authority.isEmpty()
-                ? withFiles.with("sslmode", "verify-ca")
+                ? withFiles.withSetting("sslmode", "verify-ca")
                 : withFiles;
     }
 
@@ -130,14 +131,14 @@ final class PostgresDefaults {
     /** Adds the default Unix socket to an address without a host, as libpq does. */
     private DatabaseUrl withDefaultSocket(DatabaseUrl url) {
         if (!url.setting("host").isEmpty()) {
-            return url.withRoute(Route.TCP); // perServer() turns a host such as /tmp into a socket later
+            return url.withTransport(Transport.TCP); // perServer() turns a host such as /tmp into a socket later
         }
         List<Path> sockets = login.system().postgresSocketDirectories().stream()
                 .map(directory -> DatabaseUrl.postgresSocket(
                         directory.toString(), url.server().port()))
                 .toList();
         Path socket = sockets.stream().filter(Files::exists).findFirst().orElse(sockets.getFirst());
-        return url.with("socket", socket.toString())
-                .withRoute(url.route() == Route.SOCKET ? Route.SOCKET : Route.SOCKET_THEN_TCP);
+        return url.withSetting("socket", socket.toString())
+                .withTransport(url.transport() == Transport.SOCKET ? Transport.SOCKET : Transport.SOCKET_THEN_TCP);
     }
 }

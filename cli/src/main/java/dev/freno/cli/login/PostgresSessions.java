@@ -1,6 +1,6 @@
 package dev.freno.cli.login;
 
-import dev.freno.server.config.Tls;
+import dev.freno.server.config.TlsSettings;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -26,22 +26,22 @@ final class PostgresSessions {
         options.setProperty("ApplicationName", url.programName());
         // Use no named prepared statements, because behind a pooler the next transaction may get another backend.
         options.setProperty("prepareThreshold", "0");
-        options.putAll(url.options());
-        if (url.tlsMode() == Tls.Mode.DISABLED) {
+        options.putAll(url.driverOptions());
+        if (url.tlsMode() == TlsSettings.Mode.DISABLED) {
             options.setProperty("sslmode", "disable");
         }
-        OwnSession.use(options);
-        RoutedSocket.addTarget(options, url);
+        StartupParameterFilter.install(options);
+        RedirectedSocket.addTargetToOptions(options, url);
         TlsFiles.of(url).addTo(options);
         String database = URLEncoder.encode(url.database(), StandardCharsets.UTF_8);
         try {
             return DriverManager.getConnection("jdbc:postgresql://" + url.server() + "/" + database, options);
         } catch (SQLException refused) {
-            throw reworded(refused, url);
+            throw clarifyError(refused, url);
         }
     }
 
-    private static SQLException reworded(SQLException refused, DatabaseUrl url) {
+    private static SQLException clarifyError(SQLException refused, DatabaseUrl url) {
         if (url.socket() != null && ServerSearch.isUnreachable(refused) && refused.getCause() != null) {
             // For a Unix socket, the driver's message would wrongly name localhost and advise checking TCP/IP.
             return new SQLException(

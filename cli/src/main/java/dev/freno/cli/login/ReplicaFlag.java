@@ -16,11 +16,11 @@ public final class ReplicaFlag {
      *
      * @throws IllegalArgumentException if the host or the port is wrong; the message has no password
      */
-    public static InstanceKey server(String value, Kind kind) {
+    public static InstanceKey parseServer(String value, Kind kind) {
         if (value.matches("(?s)[\\w:+]+://.*")) {
             throw new IllegalArgumentException("--replica takes no URL: write HOST, HOST:PORT or USER@HOST:PORT");
         }
-        return InstanceKey.parse(value.substring(value.lastIndexOf('@') + 1), kind.port());
+        return InstanceKey.parse(value.substring(value.lastIndexOf('@') + 1), kind.defaultPort());
     }
 
     /**
@@ -30,7 +30,7 @@ public final class ReplicaFlag {
     public static DatabaseUrl addAccounts(DatabaseUrl primary, List<String> values) {
         DatabaseUrl url = primary;
         for (String value : values) {
-            url = url.withReplicaLogin(server(value, url.kind()).toString(), account(value));
+            url = url.withReplicaLogin(parseServer(value, url.kind()).toString(), parseAccount(value));
         }
         return url;
     }
@@ -39,31 +39,31 @@ public final class ReplicaFlag {
      * Returns a warning if a value of {@code --replica} contains a password, which other users can see with {@code ps}.
      */
     public static Optional<String> passwordWarning(List<String> values, Kind kind) {
-        if (values.stream().noneMatch(value -> account(value).containsKey("password"))) {
+        if (values.stream().noneMatch(value -> parseAccount(value).containsKey("password"))) {
             return Optional.empty();
         }
         return Optional.of("Warning: everybody on this machine can see the password in --replica. Put it into "
-                + passwordPlace(kind));
+                + passwordFileName(kind));
     }
 
     /** Returns advice on using another account on a replica that refused the login, without a final full stop. */
     public static String adviseOtherAccount(InstanceKey replica, Kind kind) {
         return "To use another account there, add --replica USER@" + replica + ", with the password in "
-                + passwordPlace(kind);
+                + passwordFileName(kind);
     }
 
-    private static String passwordPlace(Kind kind) {
+    private static String passwordFileName(Kind kind) {
         return kind == Kind.MYSQL ? "the group [" + MySqlDefaults.REPLICA_GROUP + "] of ~/.my.cnf" : "~/.pgpass";
     }
 
-    private static Map<String, String> account(String value) {
+    private static Map<String, String> parseAccount(String value) {
         Map<String, String> account = new HashMap<>();
         int end = value.lastIndexOf('@');
         if (end > 0) {
             String[] parts = value.substring(0, end).split(":", 2);
-            account.put("user", AddressParser.decode(parts[0]));
+            account.put("user", AddressParser.urlDecode(parts[0]));
             if (parts.length == 2) {
-                account.put("password", AddressParser.decode(parts[1]));
+                account.put("password", AddressParser.urlDecode(parts[1]));
             }
         }
         return account;

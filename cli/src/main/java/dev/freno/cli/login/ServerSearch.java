@@ -1,7 +1,7 @@
 package dev.freno.cli.login;
 
 import dev.freno.cli.login.DatabaseUrl.Kind;
-import dev.freno.cli.login.DatabaseUrl.Route;
+import dev.freno.cli.login.DatabaseUrl.Transport;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.server.net.SqlConnection;
 import java.net.ConnectException;
@@ -40,22 +40,22 @@ final class ServerSearch {
      */
     static DatabaseUrl find(DatabaseUrl url) throws SQLException {
         ServerSearch search = new ServerSearch();
-        List<DatabaseUrl> servers = url.perServer();
+        List<DatabaseUrl> servers = url.splitByServer();
         DatabaseUrl replica = null;
         for (DatabaseUrl server : servers) {
-            DatabaseUrl reached = search.reach(server);
+            DatabaseUrl reached = search.findWorkingTransport(server);
             if (reached != null && (servers.size() == 1 || isPrimary(reached))) {
                 return reached;
             }
             replica = reached == null ? replica : reached;
         }
         if (replica == null) {
-            throw search.failure();
+            throw search.combinedFailure();
         }
         return replica;
     }
 
-    private SQLException failure() {
+    private SQLException combinedFailure() {
         List<SQLException> refusals =
                 failures.stream().filter(failure -> !isUnreachable(failure)).toList();
         List<SQLException> shown = refusals.isEmpty() ? failures : refusals;
@@ -66,7 +66,7 @@ final class ServerSearch {
     private static boolean isPrimary(DatabaseUrl url) throws SQLException {
         try (Connection connection = new Database(url).connect()) {
             String isReadOnly = url.kind() == Kind.MYSQL ? "SELECT @@global.read_only" : "SELECT pg_is_in_recovery()";
-            return Sql.text(connection, isReadOnly).matches("f|0|OFF");
+            return Sql.queryString(connection, isReadOnly).matches("f|0|OFF");
         }
     }
 
@@ -74,30 +74,30 @@ final class ServerSearch {
      * Tries to log in by the routes that the address allows, socket or TCP. Returns the working address, or null if all
      * fail.
      */
-    private @Nullable DatabaseUrl reach(DatabaseUrl url) throws SQLException {
-        DatabaseUrl byTcp = url.withRoute(Route.TCP);
-        DatabaseUrl bySocket = url.withRoute(Route.SOCKET);
+    private @Nullable DatabaseUrl findWorkingTransport(DatabaseUrl url) throws SQLException {
+        DatabaseUrl byTcp = url.withTransport(Transport.TCP);
+        DatabaseUrl bySocket = url.withTransport(Transport.SOCKET);
         boolean hasSocket = Files.exists(Path.of(url.setting("socket")));
-        return switch (url.route()) {
+        return switch (url.transport()) {
             case TCP -> logIn(url) == null ? null : url;
-            case SOCKET -> withPort(url, logIn(url));
+            case SOCKET -> withActualPort(url, logIn(url));
             case TCP_THEN_SOCKET -> {
                 if (logIn(byTcp) != null) {
                     yield byTcp;
                 }
                 int refusals = failures.size();
-                Listener listener = hasSocket ? logIn(bySocket) : null;
+                ListeningPort listener = hasSocket ? logIn(bySocket) : null;
                 // Drop the socket's login errors, because the socket may belong to another server.
                 failures.subList(refusals, failures.size()).clear();
                 yield listener != null && listener.port == url.server().port() ? bySocket : null;
             }
             case SOCKET_THEN_TCP -> {
-                Listener listener = hasSocket ? logIn(bySocket) : null;
+                ListeningPort listener = hasSocket ? logIn(bySocket) : null;
                 if (listener != null && listener.listensOn(url.server().port())) {
                     yield bySocket;
                 }
                 if (logIn(byTcp) == null) {
-                    yield withPort(bySocket, listener);
+                    yield withActualPort(bySocket, listener);
                 }
                 if (listener != null) {
                     throw new SQLException("the socket " + url.setting("socket") + " and port "
@@ -111,7 +111,7 @@ final class ServerSearch {
     }
 
     /** The TCP port of a server that accepted a login, and whether the server accepts TCP connections at all. */
-    private record Listener(int port, boolean isNetworked) {
+    private record ListeningPort(int port, boolean isNetworked) {
         boolean listensOn(int wanted) {
             return isNetworked && port == wanted;
         }
@@ -121,19 +121,20 @@ final class ServerSearch {
      * Adds the server's real TCP port to a Unix socket address, so that the server is not mistaken for a replica on the
      * default port.
      */
-    private static @Nullable DatabaseUrl withPort(DatabaseUrl bySocket, @Nullable Listener listener) {
-        return listener == null ? null : bySocket.with("port", Integer.toString(listener.port));
+    private static @Nullable DatabaseUrl withActualPort(DatabaseUrl bySocket, @Nullable ListeningPort listener) {
+        return listener == null ? null : bySocket.withSetting("port", Integer.toString(listener.port));
     }
 
     /** Logs in to find out on which TCP port the server listens. Returns null if the login fails. */
-    private @Nullable Listener logIn(DatabaseUrl url) {
+    private @Nullable ListeningPort logIn(DatabaseUrl url) {
         try (Connection connection = new Database(url).connect()) {
             if (url.kind() == Kind.POSTGRESQL || url.socket() == null) {
-                return new Listener(url.server().port(), true); // the name of PostgreSQL's socket includes the port
+                return new ListeningPort(
+                        url.server().port(), true); // the name of PostgreSQL's socket includes the port
             }
-            return new Listener(
-                    Integer.parseInt(Sql.text(connection, "SELECT @@port")),
-                    Sql.text(connection, "SELECT @@skip_networking").matches("0|OFF"));
+            return new ListeningPort(
+                    Integer.parseInt(Sql.queryString(connection, "SELECT @@port")),
+                    Sql.queryString(connection, "SELECT @@skip_networking").matches("0|OFF"));
         } catch (SQLException failure) {
             failures.add(failure);
             return null;
@@ -143,11 +144,11 @@ final class ServerSearch {
     /** Whether a login failed before any server was reached: connection refused, no route, or unknown host. */
     static boolean isUnreachable(SQLException failure) {
         return Stream.of(ConnectException.class, NoRouteToHostException.class, UnknownHostException.class)
-                .anyMatch(type -> SqlConnection.cause(failure, type) != null);
+                .anyMatch(type -> SqlConnection.findCause(failure, type) != null);
     }
 
     /** The result of looking for a database name on the default PostgreSQL server or the default MySQL server. */
-    private enum Answer {
+    private enum DatabaseLookup {
         NO_SERVER,
         NO_SUCH_DATABASE,
         /** The server has the database, or refused the login, so that it may have the database. */
@@ -160,16 +161,16 @@ final class ServerSearch {
      *
      * @throws IllegalArgumentException if both servers answer, or neither does
      */
-    static DatabaseUrl chooseKind(DatabaseUrl inPostgres, DatabaseUrl inMySql) {
-        Answer postgres = probe(inPostgres);
-        Answer mySql = probe(inMySql);
+    static DatabaseUrl choosePostgresOrMySql(DatabaseUrl inPostgres, DatabaseUrl inMySql) {
+        DatabaseLookup postgres = lookUpDatabase(inPostgres);
+        DatabaseLookup mySql = lookUpDatabase(inMySql);
         if (postgres != mySql) {
             return postgres.compareTo(mySql) > 0 ? inPostgres : inMySql;
         }
         String name = inPostgres.database();
         String inUrl = URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
-        String postgresPlace = "PostgreSQL at " + place(inPostgres);
-        String mySqlPlace = "MySQL or MariaDB at " + place(inMySql);
+        String postgresPlace = "PostgreSQL at " + describeEndpoint(inPostgres);
+        String mySqlPlace = "MySQL or MariaDB at " + describeEndpoint(inMySql);
         throw new IllegalArgumentException(
                 switch (postgres) {
                     case NO_SERVER ->
@@ -184,23 +185,23 @@ final class ServerSearch {
                 });
     }
 
-    private static Answer probe(DatabaseUrl url) {
+    private static DatabaseLookup lookUpDatabase(DatabaseUrl url) {
         try {
             find(url);
-            return Answer.POSSIBLE;
+            return DatabaseLookup.POSSIBLE;
         } catch (SQLException failure) {
             if (isUnreachable(failure)) {
-                return Answer.NO_SERVER;
+                return DatabaseLookup.NO_SERVER;
             }
             boolean isUnknown = failure.getErrorCode() == UNKNOWN_DATABASE_IN_MYSQL
                     || UNKNOWN_DATABASE_IN_POSTGRESQL.equals(failure.getSQLState());
-            return isUnknown ? Answer.NO_SUCH_DATABASE : Answer.POSSIBLE;
+            return isUnknown ? DatabaseLookup.NO_SUCH_DATABASE : DatabaseLookup.POSSIBLE;
         }
     }
 
     /** Returns the Unix socket or the host that freno tries first for an address, for use in error messages. */
-    static String place(DatabaseUrl url) {
-        Path socket = url.perServer().getFirst().socket();
+    static String describeEndpoint(DatabaseUrl url) {
+        Path socket = url.splitByServer().getFirst().socket();
         return socket == null ? url.server().toString() : socket.toString();
     }
 }

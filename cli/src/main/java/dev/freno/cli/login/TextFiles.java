@@ -30,7 +30,7 @@ final class TextFiles {
      *
      * @throws IllegalArgumentException if the file is too large, or reading it fails
      */
-    static List<String> lines(Path file) {
+    static List<String> readLines(Path file) {
         if (!isReadable(file)) {
             return List.of();
         }
@@ -49,7 +49,7 @@ final class TextFiles {
         }
         return bytes.substring(bytes.startsWith(UTF_8_MARK) ? UTF_8_MARK.length() : 0)
                 .lines()
-                .map(TextFiles::utf8IfValid)
+                .map(TextFiles::decodeAsUtf8IfValid)
                 .toList();
     }
 
@@ -57,7 +57,7 @@ final class TextFiles {
         return Files.isReadable(file) && !Files.isDirectory(file);
     }
 
-    private static String utf8IfValid(String latin1) {
+    private static String decodeAsUtf8IfValid(String latin1) {
         try {
             return StandardCharsets.UTF_8
                     .newDecoder()

@@ -92,7 +92,7 @@ final class TlsFiles {
         return new TlsFiles(options);
     }
 
-    static boolean hasAuthority(Map<String, String> mySqlSettings) {
+    static boolean hasCaCertificate(Map<String, String> mySqlSettings) {
         return Stream.of(Setting.AUTHORITIES, Setting.AUTHORITY_DIRECTORY, Setting.TRUST_STORE)
                 .anyMatch(setting ->
                         !mySqlSettings.getOrDefault(setting.inMySql, "").isEmpty());
@@ -112,35 +112,35 @@ final class TlsFiles {
     }
 
     /** Returns the PEM file with the trusted CA certificates; null if the database address names none. */
-    @Nullable Path authorities() {
+    @Nullable Path caFile() {
         String file = get(Setting.AUTHORITIES);
-        return file.isEmpty() || file.equals(SYSTEM_AUTHORITIES) ? null : path(file);
+        return file.isEmpty() || file.equals(SYSTEM_AUTHORITIES) ? null : toPath(file);
     }
 
     /** Converts a file name to a path, without the prefix {@code file:} that JDBC URLs use. */
-    private static Path path(String file) {
+    private static Path toPath(String file) {
         return Path.of(file.replaceFirst("^file:", ""));
     }
 
     /** Returns a new trust manager, which verifies the server's certificate for a single connection. */
-    TrustManager trust() throws IOException {
+    TrustManager trustManager() throws IOException {
         if (get(Setting.CHECK).equals("none")) {
             return new MariaDbX509TrustingManager();
         }
         try {
             if (!get(Setting.TRUST_STORE).isEmpty()) {
-                return trust(keyStore(get(Setting.TRUST_STORE), get(Setting.TRUST_STORE_PASSWORD)));
+                return trustManager(loadKeyStore(get(Setting.TRUST_STORE), get(Setting.TRUST_STORE_PASSWORD)));
             }
-            List<Path> files = authorityFiles();
+            List<Path> files = caFiles();
             if (!files.isEmpty()) {
                 KeyStore authorities = KeyStore.getInstance(KeyStore.getDefaultType());
                 authorities.load(null, null);
                 for (Path file : files) {
-                    for (Certificate authority : PemFiles.certificates(file)) {
+                    for (Certificate authority : PemFiles.readCertificates(file)) {
                         authorities.setCertificateEntry("authority" + authorities.size(), authority);
                     }
                 }
-                return trust(authorities);
+                return trustManager(authorities);
             }
         } catch (GeneralSecurityException | PemException unusable) {
             throw new IOException(unusable.getMessage(), unusable);
@@ -155,7 +155,7 @@ final class TlsFiles {
         return PemFiles.defaultTrustManager();
     }
 
-    private static X509TrustManager trust(KeyStore authorities) throws GeneralSecurityException {
+    private static X509TrustManager trustManager(KeyStore authorities) throws GeneralSecurityException {
         TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         factory.init(authorities);
         return (X509TrustManager) factory.getTrustManagers()[0];
@@ -165,8 +165,8 @@ final class TlsFiles {
      * Returns the files with CA certificates. As in OpenSSL, {@code ssl-capath} contributes only the files that {@code
      * openssl rehash} has named, such as 5ed36f99.0.
      */
-    private List<Path> authorityFiles() throws IOException {
-        List<Path> files = new ArrayList<>(Stream.ofNullable(authorities()).toList());
+    private List<Path> caFiles() throws IOException {
+        List<Path> files = new ArrayList<>(Stream.ofNullable(caFile()).toList());
         String directory = get(Setting.AUTHORITY_DIRECTORY);
         if (!directory.isEmpty()) {
             if (Files.isDirectory(Path.of(directory))) {
@@ -198,13 +198,13 @@ final class TlsFiles {
     /**
      * Returns the key manager that presents the client certificate; null if the database address names no certificate.
      */
-    @Nullable KeyManager clientKey() throws IOException {
+    @Nullable KeyManager clientKeyManager() throws IOException {
         if (!keyStoreFile().isEmpty()) {
             String password =
                     get(Setting.KEY_STORE).isEmpty() ? get(Setting.KEY_PASSWORD) : get(Setting.KEY_STORE_PASSWORD);
             String entryPassword = get(Setting.KEY_STORE_ENTRY_PASSWORD);
             return ClientCertificate.fromKeyStore(
-                    keyStore(keyStoreFile(), password),
+                    loadKeyStore(keyStoreFile(), password),
                     entryPassword.isEmpty() ? password : entryPassword,
                     keyStoreFile());
         }
@@ -214,12 +214,12 @@ final class TlsFiles {
         }
         // One PEM file can hold both the certificate and its key.
         String key = get(Setting.KEY).isEmpty() ? certificate : get(Setting.KEY);
-        return ClientCertificate.fromFiles(path(certificate), path(key), get(Setting.KEY_PASSWORD));
+        return ClientCertificate.fromFiles(toPath(certificate), toPath(key), get(Setting.KEY_PASSWORD));
     }
 
-    private static KeyStore keyStore(String file, String password) throws IOException {
+    private static KeyStore loadKeyStore(String file, String password) throws IOException {
         try {
-            return KeyStore.getInstance(path(file).toFile(), password.toCharArray());
+            return KeyStore.getInstance(toPath(file).toFile(), password.toCharArray());
         } catch (GeneralSecurityException | IOException | IllegalArgumentException unusable) {
             throw new IOException("cannot read the key store " + file + ": " + unusable.getMessage(), unusable);
         }

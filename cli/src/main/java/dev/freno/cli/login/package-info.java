@@ -4,7 +4,7 @@
  * <p>For example, {@code sudo -u postgres freno change --database shop …} on Debian:
  *
  * <ol>
- *   <li>{@link dev.freno.cli.login.DatabaseFlags} passes the text {@code shop} to {@link dev.freno.cli.login.Login}.
+ *   <li>{@link dev.freno.cli.login.DatabaseFlags} passes the text {@code shop} to {@link dev.freno.cli.login.LoginResolver}.
  *   <li>{@code PostgresDefaults} adds the user {@code postgres} and the socket {@code
  *       /var/run/postgresql/.s.PGSQL.5432}. {@code MySqlDefaults} finds no socket, so the server is PostgreSQL. The
  *       result is a {@link dev.freno.cli.login.DatabaseUrl}.

@@ -1,12 +1,12 @@
 package dev.freno.cli.migration;
 
 import dev.freno.cli.command.Signals;
+import dev.freno.cli.request.ConnectionFlags;
 import dev.freno.cli.request.NodeClient;
 import dev.freno.cli.request.NodeCommand;
-import dev.freno.cli.request.ServerFlags;
+import dev.freno.cli.terminal.DisplayFormat;
 import dev.freno.cli.terminal.Table;
 import dev.freno.cli.terminal.Terminal;
-import dev.freno.cli.terminal.Words;
 import dev.freno.core.rules.AppName;
 import dev.freno.server.net.JsonWriter;
 import dev.freno.server.responses.ConsensusStatusResponse;
@@ -47,7 +47,7 @@ public final class CompareCommand extends NodeCommand {
             paramLabel = "URL",
             required = true,
             description = "The other node, for example http://old:8087. Of the original freno, name the leader.")
-    private String with = "";
+    private String otherUrl = "";
 
     @Option(
             names = {"-a", "--app"},
@@ -77,40 +77,44 @@ public final class CompareCommand extends NodeCommand {
 
     @Override
     protected int run(NodeClient node) throws IOException, InterruptedException {
-        NodeClient other = otherNode("--with", with);
+        NodeClient other = clientForOtherNode("--with", otherUrl);
         ConsensusStatusResponse group = fetchConsensusStatus(other, "--with");
         boolean isOriginal = group.isFromOriginalFreno();
         if (isOriginal && !group.state().equals("Leader")) {
             String leader = group.leader();
-            return failed(
-                    MISUSED,
-                    ServerFlags.withoutLogin(with) + " does not lead its group, and refuses all checks for that. "
+            return failWith(
+                    EXIT_USAGE,
+                    ConnectionFlags.withoutLogin(otherUrl)
+                            + " does not lead its group, and refuses all checks for that. "
                             + (leader.isEmpty() ? "Nobody leads it now" : leader + " leads it"));
         }
-        List<ListedRule> there = ListedRule.fetchAll(other, isOriginal);
-        List<ListedRule> here = ListedRule.fetchAll(node, false);
-        List<ListedRule> rules = new ArrayList<>(here);
-        rules.addAll(there);
+        List<ListedRule> otherRules = ListedRule.fetchAll(other, isOriginal);
+        List<ListedRule> ownRules = ListedRule.fetchAll(node, false);
+        List<ListedRule> rules = new ArrayList<>(ownRules);
+        rules.addAll(otherRules);
         List<Comparison> comparisons = planComparisons(node, other, rules);
         if (comparisons.isEmpty()) {
-            return failed(FAILED, "neither of them has a store");
+            return failWith(EXIT_FAILED, "neither of them has a store");
         }
-        int differentRules = (int) new RulePlan(isOriginal, false, Instant.now().toEpochMilli())
-                .steps(there, here).stream().filter(RulePlan.Step::isDifference).count();
-        Duration took = compare(node, other, comparisons);
-        List<Comparison> asked =
-                comparisons.stream().filter(Comparison::wasAsked).toList();
-        boolean isSame = differentRules == 0 && asked.stream().noneMatch(Comparison::isLasting);
+        int differentRules =
+                (int) new RuleImportPlan(isOriginal, false, Instant.now().toEpochMilli())
+                        .decideImports(otherRules, ownRules).stream()
+                                .filter(RuleImportPlan.ImportDecision::isDifference)
+                                .count();
+        Duration elapsed = runComparisons(node, other, comparisons);
+        List<Comparison> checked =
+                comparisons.stream().filter(Comparison::wasChecked).toList();
+        boolean isSame = differentRules == 0 && checked.stream().noneMatch(Comparison::hasLastingDifference);
         if (json) {
-            programOut().println(toJson(asked, took, differentRules, isSame));
+            rawOut().println(toJson(checked, elapsed, differentRules, isSame));
         } else {
-            show(asked, took, differentRules);
+            printSummary(checked, elapsed, differentRules);
         }
-        return isSame ? FINE : FAILED;
+        return isSame ? EXIT_OK : EXIT_FAILED;
     }
 
     @Override
-    protected String advice() {
+    protected String adviceIfUnreachable() {
         return ". --with and --server name the two";
     }
 
@@ -120,26 +124,26 @@ public final class CompareCommand extends NodeCommand {
      */
     private List<Comparison> planComparisons(NodeClient node, NodeClient other, List<ListedRule> rules)
             throws IOException {
-        List<String> asked = stores;
-        if (asked.isEmpty()) {
+        List<String> storesToCheck = stores;
+        if (storesToCheck.isEmpty()) {
             // Use the stores of both nodes, so that a store which one node lacks shows up as a difference.
             TreeSet<String> storeNames =
-                    new TreeSet<>(node.read("/aggregated-metrics").keySet());
-            storeNames.addAll(other.read("/aggregated-metrics").keySet());
+                    new TreeSet<>(node.fetchJson("/aggregated-metrics").keySet());
+            storeNames.addAll(other.fetchJson("/aggregated-metrics").keySet());
             // Keep type/store, and drop the additional metrics, which are listed as type/store/metric.
-            asked = storeNames.stream()
+            storesToCheck = storeNames.stream()
                     .filter(name -> name.indexOf('/') == name.lastIndexOf('/'))
                     .toList();
         }
         List<Comparison> comparisons = new ArrayList<>();
         for (String app : apps.isEmpty() ? List.of(ANY_APP) : apps) {
-            for (String store : asked) {
+            for (String store : storesToCheck) {
                 comparisons.add(new Comparison(app, store, false, isPartlyThrottled(app, rules)));
             }
         }
-        if (apps.isEmpty() && !asked.isEmpty()) {
-            String store = asked.getFirst();
-            other.read("/recent-apps/60").keySet().stream()
+        if (apps.isEmpty() && !storesToCheck.isEmpty()) {
+            String store = storesToCheck.getFirst();
+            other.fetchJson("/recent-apps/60").keySet().stream()
                     .map(key -> key.substring(0, Math.max(0, key.indexOf('/'))))
                     .filter(app -> !app.isEmpty() && !app.equals(ANY_APP))
                     .filter(app -> !AppName.isInternal(app) && !isPartlyThrottled(app, rules))
@@ -159,24 +163,24 @@ public final class CompareCommand extends NodeCommand {
      * Repeats all checks on both nodes until {@code --for} expires or the user presses Ctrl-C. Returns the elapsed
      * time.
      */
-    private Duration compare(NodeClient node, NodeClient other, List<Comparison> comparisons)
+    private Duration runComparisons(NodeClient node, NodeClient other, List<Comparison> comparisons)
             throws InterruptedException {
-        Signals.handle("INT", () -> isStopped = true);
+        Signals.installHandler("INT", () -> isStopped = true);
         long start = System.nanoTime();
         Duration now = Duration.ZERO;
-        try (Terminal terminal = Terminal.standard(json, System.getenv());
-                ExecutorService second = Executors.newSingleThreadExecutor()) {
+        try (Terminal terminal = Terminal.forStandardOutput(json, System.getenv());
+                ExecutorService otherNodeExecutor = Executors.newSingleThreadExecutor()) {
             do {
                 Duration next = now.plus(interval);
                 for (Comparison comparison : comparisons) {
                     if (!isStopped) {
-                        comparison.ask(node, other, second, elapsedSince(start));
+                        comparison.checkBothNodes(node, other, otherNodeExecutor, elapsedSince(start));
                     }
                 }
                 long different =
-                        comparisons.stream().filter(Comparison::isDifferent).count();
-                terminal.redraw(List.of(now.toSeconds() + " s of " + Words.span(time.toMillis()) + ": "
-                        + Words.counted(comparisons.size(), "check", "checks") + ", "
+                        comparisons.stream().filter(Comparison::hasDifferences).count();
+                terminal.redraw(List.of(now.toSeconds() + " s of " + DisplayFormat.duration(time.toMillis()) + ": "
+                        + DisplayFormat.pluralize(comparisons.size(), "check", "checks") + ", "
                         + (different == 0 ? "no difference yet" : different + " answered differently so far")));
                 TimeUnit.NANOSECONDS.sleep(next.minus(elapsedSince(start)).toNanos());
                 now = elapsedSince(start);
@@ -189,17 +193,19 @@ public final class CompareCommand extends NodeCommand {
         return Duration.ofNanos(System.nanoTime() - startNanos);
     }
 
-    void show(List<Comparison> asked, Duration took, int differentRules) {
-        List<Comparison> lasting = asked.stream().filter(Comparison::isLasting).toList();
-        List<Comparison> momentary = asked.stream()
-                .filter(comparison -> comparison.isDifferent() && !comparison.isLasting())
+    void printSummary(List<Comparison> checked, Duration elapsed, int differentRules) {
+        List<Comparison> lasting =
+                checked.stream().filter(Comparison::hasLastingDifference).toList();
+        List<Comparison> momentary = checked.stream()
+                .filter(comparison -> comparison.hasDifferences() && !comparison.hasLastingDifference())
                 .toList();
         String answers = lasting.isEmpty()
                 ? "the same answers" + (momentary.isEmpty() ? "" : ", but for moments")
                 : lasting.size() + " of them " + (lasting.size() == 1 ? "is" : "are") + " answered differently";
-        out().println(Words.counted(asked.size(), "check", "checks") + " for " + Words.span(took.toMillis()) + ": "
+        out().println(DisplayFormat.pluralize(checked.size(), "check", "checks") + " for "
+                + DisplayFormat.duration(elapsed.toMillis()) + ": "
                 + answers + "."
-                + (asked.stream().anyMatch(comparison -> comparison.wasBehind)
+                + (checked.stream().anyMatch(comparison -> comparison.wasBehind)
                         ? ""
                         : " No store was behind: compare them while one is, too."));
         if (!lasting.isEmpty()) {
@@ -213,8 +219,9 @@ public final class CompareCommand extends NodeCommand {
         }
         if (differentRules > 0) {
             out().println();
-            out().println(Words.counted(differentRules, "rule differs", "rules differ")
-                    + ": 'freno import-rules --from " + ServerFlags.withoutLogin(with) + " --dry-run' shows more.");
+            out().println(DisplayFormat.pluralize(differentRules, "rule differs", "rules differ")
+                    + ": 'freno import-rules --from " + ConnectionFlags.withoutLogin(otherUrl)
+                    + " --dry-run' shows more.");
         }
     }
 
@@ -223,37 +230,40 @@ public final class CompareCommand extends NodeCommand {
         for (Comparison comparison : comparisons) {
             Comparison.DifferencePeriods differences = comparison.differences();
             Comparison.Difference example = Objects.requireNonNull(differences.example);
-            table.add(
+            table.addRow(
                     comparison.store,
                     comparison.app.equals(ANY_APP) ? "any" : comparison.app,
                     formatAnswer(example.here()),
                     formatAnswer(example.there()),
-                    Words.tenths(differences.longest.toMillis() / 1000.0) + " s",
-                    comparison.isLasting() ? example.why() : "" + differences.count);
+                    DisplayFormat.oneDecimal(differences.longest.toMillis() / 1000.0) + " s",
+                    comparison.hasLastingDifference() ? example.why() : "" + differences.count);
         }
         table.print(out());
     }
 
     private static String formatAnswer(Comparison.ComparedAnswer answer) {
-        Comparison.Level level = answer.level();
+        Comparison.MetricValue level = answer.level();
         return (answer.status() == 0 ? "–" : "" + answer.status())
-                + (level == null ? "" : "  " + Words.number(level.value()) + " of " + Words.number(level.threshold()));
+                + (level == null
+                        ? ""
+                        : "  " + DisplayFormat.number(level.value()) + " of "
+                                + DisplayFormat.number(level.threshold()));
     }
 
-    private static String toJson(List<Comparison> asked, Duration took, int differentRules, boolean isSame) {
-        JsonWriter json = JsonWriter.object()
+    private static String toJson(List<Comparison> checked, Duration elapsed, int differentRules, boolean isSame) {
+        JsonWriter json = JsonWriter.startObject()
                 .put("Same", isSame)
-                .put("Seconds", took.toMillis() / 1000.0)
-                .put("Checks", asked.size())
+                .put("Seconds", elapsed.toMillis() / 1000.0)
+                .put("Checks", checked.size())
                 .openArray("Differences");
-        for (Comparison comparison : asked) {
+        for (Comparison comparison : checked) {
             Comparison.DifferencePeriods differences = comparison.differences();
             Comparison.Difference example = differences.example;
             if (example != null) {
                 json.openObject()
                         .put("Store", comparison.store)
                         .put("App", comparison.app)
-                        .put("Lasting", comparison.isLasting())
+                        .put("Lasting", comparison.hasLastingDifference())
                         .put("LongestSeconds", differences.longest.toMillis() / 1000.0)
                         .put("Times", differences.count)
                         .put("Why", example.why());
@@ -269,10 +279,10 @@ public final class CompareCommand extends NodeCommand {
     }
 
     private static void putAnswer(JsonWriter json, Comparison.ComparedAnswer answer) {
-        Comparison.Level level = answer.level();
+        Comparison.MetricValue level = answer.level();
         json.put("StatusCode", answer.status())
-                .putKnown("Value", level == null ? null : level.value())
-                .putKnown("Threshold", level == null ? null : level.threshold())
+                .putIfNotNull("Value", level == null ? null : level.value())
+                .putIfNotNull("Threshold", level == null ? null : level.threshold())
                 .put("Message", answer.message())
                 .closeObject();
     }

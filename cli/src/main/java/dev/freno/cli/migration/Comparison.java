@@ -1,6 +1,6 @@
 package dev.freno.cli.migration;
 
-import dev.freno.cli.request.JobFlags;
+import dev.freno.cli.request.CheckFlags;
 import dev.freno.cli.request.NodeClient;
 import dev.freno.server.responses.CheckResponse;
 import java.time.Duration;
@@ -25,7 +25,7 @@ final class Comparison {
     private static final int LASTING_COUNT = 3;
 
     /** A metric value and its threshold. */
-    record Level(double value, double threshold) {}
+    record MetricValue(double value, double threshold) {}
 
     /**
      * One node's answer to a check.
@@ -35,17 +35,18 @@ final class Comparison {
      * @param message the reason for a refusal; empty with status 200
      * @param rule the name of the throttle that refuses the app; empty if the node does not report it
      */
-    record ComparedAnswer(int status, @Nullable Level level, String message, String rule) {
+    record ComparedAnswer(int status, @Nullable MetricValue level, String message, String rule) {
         static final ComparedAnswer NONE = new ComparedAnswer(0, null, "no answer", "");
 
         private static ComparedAnswer of(NodeClient node, String target) {
             try {
-                NodeClient.NodeAnswer answer = node.get(target);
+                NodeClient.NodeResponse answer = node.get(target);
                 CheckResponse check = CheckResponse.read(answer.fields());
                 Double value = check.value();
                 Double threshold = check.threshold();
                 boolean isMeasured = answer.status() == 200 || answer.status() == 429;
-                Level level = isMeasured && value != null && threshold != null ? new Level(value, threshold) : null;
+                MetricValue level =
+                        isMeasured && value != null && threshold != null ? new MetricValue(value, threshold) : null;
                 return new ComparedAnswer(answer.status(), level, check.message(), check.rule());
             } catch (NodeClient.NoAnswerException e) {
                 return NONE;
@@ -53,7 +54,7 @@ final class Comparison {
         }
 
         /** Whether the check was refused because the app is throttled (HTTP 417). */
-        private boolean isDenied() {
+        private boolean isAppThrottled() {
             return status == 417;
         }
     }
@@ -130,8 +131,8 @@ final class Comparison {
      * @param executor the executor that sends the request to the other node
      * @param at the time since the comparison began; must not decrease between calls
      */
-    void ask(NodeClient node, NodeClient other, Executor executor, Duration at) {
-        String target = JobFlags.target("/check", app, store).toString();
+    void checkBothNodes(NodeClient node, NodeClient other, Executor executor, Duration at) {
+        String target = CheckFlags.buildRequest("/check", app, store).toString();
         CompletableFuture<ComparedAnswer> there =
                 CompletableFuture.supplyAsync(() -> ComparedAnswer.of(other, target), executor);
         ComparedAnswer here = ComparedAnswer.of(node, target);
@@ -149,18 +150,18 @@ final class Comparison {
 
     /** Describes for the user how two nodes' answers differ. Returns null if the answers are equivalent. */
     private @Nullable String describeDifference(ComparedAnswer here, ComparedAnswer there) {
-        if (here.isDenied() != there.isDenied() && here.status() != 0 && there.status() != 0) {
+        if (here.isAppThrottled() != there.isAppThrottled() && here.status() != 0 && there.status() != 0) {
             String rule = here.rule() + there.rule();
             return isPartlyThrottled
                     ? null
-                    : "throttled only " + (here.isDenied() ? "here" : "there")
+                    : "throttled only " + (here.isAppThrottled() ? "here" : "there")
                             + (rule.isEmpty() ? "" : ", by the rule for " + rule);
         }
         if (isAboutRules) {
             return null;
         }
-        Level ours = here.level();
-        Level theirs = there.level();
+        MetricValue ours = here.level();
+        MetricValue theirs = there.level();
         if (ours != null && theirs != null) {
             if (ours.threshold() != theirs.threshold()) {
                 return "the thresholds differ";
@@ -177,12 +178,12 @@ final class Comparison {
         return messageHere + (messageHere.isEmpty() || messageThere.isEmpty() ? "" : ", ") + messageThere;
     }
 
-    boolean wasAsked() {
+    boolean wasChecked() {
         return all.asked > 0;
     }
 
     /** Whether the nodes disagreed on every check, or for too long to be explained by the timing of their probes. */
-    boolean isLasting() {
+    boolean hasLastingDifference() {
         return all.hasLasted || (all.different > 0 && all.different == all.asked);
     }
 
@@ -190,10 +191,10 @@ final class Comparison {
      * Returns the periods of disagreement to report. Short disagreements are reported only if the HTTP status differed.
      */
     DifferencePeriods differences() {
-        return isLasting() ? all : ofStatus;
+        return hasLastingDifference() ? all : ofStatus;
     }
 
-    boolean isDifferent() {
+    boolean hasDifferences() {
         return differences().count > 0;
     }
 }

@@ -1,13 +1,13 @@
 package dev.freno.cli.migration;
 
-import dev.freno.cli.migration.RulePlan.ImportOutcome;
-import dev.freno.cli.migration.RulePlan.Step;
+import dev.freno.cli.migration.RuleImportPlan.ImportDecision;
+import dev.freno.cli.migration.RuleImportPlan.ImportOutcome;
+import dev.freno.cli.request.ConnectionFlags;
 import dev.freno.cli.request.NodeClient;
 import dev.freno.cli.request.NodeCommand;
 import dev.freno.cli.request.NodeRequest;
-import dev.freno.cli.request.ServerFlags;
+import dev.freno.cli.terminal.DisplayFormat;
 import dev.freno.cli.terminal.Table;
-import dev.freno.cli.terminal.Words;
 import dev.freno.server.net.JsonWriter;
 import java.io.IOException;
 import java.time.Duration;
@@ -38,73 +38,78 @@ public final class ImportRulesCommand extends NodeCommand {
 
     @Override
     protected int run(NodeClient node) throws IOException {
-        NodeClient other = otherNode("--from", from);
+        NodeClient other = clientForOtherNode("--from", from);
         boolean isOriginal = fetchConsensusStatus(other, "--from").isFromOriginalFreno();
-        RulePlan plan = new RulePlan(isOriginal, replaces, Instant.now().toEpochMilli());
-        List<Step> steps = plan.steps(ListedRule.fetchAll(other, isOriginal), ListedRule.fetchAll(node, false));
-        for (ListIterator<Step> each = steps.listIterator(); each.hasNext() && !isDryRun; ) {
-            Step step = each.next();
+        RuleImportPlan plan =
+                new RuleImportPlan(isOriginal, replaces, Instant.now().toEpochMilli());
+        List<ImportDecision> steps =
+                plan.decideImports(ListedRule.fetchAll(other, isOriginal), ListedRule.fetchAll(node, false));
+        for (ListIterator<ImportDecision> each = steps.listIterator(); each.hasNext() && !isDryRun; ) {
+            ImportDecision step = each.next();
             if (step.outcome() == ImportOutcome.TAKEN) {
-                NodeClient.NodeAnswer answer = node.ask("POST", buildRequest(step), Duration.ZERO);
+                NodeClient.NodeResponse answer = node.sendRequest("POST", buildRequest(step), Duration.ZERO);
                 if (!answer.isOk()) {
-                    each.set(new Step(step.rule(), ImportOutcome.REFUSED, answer.message()));
+                    each.set(new ImportDecision(step.rule(), ImportOutcome.REFUSED, answer.message()));
                 }
             }
         }
         if (json) {
-            programOut().println(toJson(steps));
+            rawOut().println(toJson(steps));
         } else {
             printSteps(steps);
         }
-        return steps.stream().noneMatch(step -> step.outcome() == ImportOutcome.REFUSED) ? FINE : FAILED;
+        return steps.stream().noneMatch(step -> step.outcome() == ImportOutcome.REFUSED) ? EXIT_OK : EXIT_FAILED;
     }
 
     @Override
-    protected String advice() {
+    protected String adviceIfUnreachable() {
         return ". --from and --server name the two";
     }
 
-    private String buildRequest(Step step) {
+    private String buildRequest(ImportDecision step) {
         ListedRule rule = step.rule();
-        String reason = rule.reason().isEmpty() ? "taken over from " + ServerFlags.withoutLogin(from) : rule.reason();
+        String reason =
+                rule.reason().isEmpty() ? "taken over from " + ConnectionFlags.withoutLogin(from) : rule.reason();
         return new NodeRequest(rule.isHost() ? "/skip-host" : "/throttle-app", rule.name())
-                .with("ttlMinutes", step.minutes())
-                .with("ratio", rule.isHost() ? null : rule.ratio())
-                .with("store_name", rule.store())
-                .with("reason", reason)
+                .withParameter("ttlMinutes", step.minutes())
+                .withParameter("ratio", rule.isHost() ? null : rule.ratio())
+                .withParameter("store_name", rule.store())
+                .withParameter("reason", reason)
                 .toString();
     }
 
-    private void printSteps(List<Step> steps) {
+    private void printSteps(List<ImportDecision> steps) {
         long taken = steps.stream()
                 .filter(step -> step.outcome() == ImportOutcome.TAKEN)
                 .count();
-        out().println(Words.counted((int) taken, "rule", "rules") + (isDryRun ? " would be" : "") + " taken over from "
-                + ServerFlags.withoutLogin(from) + ".");
+        out().println(DisplayFormat.pluralize((int) taken, "rule", "rules") + (isDryRun ? " would be" : "")
+                + " taken over from " + ConnectionFlags.withoutLogin(from) + ".");
         if (steps.isEmpty()) {
             return;
         }
         out().println();
         Table table = new Table("APP OR HOST", "STORE", "REFUSED", "UNTIL", "TAKEN OVER");
-        for (Step step : steps) {
+        for (ImportDecision step : steps) {
             ListedRule rule = step.rule();
-            table.add(
+            table.addRow(
                     rule.name(),
                     rule.isHost() ? "" : rule.store() == null ? "all" : rule.store(),
-                    rule.isHost() ? "skipped" : Words.percent(rule.ratio()),
-                    rule.isPermanent() ? "no end" : rule.endMillis() < 0 ? "?" : Words.time(rule.endMillis()),
+                    rule.isHost() ? "skipped" : DisplayFormat.percent(rule.ratio()),
+                    rule.isPermanent()
+                            ? "no end"
+                            : rule.expiryMillis() < 0 ? "?" : DisplayFormat.localTime(rule.expiryMillis()),
                     (step.outcome() == ImportOutcome.REFUSED ? "no: " : "") + step.why());
         }
         table.print(out());
     }
 
-    private String toJson(List<Step> steps) {
-        JsonWriter json = JsonWriter.object().put("DryRun", isDryRun).openArray("Rules");
-        for (Step step : steps) {
+    private String toJson(List<ImportDecision> steps) {
+        JsonWriter json = JsonWriter.startObject().put("DryRun", isDryRun).openArray("Rules");
+        for (ImportDecision step : steps) {
             ListedRule rule = step.rule();
             json.openObject()
                     .put(rule.isHost() ? "Host" : "App", rule.name())
-                    .putKnown("Store", rule.store())
+                    .putIfNotNull("Store", rule.store())
                     .put("Outcome", step.outcome().name())
                     .put("Message", step.why())
                     .closeObject();

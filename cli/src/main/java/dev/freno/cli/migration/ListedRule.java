@@ -1,9 +1,9 @@
 package dev.freno.cli.migration;
 
 import dev.freno.cli.request.NodeClient;
-import dev.freno.cli.terminal.Words;
+import dev.freno.cli.terminal.DisplayFormat;
 import dev.freno.core.rules.AppName;
-import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonFields;
 import dev.freno.server.responses.AppRuleSummary;
 import dev.freno.server.responses.RulesResponse;
 import dev.freno.server.responses.RulesResponse.RuleEntry;
@@ -24,20 +24,20 @@ import org.jspecify.annotations.Nullable;
  * @param isHost true for a skipped host, false for a throttled app
  * @param store the store to which the throttle is limited; null for all stores
  * @param ratio the share of checks that is refused
- * @param endMillis the expiry in epoch milliseconds, {@link #PERMANENT} or {@link #UNREADABLE}
+ * @param expiryMillis the expiry in epoch milliseconds, {@link #PERMANENT} or {@link #UNPARSABLE_EXPIRY}
  * @param reason the operator's reason; empty if none was given
- * @param isOfAlert whether an alert, and not an operator, created the throttle
+ * @param isFromAlert whether an alert, and not an operator, created the throttle
  */
 record ListedRule(
         boolean isHost,
         String name,
         @Nullable String store,
         double ratio,
-        long endMillis,
+        long expiryMillis,
         String reason,
-        boolean isOfAlert) {
+        boolean isFromAlert) {
     static final long PERMANENT = 0;
-    static final long UNREADABLE = -1;
+    static final long UNPARSABLE_EXPIRY = -1;
 
     /** The default throttle ratio, at which every check is refused. */
     private static final double FULL_RATIO = 1;
@@ -48,27 +48,27 @@ record ListedRule(
         if (!isOriginal) {
             // Use /rules: /throttled-apps shows only one throttle per app and store, so that an alert's throttle would
             // hide an operator's.
-            RulesResponse listed = RulesResponse.read(node.read("/rules"));
+            RulesResponse listed = RulesResponse.read(node.fetchJson("/rules"));
             listed.throttles().forEach(rule -> rules.add(of(rule)));
             listed.skippedHosts().forEach(rule -> rules.add(of(rule)));
             return rules;
         }
-        Fields throttles = node.read("/throttled-apps");
+        JsonFields throttles = node.fetchJson("/throttled-apps");
         for (String key : new TreeSet<>(throttles.keySet())) {
             String[] names = key.split("/", 2);
-            AppRuleSummary throttle = AppRuleSummary.read(throttles.fields(key));
+            AppRuleSummary throttle = AppRuleSummary.read(throttles.getObject(key));
             rules.add(new ListedRule(
                     false,
                     names[0],
                     names.length == 1 ? null : names[1],
                     Objects.requireNonNullElse(throttle.ratio(), FULL_RATIO),
                     parseExpiry(throttle.expireAt()),
-                    Words.orEmpty(throttle.reason()),
+                    DisplayFormat.orEmpty(throttle.reason()),
                     false));
         }
-        Fields hosts = node.read("/skipped-hosts");
+        JsonFields hosts = node.fetchJson("/skipped-hosts");
         for (String host : new TreeSet<>(hosts.keySet())) {
-            rules.add(new ListedRule(true, host, null, FULL_RATIO, parseExpiry(hosts.text(host)), "", false));
+            rules.add(new ListedRule(true, host, null, FULL_RATIO, parseExpiry(hosts.getString(host)), "", false));
         }
         return rules;
     }
@@ -80,7 +80,7 @@ record ListedRule(
                 rule.store(),
                 Objects.requireNonNullElse(rule.ratio(), FULL_RATIO),
                 parseExpiry(rule.expireAt()),
-                Words.orEmpty(rule.reason()),
+                DisplayFormat.orEmpty(rule.reason()),
                 rule.alert() != null);
     }
 
@@ -92,12 +92,12 @@ record ListedRule(
                     ? PERMANENT
                     : Math.max(1, time.toInstant().toEpochMilli());
         } catch (DateTimeException e) {
-            return UNREADABLE;
+            return UNPARSABLE_EXPIRY;
         }
     }
 
     boolean isPermanent() {
-        return endMillis == PERMANENT;
+        return expiryMillis == PERMANENT;
     }
 
     /**
@@ -105,11 +105,11 @@ record ListedRule(
      * {@code batch:archive}.
      */
     boolean partlyThrottles(String app) {
-        String rule = AppName.folded(name);
+        String rule = AppName.normalize(name);
         return !isHost
                 && ratio > 0
                 && ratio < FULL_RATIO
-                && (rule.equals(AppName.ALL) || (AppName.folded(app) + ":").startsWith(rule + ":"));
+                && (rule.equals(AppName.ALL) || (AppName.normalize(app) + ":").startsWith(rule + ":"));
     }
 
     /**
@@ -119,6 +119,6 @@ record ListedRule(
     String key() {
         return isHost
                 ? "host " + name.toLowerCase(Locale.ROOT)
-                : "app " + AppName.folded(name) + (store == null ? "" : "/" + store);
+                : "app " + AppName.normalize(name) + (store == null ? "" : "/" + store);
     }
 }

@@ -10,7 +10,7 @@ import dev.freno.server.config.AccessLevel;
 import dev.freno.server.config.AccessSettings;
 import dev.freno.server.config.ConfigLoader;
 import dev.freno.server.config.ConfigLoader.ConfigSources;
-import dev.freno.server.config.ConfigLoader.Overrides;
+import dev.freno.server.config.ConfigLoader.FlagOverrides;
 import dev.freno.server.config.NodeConfig;
 import java.io.ByteArrayOutputStream;
 import java.io.Console;
@@ -83,14 +83,15 @@ public final class AccessCommand extends CommandGroup {
         }
 
         private Path path() throws IOException {
-            Path named = file == null ? ConfigLoader.accessFile(sources(), Configurations.variables()) : file;
+            Path named =
+                    file == null ? ConfigLoader.findAccessFile(sources(), Configurations.environmentVariables()) : file;
             if (named != null) {
                 return named.toAbsolutePath();
             }
-            Path beside = sources().files().stream()
+            Path beside = sources().readConfigFiles().stream()
                     .filter(Files::exists)
                     .reduce((earlier, later) -> later)
-                    .orElse(ConfigSources.USUAL.files().getFirst());
+                    .orElse(ConfigSources.DEFAULT.readConfigFiles().getFirst());
             throw new IOException("the configuration names no AccessFile. Add this line to it:\n  \"AccessFile\": \""
                     + beside.toAbsolutePath().resolveSibling("freno.access.json") + "\",\nor name a file by --file.");
         }
@@ -98,19 +99,19 @@ public final class AccessCommand extends CommandGroup {
         /** Returns the logins in the access file, plus those in the node's configuration if it refers to that file. */
         private AccessSettings logins() throws IOException {
             ConfigSources node = Configurations.sources(config);
-            Path named = ConfigLoader.accessFile(node, Configurations.variables());
+            Path named = ConfigLoader.findAccessFile(node, Configurations.environmentVariables());
             boolean isOfNode = file == null
                     || (named != null
                             && named.toFile()
                                     .getCanonicalFile()
                                     .equals(file.toFile().getCanonicalFile()));
-            return ConfigLoader.access(isOfNode ? node : sources(), Configurations.variables());
+            return ConfigLoader.loadAccessSettings(isOfNode ? node : sources(), Configurations.environmentVariables());
         }
     }
 
     /** An edit of the access file, which returns a sentence that describes the result to the user. */
     private interface AccessFileEdit {
-        String of(AccessFile file) throws IOException;
+        String applyTo(AccessFile file) throws IOException;
     }
 
     /** Rejects a name that another kind of login uses: a node does not start if a name is both a user and a token. */
@@ -135,14 +136,15 @@ public final class AccessCommand extends CommandGroup {
                 Path path = flags.path();
                 boolean isNew = !Files.exists(path);
                 AccessFile file = AccessFile.read(path);
-                String done = change.of(file);
+                String done = change.applyTo(file);
                 file.write();
-                tell(done);
-                tell("Written to " + path + ".\nA node that has it as its AccessFile goes by it within seconds.");
+                printToStderr(done);
+                printToStderr(
+                        "Written to " + path + ".\nA node that has it as its AccessFile goes by it within seconds.");
                 if (isNew) {
-                    tell(letNodeRead(path, flags));
+                    printToStderr(makeReadableForNode(path, flags));
                 }
-                return FINE;
+                return EXIT_OK;
             } catch (FileSystemException e) {
                 // The message of a FileSystemException can be a bare path, so include the exception's type.
                 throw new IOException("the file with users and tokens cannot be changed: " + e, e);
@@ -156,19 +158,22 @@ public final class AccessCommand extends CommandGroup {
      * Makes a new access file readable for the node's Unix group, if root runs the command and the node's user is
      * known. Returns a message with the result, or with the shell commands that root must run.
      */
-    private static String letNodeRead(Path path, AccessFileFlags flags) {
+    private static String makeReadableForNode(Path path, AccessFileFlags flags) {
         String only = "Only " + System.getProperty("user.name") + " can read it. ";
         ConfigSources sources = Configurations.sources(flags.config);
         ServiceUser node = ServiceUser.of(
-                sources, ConfigLoader.local(sources, Configurations.variables()).dataDirectory());
-        if (node == null || !node.isAnother()) {
-            return only + "If the node runs as somebody else, as root: " + ServiceUser.letRead("THEIR-GROUP", path);
+                sources,
+                ConfigLoader.loadLocalSettings(sources, Configurations.environmentVariables())
+                        .dataDirectory());
+        if (node == null || !node.differsFromCurrentUser()) {
+            return only + "If the node runs as somebody else, as root: "
+                    + ServiceUser.makeReadable("THEIR-GROUP", path);
         }
-        if (ServiceUser.isRoot() && node.letRead(path)) {
+        if (ServiceUser.isRoot() && node.makeReadable(path)) {
             return "Its group is " + node.group().getName() + ", so that the node can read it.";
         }
         return only + "The node runs as " + node.user().getName() + ", so as root: "
-                + ServiceUser.letRead(node.group().getName(), path);
+                + ServiceUser.makeReadable(node.group().getName(), path);
     }
 
     @Command(
@@ -254,7 +259,7 @@ public final class AccessCommand extends CommandGroup {
             throws InterruptedException {
         List<String> apps = only == null ? List.of() : only;
         if (apps.stream().anyMatch(String::isBlank)) {
-            return failed(MISUSED, "--app is empty: nothing has changed");
+            return failWith(EXIT_USAGE, "--app is empty: nothing has changed");
         }
         String token = Credentials.newToken(new SecureRandom());
         int outcome = editAccessFile(name, flags, file -> {
@@ -262,8 +267,8 @@ public final class AccessCommand extends CommandGroup {
             file.putToken(name, Credentials.hashToken(token), level, apps);
             return name + " may " + level.text() + (apps.isEmpty() ? "" : " for " + String.join(", ", apps)) + ".";
         });
-        if (outcome == FINE) {
-            tell("Its token, shown this once:");
+        if (outcome == EXIT_OK) {
+            printToStderr("Its token, shown this once:");
             out().println(token);
         }
         return outcome;
@@ -281,7 +286,7 @@ public final class AccessCommand extends CommandGroup {
             }
             return name + " is removed.";
         });
-        if (outcome != FINE) {
+        if (outcome != EXIT_OK) {
             return outcome;
         }
         return call(() -> {
@@ -289,32 +294,33 @@ public final class AccessCommand extends CommandGroup {
             return left.users().containsKey(name)
                             || left.tokens().containsKey(name)
                             || left.certificates().containsKey(name)
-                    ? failed(
-                            FAILED,
+                    ? failWith(
+                            EXIT_FAILED,
                             "'" + name + "' is in the configuration, too, and can still log in: remove it there")
-                    : FINE;
+                    : EXIT_OK;
         });
     }
 
     @Command(description = "List all logins and what each may do.")
     int list(@Mixin AccessFileFlags flags, @Mixin HelpFlag helpFlag) {
-        NodeConfig config = Configurations.config(Configurations.load(flags.sources(), Overrides.NONE), err());
+        NodeConfig config = Configurations.printProblemsAndGetConfig(
+                Configurations.load(flags.sources(), FlagOverrides.NONE), err());
         if (config == null) {
-            return FAILED;
+            return EXIT_FAILED;
         }
         AccessSettings access = config.access();
         Table table = new Table("NAME", "LOGS IN BY", "MAY", "FOR");
         if (flags.file == null) {
-            table.add(loginRow("everybody", "-", access.anonymous(), List.of()));
+            table.addRow(loginRow("everybody", "-", access.anonymous(), List.of()));
         }
         List<String[]> rows = new ArrayList<>();
-        access.users().forEach((name, user) -> rows.add(loginRow(name, "password", user.level(), List.of())));
-        access.tokens().forEach((name, token) -> rows.add(loginRow(name, "token", token.level(), token.apps())));
+        access.users().forEach((name, user) -> rows.add(loginRow(name, "password", user.readLevel(), List.of())));
+        access.tokens().forEach((name, token) -> rows.add(loginRow(name, "token", token.readLevel(), token.apps())));
         access.certificates().forEach((name, level) -> rows.add(loginRow(name, "certificate", level, List.of())));
         rows.sort(Comparator.comparing(row -> row[0]));
-        rows.forEach(table::add);
+        rows.forEach(table::addRow);
         table.print(out());
-        return FINE;
+        return EXIT_OK;
     }
 
     private static String[] loginRow(String name, String login, AccessLevel level, Collection<String> apps) {

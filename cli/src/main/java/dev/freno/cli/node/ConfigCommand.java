@@ -5,25 +5,25 @@ import dev.freno.cli.command.Configurations;
 import dev.freno.cli.command.HelpFlag;
 import dev.freno.cli.command.Signals;
 import dev.freno.cli.log.LogLevels;
+import dev.freno.cli.request.ConnectionFlags;
+import dev.freno.cli.request.LocalNodeAddress;
 import dev.freno.cli.request.NodeClient;
 import dev.freno.cli.request.NodeClient.NoAnswerException;
-import dev.freno.cli.request.NodeClient.NodeAnswer;
-import dev.freno.cli.request.OwnNode;
-import dev.freno.cli.request.ServerFlags;
+import dev.freno.cli.request.NodeClient.NodeResponse;
 import dev.freno.cli.status.NodeStatus;
 import dev.freno.cli.status.ReloadMessages;
-import dev.freno.cli.watch.ServedDatabase;
-import dev.freno.server.CertificateWatch;
+import dev.freno.cli.watch.DiscoveredDatabase;
+import dev.freno.server.CertificateExpiryMonitor;
 import dev.freno.server.Features;
 import dev.freno.server.config.ConfigLoader;
 import dev.freno.server.config.ConfigLoader.ConfigResult;
 import dev.freno.server.config.ConfigLoader.ConfigSources;
 import dev.freno.server.config.ConfigLoader.FileStamp;
-import dev.freno.server.config.ConfigLoader.Overrides;
+import dev.freno.server.config.ConfigLoader.FlagOverrides;
+import dev.freno.server.config.ConfigProblem;
+import dev.freno.server.config.MigrationNotes;
 import dev.freno.server.config.NodeConfig;
-import dev.freno.server.config.OriginalNotes;
-import dev.freno.server.config.Problem;
-import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonFields;
 import dev.freno.server.responses.DebugVarsResponse;
 import dev.freno.server.responses.GroupResponse;
 import dev.freno.server.responses.ReloadStatus;
@@ -74,11 +74,12 @@ public final class ConfigCommand extends CommandGroup {
                             defaultValue = USUAL,
                             description = "File to write, - for standard output (default: ${DEFAULT-VALUE}).")
                     String file,
-            @Mixin WatchFlags database,
+            @Mixin ReplicaDiscoveryFlags database,
             @Mixin HelpFlag helpFlag)
             throws InterruptedException {
         CommandLine line = Objects.requireNonNull(spec.subcommands().get("init"));
-        return call(() -> database.isGiven(line) ? initFromDatabase(file, database, line) : initFromTemplate(file));
+        return call(
+                () -> database.hasDatabaseFlag(line) ? initFromDatabase(file, database, line) : initFromTemplate(file));
     }
 
     private int initFromTemplate(String file) throws IOException {
@@ -88,28 +89,28 @@ public final class ConfigCommand extends CommandGroup {
             out().println("put your replicas there, and an account. Then:");
             printNextSteps(file, "mysql/main1");
         }
-        return FINE;
+        return EXIT_OK;
     }
 
-    private int initFromDatabase(String file, WatchFlags flags, CommandLine line) throws IOException {
-        LogLevels.quiet();
-        WatchFlags.DiscoveredStore found = flags.find(line);
-        try (ServedDatabase store = found.store()) {
+    private int initFromDatabase(String file, ReplicaDiscoveryFlags flags, CommandLine line) throws IOException {
+        LogLevels.logErrorsOnly();
+        ReplicaDiscoveryFlags.DiscoveredStore found = flags.discoverStore(line);
+        try (DiscoveredDatabase store = found.store()) {
             if (!store.problems().isEmpty()) {
                 throw new IOException(String.join("\n", store.problems())
                         + "\nNothing was written, because the store would lack a replica.");
             }
-            FoundConfiguration configuration = new FoundConfiguration(found.database(), store, System.getenv());
-            write(file, configuration.fill(readTemplate()));
+            GeneratedConfiguration configuration = new GeneratedConfiguration(found.database(), store, System.getenv());
+            write(file, configuration.fillTemplate(readTemplate()));
             if (file.equals(STANDARD_OUTPUT)) {
-                configuration.notes().forEach(note -> tell("note: " + note));
-                return FINE;
+                configuration.remainingSteps().forEach(note -> printToStderr("note: " + note));
+                return EXIT_OK;
             }
-            show(store.title() + "\n" + store.describeReplicas());
-            configuration.notes().forEach(this::show);
+            printToStdout(store.description() + "\n" + store.describeReplicas());
+            configuration.remainingSteps().forEach(this::printToStdout);
             out().println("Wrote " + file + ". Then:");
-            printNextSteps(file, DatabaseService.path(store.key()));
-            return FINE;
+            printNextSteps(file, DatabaseService.storeUrlPath(store.storeKey()));
+            return EXIT_OK;
         }
     }
 
@@ -149,7 +150,7 @@ public final class ConfigCommand extends CommandGroup {
                         + " or a file cannot be read."
             })
     int check(
-            @Mixin ConfigFile config,
+            @Mixin ConfigFileArgument config,
             @Option(
                             names = "--connect",
                             description =
@@ -159,42 +160,43 @@ public final class ConfigCommand extends CommandGroup {
             throws InterruptedException {
         Path file = config.path();
         ConfigSources sources = Configurations.sources(file);
-        ConfigResult result = Configurations.load(sources, Overrides.NONE);
-        NodeConfig checked = Configurations.config(result, out());
-        List<Problem> originalNotes = OriginalNotes.of(sources, Features.PLUGINS);
+        ConfigResult result = Configurations.load(sources, FlagOverrides.NONE);
+        NodeConfig checked = Configurations.printProblemsAndGetConfig(result, out());
+        List<ConfigProblem> originalNotes = MigrationNotes.of(sources, Features.PLUGINS);
         originalNotes.forEach(note -> out().println("note: " + note));
         if (checked == null) {
             if (!ServiceUser.isRoot()
                     && result instanceof ConfigResult.Invalid invalid
-                    && invalid.problems().stream().anyMatch(Problem::isForbidden)) {
+                    && invalid.problems().stream().anyMatch(ConfigProblem::isPermissionDenied)) {
                 out().println("note: 'sudo " + programName() + " config check' judges as the node's user would");
             }
-            return FAILED;
+            return EXIT_FAILED;
         }
-        List<String> forbidden = ServiceUser.problems(sources, checked);
+        List<String> forbidden = ServiceUser.findPermissionProblems(sources, checked);
         if (!forbidden.isEmpty()) {
             forbidden.forEach(problem -> out().println("error: " + problem));
-            return FAILED;
+            return EXIT_FAILED;
         }
         int ignored = result.ignoredSettings().size();
         if (ignored > 0) {
             out().println("error: a node would start, but would ignore a store or a TLS setting: see the "
                     + (ignored == 1 ? "warning" : "warnings") + " above");
-            return FAILED;
+            return EXIT_FAILED;
         }
         int stores = checked.stores().size();
-        show((file == null ? "" : file + ": ") + "fine, " + stores + (stores == 1 ? " store" : " stores")
+        printToStdout((file == null ? "" : file + ": ") + "fine, " + stores + (stores == 1 ? " store" : " stores")
                 + describeRunningNode(sources));
         if (checked.listenPort() == ORIGINAL_PORT && originalNotes.isEmpty() && stores > 0) {
             out().println("note: the node listens on port " + ORIGINAL_PORT + ", the default of ListenPort. Clients ask"
                     + " port 9777 unless FRENO_URL names another");
         }
-        String open = checked.openAccess();
+        String open = checked.openAccessWarning();
         if (open != null) {
             out().println("note: " + open);
         }
-        CertificateWatch.of(checked, Instant.now()).forEach(warning -> out().println("warning: " + warning));
-        return !connect || ConnectCheck.run(checked.stores(), out()) ? FINE : FAILED;
+        CertificateExpiryMonitor.findExpiryWarnings(checked, Instant.now())
+                .forEach(warning -> out().println("warning: " + warning));
+        return !connect || ConnectCheck.run(checked.stores(), out()) ? EXIT_OK : EXIT_FAILED;
     }
 
     /**
@@ -202,23 +204,23 @@ public final class ConfigCommand extends CommandGroup {
      * restart, to append to the output of {@code freno config check}. Empty if no such node can be reached.
      */
     private static String describeRunningNode(ConfigSources sources) {
-        OwnNode node = OwnNode.of(sources);
-        if (!node.isKnown()) {
+        LocalNodeAddress node = LocalNodeAddress.of(sources);
+        if (!node.hasLocalToken()) {
             return "";
         }
         try {
             ReloadStatus running =
                     GroupResponse.read(node.client(null).get("/group").fields()).configuration();
             List<String> read = running.files();
-            if (sources.files().stream()
+            if (sources.readConfigFiles().stream()
                     .noneMatch(file -> read.contains(file.toAbsolutePath().toString()))) {
                 return "";
             }
-            long newest = FileStamp.of(sources.files()).values().stream()
+            long newest = FileStamp.of(sources.readConfigFiles()).values().stream()
                     .mapToLong(FileStamp::modifiedMillis)
                     .max()
                     .orElse(0);
-            return ReloadMessages.describeUnapplied(running, newest)
+            return ReloadMessages.describeUnappliedConfig(running, newest)
                     + describeChangedVariables(node)
                     + describeStoreHints(node);
         } catch (NoAnswerException e) {
@@ -227,7 +229,7 @@ public final class ConfigCommand extends CommandGroup {
     }
 
     /** Returns the running node's hints about its stores as "note:" lines, each preceded by a line break. */
-    private static String describeStoreHints(OwnNode node) {
+    private static String describeStoreHints(LocalNodeAddress node) {
         NodeStatus now = new NodeStatus();
         try {
             now.applyMessage(node.client(null).get("/now").fields());
@@ -244,12 +246,12 @@ public final class ConfigCommand extends CommandGroup {
      * Returns a line break and a sentence that names the service's environment variables whose change needs a restart.
      * Empty if there are none, or if the node's environment cannot be read.
      */
-    private static String describeChangedVariables(OwnNode node) {
+    private static String describeChangedVariables(LocalNodeAddress node) {
         try {
             long process = DebugVarsResponse.read(
                             node.client(null).get("/debug/vars").fields())
                     .processId();
-            String outdated = Configurations.outdated(process);
+            String outdated = Configurations.changedSinceStart(process);
             return outdated.isEmpty() ? "" : "\n" + outdated;
         } catch (NoAnswerException e) {
             return "";
@@ -264,7 +266,7 @@ public final class ConfigCommand extends CommandGroup {
                 "Exit code 0: it is applied, but for keys that are said to need a restart; 1: it is refused, with the reason, or the result is unknown."
             })
     int reload(
-            @Mixin ConfigFile config,
+            @Mixin ConfigFileArgument config,
             @Option(
                             names = {"-raft-bind", "--raft-bind"},
                             hidden = true)
@@ -288,10 +290,10 @@ public final class ConfigCommand extends CommandGroup {
         Path file = config.path();
         return call(() -> {
             ConfigSources sources = Configurations.sources(file);
-            OwnNode own = OwnNode.of(sources);
-            String token = System.getenv(ServerFlags.TOKEN);
+            LocalNodeAddress own = LocalNodeAddress.of(sources);
+            String token = System.getenv(ConnectionFlags.TOKEN);
             String login = token == null || token.isBlank() ? null : "Bearer " + token.strip();
-            NodeClient client = (httpPort == null ? own : own.at(httpPort)).client(login);
+            NodeClient client = (httpPort == null ? own : own.withPort(httpPort)).client(login);
 
             boolean isNamed = httpPort != null || pid != null;
             String readError = isNamed ? null : findReadError(sources);
@@ -315,13 +317,14 @@ public final class ConfigCommand extends CommandGroup {
                                         + "; --http-port names the port of the right one");
             }
             Long before = running == null ? null : running.readAtMillis();
-            Signals.hangUp(process);
+            Signals.sendSighup(process);
             if (before == null) {
-                Overrides flags = new Overrides(null, null, raftBind, raftNodes, false);
-                NodeConfig read = Configurations.config(Configurations.load(sources, flags), err());
+                FlagOverrides flags = new FlagOverrides(null, null, raftBind, raftNodes, false);
+                NodeConfig read = Configurations.printProblemsAndGetConfig(Configurations.load(sources, flags), err());
                 return read == null
-                        ? FAILED
-                        : failed(FAILED, "SIGHUP sent to " + process + ", but the result is unknown: " + unknown);
+                        ? EXIT_FAILED
+                        : failWith(
+                                EXIT_FAILED, "SIGHUP sent to " + process + ", but the result is unknown: " + unknown);
             }
             ReloadStatus after = awaitReload(client, before);
             List<String> refused = after.refused();
@@ -334,11 +337,11 @@ public final class ConfigCommand extends CommandGroup {
             if (!later.isEmpty()) {
                 out().println(later);
             }
-            String outdated = Configurations.outdated(process);
+            String outdated = Configurations.changedSinceStart(process);
             if (!outdated.isEmpty()) {
                 out().println(outdated);
             }
-            return FINE;
+            return EXIT_OK;
         });
     }
 
@@ -347,8 +350,9 @@ public final class ConfigCommand extends CommandGroup {
      * is no error, or if this user only lacks permission to read the file.
      */
     private static @Nullable String findReadError(ConfigSources sources) {
-        Problem found = ConfigLoader.local(sources, Configurations.variables()).unreadable();
-        return found == null || found.isForbidden() ? null : found.toString();
+        ConfigProblem found = ConfigLoader.loadLocalSettings(sources, Configurations.environmentVariables())
+                .unreadable();
+        return found == null || found.isPermissionDenied() ? null : found.toString();
     }
 
     /**
@@ -397,8 +401,8 @@ public final class ConfigCommand extends CommandGroup {
         return id;
     }
 
-    private static Fields fetchReport(NodeClient client, String target) throws IOException {
-        NodeAnswer answer;
+    private static JsonFields fetchReport(NodeClient client, String target) throws IOException {
+        NodeResponse answer;
         try {
             answer = client.get(target);
         } catch (NoAnswerException e) {
@@ -409,7 +413,7 @@ public final class ConfigCommand extends CommandGroup {
             case 401, 403 ->
                 throw new IOException(
                         "the node wants to know who asks: run this as root or as the node's user, or set $"
-                                + ServerFlags.TOKEN + " to a token that may observe");
+                                + ConnectionFlags.TOKEN + " to a token that may observe");
             default -> throw new IOException("the node answers: " + answer.message());
         };
     }

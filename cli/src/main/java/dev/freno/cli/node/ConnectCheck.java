@@ -3,9 +3,9 @@ package dev.freno.cli.node;
 import dev.freno.core.reading.HostReading;
 import dev.freno.core.reading.Reading;
 import dev.freno.core.reading.Reading.Failure;
-import dev.freno.server.PrivateNode;
+import dev.freno.server.EmbeddedNode;
 import dev.freno.server.config.StoreConfig;
-import dev.freno.server.http.check.Advice;
+import dev.freno.server.http.check.RefusalAdvice;
 import dev.freno.server.stores.report.StoreReport;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -22,17 +22,17 @@ final class ConnectCheck {
 
     /** Prints each server whose probe fails, with the reason and a remedy. Returns true if all probes succeed. */
     static boolean run(List<StoreConfig> stores, PrintWriter out) throws InterruptedException {
-        try (PrivateNode node = PrivateNode.start(stores, event -> {})) {
+        try (EmbeddedNode node = EmbeddedNode.start(stores, event -> {})) {
             long endNanos = System.nanoTime() + TIMEOUT.toNanos();
             while (System.nanoTime() < endNanos
                     && !stores.stream()
                             .allMatch(store ->
-                                    hasAllValues(node.report(store.spec().key())))) {
+                                    hasAllValues(node.storeReport(store.spec().key())))) {
                 Thread.sleep(POLL_INTERVAL.toMillis());
             }
             boolean isFine = true;
             for (StoreConfig store : stores) {
-                isFine &= printProbeResults(node.report(store.spec().key()), out);
+                isFine &= printProbeResults(node.storeReport(store.spec().key()), out);
             }
             return isFine;
         }
@@ -51,10 +51,11 @@ final class ConnectCheck {
         Map<String, String> failures = new TreeMap<>();
         for (HostReading host : store.hosts().stream().flatMap(List::stream).toList()) {
             if (host.reading() instanceof Failure failure) {
-                Advice advice = failure.cause() == null ? Advice.of(failure.kind()) : Advice.of(failure.cause());
+                RefusalAdvice advice =
+                        failure.cause() == null ? RefusalAdvice.of(failure.kind()) : RefusalAdvice.of(failure.cause());
                 failures.putIfAbsent(
                         host.host().toString(),
-                        failure.kind().text() + " (" + failure.detail() + "). " + advice.plainRemedy());
+                        failure.kind().description() + " (" + failure.detail() + "). " + advice.remedyAsPlainText());
             }
         }
         int hosts = store.inventory().hosts();
@@ -66,8 +67,8 @@ final class ConnectCheck {
         if (hosts > 0 && failures.isEmpty()) {
             out.println(name + ": " + hosts + (hosts == 1 ? " server answers" : " servers answer"));
         }
-        if (store.unwatched() != null) {
-            out.println("warning: " + name + ": " + store.unwatched());
+        if (store.unlistedStandbysWarning() != null) {
+            out.println("warning: " + name + ": " + store.unlistedStandbysWarning());
         }
         return hosts > 0 && failures.isEmpty();
     }

@@ -3,7 +3,7 @@ package dev.freno.cli.node;
 import dev.freno.cli.command.Signals;
 import dev.freno.cli.log.LogLevels;
 import dev.freno.server.BuildInfo;
-import dev.freno.server.ConfigReload;
+import dev.freno.server.ConfigReloader;
 import dev.freno.server.FrenoServer;
 import dev.freno.server.FrenoServer.StartException;
 import dev.freno.server.config.GroupSettings;
@@ -24,14 +24,14 @@ final class Daemon {
     private static final int FAILED = 1;
 
     private final NodeConfig config;
-    private final ConfigReload.Files files;
+    private final ConfigReloader.WatchedFiles files;
     private final boolean showsStack;
     private final CountDownLatch broken = new CountDownLatch(1);
     private volatile @Nullable FrenoServer server;
     private volatile boolean failed;
-    private volatile @Nullable ConfigReload reload;
+    private volatile @Nullable ConfigReloader reload;
 
-    Daemon(NodeConfig config, ConfigReload.Files files, boolean showsStack) {
+    Daemon(NodeConfig config, ConfigReloader.WatchedFiles files, boolean showsStack) {
         this.config = config;
         this.files = files;
         this.showsStack = showsStack;
@@ -46,18 +46,18 @@ final class Daemon {
     }
 
     /** Runs the node like {@link #run(PrintWriter)}, and calls {@code onStart} as soon as the node serves HTTP. */
-    int run(PrintWriter err, BiConsumer<FrenoServer, ConfigReload> onStart) {
+    int run(PrintWriter err, BiConsumer<FrenoServer, ConfigReloader> onStart) {
         LOG.info("starting {}", BuildInfo.read());
         if (config.group() instanceof GroupSettings.Raft raft) {
             LOG.info("the rules are kept in {}", raft.dataDir());
         }
-        HeapTrim.start();
+        HeapTrimmer.start();
         Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop"));
-        Signals.handle("HUP", this::reload);
+        Signals.installHandler("HUP", this::reload);
         try {
             FrenoServer started = FrenoServer.start(config, this::onFatalError);
             server = started;
-            ConfigReload reloader = started.follow(files);
+            ConfigReloader reloader = started.watchConfigFiles(files);
             reload = reloader;
             onStart.accept(started, reloader);
             SystemdWatchdog.start(System.getenv(), config.web().host(), started.port());
@@ -74,9 +74,9 @@ final class Daemon {
 
     /** Handles SIGHUP. The signal is ignored during startup, after which the node rereads its configuration anyway. */
     private void reload() {
-        ConfigReload reloader = reload;
+        ConfigReloader reloader = reload;
         if (reloader != null) {
-            reloader.now();
+            reloader.reloadNow();
         }
     }
 
@@ -97,7 +97,7 @@ final class Daemon {
         if (running != null) {
             running.close();
         }
-        LogLevels.end();
+        LogLevels.flushAndStop();
         if (!failed) {
             Runtime.getRuntime().halt(0);
         }

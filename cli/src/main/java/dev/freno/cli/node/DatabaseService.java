@@ -1,8 +1,8 @@
 package dev.freno.cli.node;
 
-import dev.freno.cli.watch.ServedDatabase;
+import dev.freno.cli.watch.DiscoveredDatabase;
 import dev.freno.core.store.StoreKey;
-import dev.freno.server.ConfigReload;
+import dev.freno.server.ConfigReloader;
 import dev.freno.server.FrenoServer;
 import dev.freno.server.config.ConfigLoader.ConfigResult;
 import dev.freno.server.config.NodeConfig;
@@ -20,11 +20,11 @@ import java.util.function.Consumer;
  * @param node the configuration of the node, without stores
  * @param print prints a message for the user, on any thread
  */
-public record DatabaseService(NodeConfig node, ServedDatabase database, Consumer<String> print) {
+public record DatabaseService(NodeConfig node, DiscoveredDatabase database, Consumer<String> print) {
     /** Runs the node until the process is stopped. Returns the exit code if the node fails. */
     int run(boolean showsStack, PrintWriter err) {
-        ConfigReload.Files source =
-                new ConfigReload.Files(List.of(), () -> new ConfigResult.Loaded(config(), List.of()));
+        ConfigReloader.WatchedFiles source =
+                new ConfigReloader.WatchedFiles(List.of(), () -> new ConfigResult.Loaded(config(), List.of()));
         AtomicBoolean hasStarted = new AtomicBoolean();
         int exitCode = new Daemon(config(), source, showsStack).run(err, (server, reload) -> {
             hasStarted.set(true);
@@ -39,16 +39,19 @@ public record DatabaseService(NodeConfig node, ServedDatabase database, Consumer
     }
 
     private NodeConfig config() {
-        return node.withStores(List.of(database.store()));
+        return node.withStores(List.of(database.storeConfig()));
     }
 
-    private void onStarted(FrenoServer server, ConfigReload reload) {
-        print.accept(greeting(
-                database.title(), database.describeReplicas(), node.web().localUrl(server.port()), database.key()));
+    private void onStarted(FrenoServer server, ConfigReloader reload) {
+        print.accept(startupMessage(
+                database.description(),
+                database.describeReplicas(),
+                node.web().localUrl(server.port()),
+                database.storeKey()));
         database.warnings().forEach(print);
-        database.follow(
-                host -> server.rules().isSkipped(host, database.key().name(), System.currentTimeMillis()),
-                reload::now,
+        database.startTrackingReplicas(
+                host -> server.rules().isSkipped(host, database.storeKey().name(), System.currentTimeMillis()),
+                reload::reloadNow,
                 print);
     }
 
@@ -56,18 +59,18 @@ public record DatabaseService(NodeConfig node, ServedDatabase database, Consumer
      * Returns the startup message of {@code freno serve --database}: the watched replicas, and the URLs for checks and
      * the web page.
      */
-    public static String greeting(String title, String replicas, String url, StoreKey store) {
+    public static String startupMessage(String title, String replicas, String url, StoreKey store) {
         return String.join(
                 "\n",
                 title,
                 replicas,
-                "Check:  " + url + "/check/APP/" + path(store),
+                "Check:  " + url + "/check/APP/" + storeUrlPath(store),
                 "Page:   " + url + "/",
                 "Throttles and skipped hosts end with this process. To keep them: freno config init --database URL");
     }
 
     /** Returns a store's type and name as they appear in the URL of a check, such as {@code mysql/shop}. */
-    static String path(StoreKey store) {
+    static String storeUrlPath(StoreKey store) {
         return store.type() + "/"
                 + URLEncoder.encode(store.name(), StandardCharsets.UTF_8).replace("+", "%20");
     }

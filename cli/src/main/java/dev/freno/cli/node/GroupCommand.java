@@ -4,9 +4,9 @@ import dev.freno.cli.command.CommandGroup;
 import dev.freno.cli.command.Configurations;
 import dev.freno.cli.command.HelpFlag;
 import dev.freno.cli.log.LogLevels;
-import dev.freno.cli.request.OwnNode;
-import dev.freno.server.FrenoServer.SystemMoments;
-import dev.freno.server.config.ConfigLoader.Overrides;
+import dev.freno.cli.request.LocalNodeAddress;
+import dev.freno.server.FrenoServer.SystemTimeSource;
+import dev.freno.server.config.ConfigLoader.FlagOverrides;
 import dev.freno.server.config.GroupSecret;
 import dev.freno.server.config.GroupSettings;
 import dev.freno.server.config.NodeConfig;
@@ -45,11 +45,13 @@ public final class GroupCommand extends CommandGroup {
         return run(node, this::printBackendStatus, group -> {
             GroupResponse response = fetchFromLocalNode(node);
             GroupReport reportOfNode =
-                    response == null ? null : GroupTables.toReport(response, RaftAdmin.configured(group));
+                    response == null ? null : GroupTables.toReport(response, RaftAdmin.configuredMembers(group));
             GroupReport report = reportOfNode == null ? RaftAdmin.of(group).status() : reportOfNode;
-            if (!node.isGiven() && report.nodes().values().stream().allMatch(PeerState.Unreachable.class::isInstance)) {
-                tell("error: there is no configuration here, and no node answers on this machine. Run this on a node of"
-                        + " the group, or name its configuration with --config");
+            if (!node.hasConfiguration()
+                    && report.nodes().values().stream().allMatch(PeerState.Unreachable.class::isInstance)) {
+                printToStderr(
+                        "error: there is no configuration here, and no node answers on this machine. Run this on a node of"
+                                + " the group, or name its configuration with --config");
                 return false;
             }
             return GroupTables.print(report, out(), err());
@@ -65,8 +67,8 @@ public final class GroupCommand extends CommandGroup {
             return null;
         }
         try {
-            OwnNode own = OwnNode.of(node.sources());
-            return own.isKnown() ? GroupResponse.read(own.client(null).read("/group?look=true")) : null;
+            LocalNodeAddress own = LocalNodeAddress.of(node.configSources());
+            return own.hasLocalToken() ? GroupResponse.read(own.client(null).fetchJson("/group?look=true")) : null;
         } catch (IOException unreachable) {
             return null;
         }
@@ -74,12 +76,12 @@ public final class GroupCommand extends CommandGroup {
 
     private int printBackendStatus(NodeConfig config, GroupSettings.MySqlBackend backend) {
         try {
-            NodeConfig.Identity identity = config.identity();
-            BackendReport report =
-                    BackendInspection.read(backend, identity.domain(), identity.shareDomain(), new SystemMoments());
-            return GroupTables.print(report, out(), err()) ? FINE : FAILED;
+            NodeConfig.NodeIdentity identity = config.identity();
+            BackendReport report = BackendInspection.inspect(
+                    backend, identity.domain(), identity.shareDomain(), new SystemTimeSource());
+            return GroupTables.print(report, out(), err()) ? EXIT_OK : EXIT_FAILED;
         } catch (IllegalArgumentException e) {
-            return failed(FAILED, "the MySQL backend cannot be used: " + e.getMessage());
+            return failWith(EXIT_FAILED, "the MySQL backend cannot be used: " + e.getMessage());
         }
     }
 
@@ -94,7 +96,7 @@ public final class GroupCommand extends CommandGroup {
             @Mixin NodeFlags node,
             @Mixin HelpFlag helpFlag) {
         return run(node, this::refuseWithBackend, group -> {
-            RaftAdmin.of(group).add(address, this::printProgress);
+            RaftAdmin.of(group).addMember(address, this::printProgress);
             return true;
         });
     }
@@ -110,7 +112,7 @@ public final class GroupCommand extends CommandGroup {
             @Mixin NodeFlags node,
             @Mixin HelpFlag helpFlag) {
         return run(node, this::refuseWithBackend, group -> {
-            RaftAdmin.of(group).remove(address, this::printProgress);
+            RaftAdmin.of(group).removeMember(address, this::printProgress);
             return true;
         });
     }
@@ -125,7 +127,7 @@ public final class GroupCommand extends CommandGroup {
             @Mixin NodeFlags node,
             @Mixin HelpFlag helpFlag) {
         return run(node, this::refuseWithBackend, group -> {
-            RaftAdmin.of(group).transfer(target, this::printProgress);
+            RaftAdmin.of(group).transferLeadership(target, this::printProgress);
             return true;
         });
     }
@@ -137,12 +139,12 @@ public final class GroupCommand extends CommandGroup {
             })
     int secret(@Mixin HelpFlag helpFlag) {
         out().println(GroupSecret.random().reveal());
-        return FINE;
+        return EXIT_OK;
     }
 
     private int refuseWithBackend(NodeConfig config, GroupSettings.MySqlBackend backend) {
-        return failed(
-                FAILED,
+        return failWith(
+                EXIT_FAILED,
                 "with a MySQL backend there are no members to change: a node takes part as soon as it is configured with"
                         + " BackendMySQLHost " + backend.host() + " and started, and leaves when it is stopped");
     }
@@ -151,20 +153,21 @@ public final class GroupCommand extends CommandGroup {
             NodeFlags node,
             ToIntBiFunction<NodeConfig, GroupSettings.MySqlBackend> withBackend,
             RaftOperation withRaft) {
-        LogLevels.quiet();
-        Overrides overrides = new Overrides(null, null, node.raftBind, node.raftNodes, false);
-        NodeConfig config = Configurations.config(Configurations.load(node.sources(), overrides), err());
+        LogLevels.logErrorsOnly();
+        FlagOverrides overrides = new FlagOverrides(null, null, node.raftBind, node.raftNodes, false);
+        NodeConfig config =
+                Configurations.printProblemsAndGetConfig(Configurations.load(node.configSources(), overrides), err());
         if (config == null) {
-            return FAILED;
+            return EXIT_FAILED;
         }
         try {
             return switch (config.group()) {
-                case GroupSettings.Raft raft -> withRaft.applyTo(raft) ? FINE : FAILED;
+                case GroupSettings.Raft raft -> withRaft.applyTo(raft) ? EXIT_OK : EXIT_FAILED;
                 case GroupSettings.MySqlBackend backend -> withBackend.applyAsInt(config, backend);
                 case GroupSettings.InMemory _ -> throw new IllegalStateException("no file configures such a group");
             };
         } catch (GroupStartException | GroupChangeException e) {
-            return failed(FAILED, String.valueOf(e.getMessage()));
+            return failWith(EXIT_FAILED, String.valueOf(e.getMessage()));
         }
     }
 

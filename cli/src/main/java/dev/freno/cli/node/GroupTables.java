@@ -3,7 +3,7 @@ package dev.freno.cli.node;
 import dev.freno.cli.terminal.Table;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.group.GroupReport;
-import dev.freno.server.group.PeerAbout;
+import dev.freno.server.group.PeerInfo;
 import dev.freno.server.group.PeerState;
 import dev.freno.server.group.mysql.BackendReport;
 import dev.freno.server.responses.GroupResponse;
@@ -34,14 +34,14 @@ public final class GroupTables {
             return null;
         }
         Map<InstanceKey, PeerState> nodes = new TreeMap<>();
-        Map<InstanceKey, PeerAbout> about = new TreeMap<>();
+        Map<InstanceKey, PeerInfo> about = new TreeMap<>();
         for (RaftPeerEntry peer : response.raftPeers()) {
             InstanceKey address = parseAddress(peer.name());
             nodes.put(address, toPeerState(peer));
             Duration clockAhead = peer.clockAheadMillis() == null ? null : Duration.ofMillis(peer.clockAheadMillis());
             about.put(
                     address,
-                    new PeerAbout(
+                    new PeerInfo(
                             peer.version(),
                             clockAhead,
                             peer.state() != null && peer.state().isForced()));
@@ -72,7 +72,7 @@ public final class GroupTables {
         return InstanceKey.parse(text, 0);
     }
 
-    private static String formatClockOffset(PeerAbout about) {
+    private static String formatClockOffset(PeerInfo about) {
         Duration ahead = about.clockAhead();
         if (ahead == null || ahead.abs().toSeconds() == 0) {
             return ahead == null ? "" : "agrees";
@@ -85,17 +85,18 @@ public final class GroupTables {
         group.nodes().forEach((node, state) -> {
             String name = node.toString();
             String votes = group.members().contains(node) ? "yes" : "no";
-            PeerAbout about = group.about(node);
+            PeerInfo about = group.peerInfo(node);
             String version = about.version() == null ? "" : about.version();
             String remark = group.configured().contains(node) ? "" : "not in this configuration";
-            String more = remark.isEmpty() ? "" : remark + "; ";
+            String remarkPrefix = remark.isEmpty() ? "" : remark + "; ";
             switch (state) {
                 case PeerState.Unreachable unreachable ->
-                    table.add(name, votes, "unreachable", "-", "-", "-", version, "", more + unreachable.why());
+                    table.addRow(
+                            name, votes, "unreachable", "-", "-", "-", version, "", remarkPrefix + unreachable.why());
                 case PeerState.Empty _ ->
-                    table.add(name, votes, "empty", "-", "-", "-", version, "", more + "holds no data yet");
+                    table.addRow(name, votes, "empty", "-", "-", "-", version, "", remarkPrefix + "holds no data yet");
                 case PeerState.Member member ->
-                    table.add(
+                    table.addRow(
                             name,
                             votes,
                             about.forced() ? "forced" : member.role(),
@@ -111,7 +112,7 @@ public final class GroupTables {
         if (group.leaderHttp() != null) {
             out.println("the leader serves HTTP at " + group.leaderHttp());
         }
-        if (group.differs()) {
+        if (group.membersDifferFromConfiguration()) {
             err.println("warning: the group has agreed on the members " + formatNodes(group.members())
                     + ", this configuration names " + formatNodes(group.configured())
                     + describeMissingNodes("the configuration", group.members(), group.configured())
@@ -121,23 +122,23 @@ public final class GroupTables {
         }
         if (group.members().isEmpty()) {
             err.println("error: no node of the group can be reached that has its data");
-        } else if (group.leader() == null) {
+        } else if (group.findLeader() == null) {
             err.println("error: the group has no leader");
         }
         if (!group.members().isEmpty() && !group.hasMajority()) {
             err.println("error: no majority of the members answers, so no node can lead, and commands are refused");
         }
         group.nodes().keySet().stream()
-                .filter(node -> group.about(node).forced())
+                .filter(node -> group.peerInfo(node).forced())
                 .forEach(node -> err.println(
                         "warning: " + node + " answers as leader, because its ForceLeadership forces it to"));
-        return group.leader() != null && group.hasMajority();
+        return group.findLeader() != null && group.hasMajority();
     }
 
-    private static String describeMissingNodes(String who, List<InstanceKey> all, List<InstanceKey> present) {
+    private static String describeMissingNodes(String listName, List<InstanceKey> all, List<InstanceKey> present) {
         List<InstanceKey> missing =
                 all.stream().filter(node -> !present.contains(node)).toList();
-        return missing.isEmpty() ? "" : "; " + who + " lacks " + formatNodes(missing);
+        return missing.isEmpty() ? "" : "; " + listName + " lacks " + formatNodes(missing);
     }
 
     private static String formatNodes(List<InstanceKey> nodes) {
@@ -148,19 +149,19 @@ public final class GroupTables {
         Table table = new Table("DOMAIN", "NODE", "STATE", "SEEN");
         for (BackendReport.Lease lease : report.leases()) {
             if (lease.holder().isEmpty()) {
-                table.add(lease.domain(), "-", "no leader", "-");
+                table.addRow(lease.domain(), "-", "no leader", "-");
             } else {
                 String state = lease.live() ? "leader" : "lease expired";
-                table.add(lease.domain(), lease.holder(), state, lease.ageSeconds() + " s ago");
+                table.addRow(lease.domain(), lease.holder(), state, lease.ageSeconds() + " s ago");
             }
         }
-        for (BackendReport.Service service : report.services()) {
+        for (BackendReport.NodeHeartbeat service : report.services()) {
             boolean isHolder = report.leases().stream()
                     .anyMatch(lease -> lease.domain().equals(service.domain())
                             && lease.holder().equals(service.serviceId()));
             if (!isHolder) {
                 String state = service.ageSeconds() < MAX_HEALTHY_AGE_SECONDS ? "healthy" : "silent";
-                table.add(service.domain(), service.serviceId(), state, service.ageSeconds() + " s ago");
+                table.addRow(service.domain(), service.serviceId(), state, service.ageSeconds() + " s ago");
             }
         }
         table.print(out);
@@ -168,9 +169,9 @@ public final class GroupTables {
                 + report.exemptions() + " exemptions");
         report.warnings().forEach(warning -> err.println("warning: " + warning));
         report.errors().forEach(error -> err.println("error: " + error));
-        if (report.leader() == null) {
+        if (report.leaderLease() == null) {
             err.println("error: domain '" + report.domain() + "' has no leader with a live lease");
         }
-        return report.errors().isEmpty() && report.leader() != null;
+        return report.errors().isEmpty() && report.leaderLease() != null;
     }
 }

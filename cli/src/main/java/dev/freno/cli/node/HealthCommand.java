@@ -16,7 +16,7 @@ public final class HealthCommand extends NodeCommand {
     protected int run(NodeClient node) throws NoAnswerException {
         int status = node.status("/lb-check");
         if (status != 200) {
-            return failed(FAILED, "/lb-check is answered with " + status);
+            return failWith(EXIT_FAILED, "/lb-check is answered with " + status);
         }
         String notInForce = "";
         try {
@@ -29,6 +29,6 @@ public final class HealthCommand extends NodeCommand {
         if (!notInForce.isEmpty()) {
             out().println(notInForce + ".");
         }
-        return FINE;
+        return EXIT_OK;
     }
 }

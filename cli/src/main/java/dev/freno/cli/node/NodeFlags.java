@@ -37,13 +37,13 @@ final class NodeFlags {
     /**
      * Whether a raft flag is given or a configuration file exists. Otherwise all of the node's settings are defaults.
      */
-    boolean isGiven() {
+    boolean hasConfiguration() {
         return raftBind != null
                 || raftNodes != null
-                || sources().files().stream().anyMatch(Files::exists);
+                || configSources().readConfigFiles().stream().anyMatch(Files::exists);
     }
 
-    ConfigSources sources() {
+    ConfigSources configSources() {
         return Configurations.sources(config);
     }
 }

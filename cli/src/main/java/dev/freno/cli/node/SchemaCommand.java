@@ -1,7 +1,7 @@
 package dev.freno.cli.node;
 
 import dev.freno.cli.command.FrenoCommand;
-import dev.freno.server.group.mysql.Schema;
+import dev.freno.server.group.mysql.BackendSchema;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -12,13 +12,13 @@ public final class SchemaCommand extends FrenoCommand {
     @Option(
             names = "--collation",
             description = "Collation of names (default: ${DEFAULT-VALUE}, which compares every letter).")
-    private String collation = Schema.DEFAULT_COLLATION;
+    private String collation = BackendSchema.DEFAULT_COLLATION;
 
     @Override
     protected int run() {
         try {
-            out().print(Schema.sql(collation));
-            return FINE;
+            out().print(BackendSchema.createTableStatements(collation));
+            return EXIT_OK;
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), "--collation: " + e.getMessage(), e);
         }

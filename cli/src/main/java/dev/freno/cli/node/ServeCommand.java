@@ -3,15 +3,15 @@ package dev.freno.cli.node;
 import dev.freno.cli.command.Configurations;
 import dev.freno.cli.command.FrenoCommand;
 import dev.freno.cli.log.LogLevels;
-import dev.freno.cli.watch.ServedDatabase;
-import dev.freno.server.ConfigReload;
+import dev.freno.cli.watch.DiscoveredDatabase;
+import dev.freno.server.ConfigReloader;
 import dev.freno.server.Features;
 import dev.freno.server.config.ConfigLoader;
 import dev.freno.server.config.ConfigLoader.ConfigResult;
 import dev.freno.server.config.ConfigLoader.ConfigSources;
-import dev.freno.server.config.ConfigLoader.Overrides;
+import dev.freno.server.config.ConfigLoader.FlagOverrides;
+import dev.freno.server.config.ConfigProblem;
 import dev.freno.server.config.NodeConfig;
-import dev.freno.server.config.Problem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +39,7 @@ public final class ServeCommand extends FrenoCommand {
     private static final int DATABASE_PORT = 9777;
 
     @Mixin
-    private WatchFlags database = new WatchFlags();
+    private ReplicaDiscoveryFlags database = new ReplicaDiscoveryFlags();
 
     @Option(
             names = "--http-host",
@@ -53,11 +53,11 @@ public final class ServeCommand extends FrenoCommand {
     @Override
     protected int run() throws IOException {
         CommandLine line = spec.commandLine();
-        return database.isGiven(line, "--http-host") ? serveDatabase(line) : flags.serve(line);
+        return database.hasDatabaseFlag(line, "--http-host") ? serveDatabase(line) : flags.serve(line);
     }
 
     private int serveDatabase(CommandLine line) throws IOException {
-        WatchFlags.refuse(
+        ReplicaDiscoveryFlags.rejectFlags(
                 line,
                 Stream.of("--config", "--raft-bind", "--raft-nodes", "--raft-datadir", "--force-leadership"),
                 "not with --database, whose node has no files and no group."
@@ -65,13 +65,13 @@ public final class ServeCommand extends FrenoCommand {
         NodeConfig node;
         try {
             int port = flags.httpPort == null || flags.httpPort == 0 ? DATABASE_PORT : flags.httpPort;
-            node = ConfigLoader.inMemory(httpHost, port, Features.PLUGINS);
+            node = ConfigLoader.inMemoryConfig(httpHost, port, Features.PLUGINS);
         } catch (IllegalArgumentException wrong) {
             throw new ParameterException(line, String.valueOf(wrong.getMessage()), wrong);
         }
         flags.setLogLevel();
-        try (ServedDatabase served = database.find(line).store()) {
-            return new DatabaseService(node, served, this::show).run(flags.stack, line.getErr());
+        try (DiscoveredDatabase served = database.discoverStore(line).store()) {
+            return new DatabaseService(node, served, this::printToStdout).run(flags.stack, line.getErr());
         }
     }
 
@@ -137,30 +137,31 @@ public final class ServeCommand extends FrenoCommand {
 
         private void setLogLevel() {
             if (quiet) {
-                LogLevels.quiet();
+                LogLevels.logErrorsOnly();
             } else if (debug) {
-                LogLevels.debug();
+                LogLevels.enableDebug();
             } else {
-                LogLevels.normal();
+                LogLevels.enableInfo();
             }
         }
 
         /** Serves the configured stores until the process is stopped. Returns the exit code if the node fails. */
         public int serve(CommandLine line) {
             setLogLevel();
-            NodeConfig configuration = load(line);
+            NodeConfig configuration = loadConfig(line);
             if (configuration == null) {
-                return FAILED;
+                return EXIT_FAILED;
             }
-            String refusal = ServiceUser.refusal(configuration.group(), System.getProperty("user.name", ""));
+            String refusal = ServiceUser.checkDataOwner(configuration.group(), System.getProperty("user.name", ""));
             if (refusal != null) {
                 line.getErr().println("error: " + refusal);
-                return FAILED;
+                return EXIT_FAILED;
             }
-            ConfigSources sources = node.sources();
+            ConfigSources sources = node.configSources();
             if (configuration.stores().isEmpty()) {
-                List<Path> read =
-                        sources.files().stream().filter(Files::isRegularFile).toList();
+                List<Path> read = sources.readConfigFiles().stream()
+                        .filter(Files::isRegularFile)
+                        .toList();
                 line.getErr()
                         .println("warning: no stores are configured; "
                                 + (read.isEmpty()
@@ -169,19 +170,19 @@ public final class ServeCommand extends FrenoCommand {
                                                 + programName() + " serve --database URL' needs none"
                                         : "add them to " + read.getLast()));
             }
-            ConfigReload.Files files =
-                    new ConfigReload.Files(sources.files(), () -> Configurations.load(sources, overrides()));
+            ConfigReloader.WatchedFiles files = new ConfigReloader.WatchedFiles(
+                    sources.readConfigFiles(), () -> Configurations.load(sources, configOverrides()));
             return new Daemon(configuration, files, stack).run(line.getErr());
         }
 
         /** Loads the node's configuration. If it is invalid, prints the errors and returns null. */
-        public @Nullable NodeConfig load(CommandLine line) {
-            ConfigResult result = Configurations.load(node.sources(), overrides());
-            NodeConfig config = Configurations.config(result, line.getErr());
+        public @Nullable NodeConfig loadConfig(CommandLine line) {
+            ConfigResult result = Configurations.load(node.configSources(), configOverrides());
+            NodeConfig config = Configurations.printProblemsAndGetConfig(result, line.getErr());
             if (result instanceof ConfigResult.Invalid invalid) {
                 invalid.problems().stream()
-                        .filter(Problem::isForbidden)
-                        .map(Flags::advice)
+                        .filter(ConfigProblem::isPermissionDenied)
+                        .map(Flags::adviseOnUnreadableFile)
                         .distinct()
                         .forEach(line.getErr()::println);
             }
@@ -192,19 +193,19 @@ public final class ServeCommand extends FrenoCommand {
          * Returns advice on how root can make an unreadable file readable for the node's user. The node must not start
          * without such a file, because missing logins would lock users out or let strangers in.
          */
-        static String advice(Problem forbidden) {
+        static String adviseOnUnreadableFile(ConfigProblem forbidden) {
             ServiceUser self = ServiceUser.of(Path.of("/proc/self"));
             boolean isWholeFile = forbidden.place().path().isEmpty();
             return self == null || !isWholeFile
                     ? "note: 'sudo " + programName() + " config check' names the commands that mend this"
                     : "note: as root: "
-                            + ServiceUser.letRead(
+                            + ServiceUser.makeReadable(
                                     self.group().getName(),
                                     Path.of(forbidden.place().source()));
         }
 
-        private Overrides overrides() {
-            return new Overrides(httpPort, raftDataDir, node.raftBind, node.raftNodes, forceLeadership);
+        private FlagOverrides configOverrides() {
+            return new FlagOverrides(httpPort, raftDataDir, node.raftBind, node.raftNodes, forceLeadership);
         }
     }
 }

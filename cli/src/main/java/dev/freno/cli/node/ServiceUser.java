@@ -3,9 +3,9 @@ package dev.freno.cli.node;
 import dev.freno.cli.command.FrenoCommand;
 import dev.freno.server.config.ConfigLoader.ConfigSources;
 import dev.freno.server.config.GroupSettings;
+import dev.freno.server.config.HttpServerTls;
 import dev.freno.server.config.NodeConfig;
 import dev.freno.server.config.StoreConfig;
-import dev.freno.server.config.WebTls;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -84,7 +84,7 @@ record ServiceUser(UserPrincipal user, GroupPrincipal group) {
      * drafts.
      */
     private static List<Path> installedConfigFiles(ConfigSources sources) {
-        return existingFiles(sources.files()).stream()
+        return existingFiles(sources.readConfigFiles()).stream()
                 .filter(file -> file.startsWith(ETC))
                 .toList();
     }
@@ -94,12 +94,12 @@ record ServiceUser(UserPrincipal user, GroupPrincipal group) {
     }
 
     /** Whether the node's Unix user differs from the user who runs this command. */
-    boolean isAnother() {
+    boolean differsFromCurrentUser() {
         return !user.getName().equals(System.getProperty("user.name"));
     }
 
     /** Assigns a file to the node's Unix group with mode 640, and returns whether that succeeded. */
-    boolean letRead(Path file) {
+    boolean makeReadable(Path file) {
         try {
             PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
             view.setGroup(group);
@@ -111,14 +111,14 @@ record ServiceUser(UserPrincipal user, GroupPrincipal group) {
     }
 
     /** Returns the chgrp and chmod commands that make a file readable for a Unix group. */
-    static String letRead(String group, Path file) {
+    static String makeReadable(String group, Path file) {
         return "chgrp " + group + " " + file + " && chmod 640 " + file;
     }
 
     /**
      * Returns an error message if root is about to run a node on another user's raft data directory; otherwise null.
      */
-    static @Nullable String refusal(GroupSettings group, String user) {
+    static @Nullable String checkDataOwner(GroupSettings group, String user) {
         if (!user.equals(ROOT) || !(group instanceof GroupSettings.Raft raft)) {
             return null;
         }
@@ -143,16 +143,16 @@ record ServiceUser(UserPrincipal user, GroupPrincipal group) {
      * Returns a message and a repair command for each configured file that the node's Unix user cannot access. Empty
      * unless root runs the command, because only root can test as another user.
      */
-    static List<String> problems(ConfigSources sources, NodeConfig config) {
+    static List<String> findPermissionProblems(ConfigSources sources, NodeConfig config) {
         Path data =
                 config.stateDirectory() == null ? null : config.stateDirectory().toAbsolutePath();
         ServiceUser user = isRoot() ? of(sources, data) : null;
-        if (user == null || !user.isAnother()) {
+        if (user == null || !user.differsFromCurrentUser()) {
             return List.of();
         }
         List<@Nullable Path> read = new ArrayList<>(installedConfigFiles(sources));
         read.add(config.access().file());
-        WebTls web = config.web().tls();
+        HttpServerTls web = config.web().tls();
         if (web != null) {
             read.addAll(Arrays.asList(web.certificate(), web.key(), web.clientCa()));
         }
@@ -161,19 +161,20 @@ record ServiceUser(UserPrincipal user, GroupPrincipal group) {
                     raft.tls().certificate(), raft.tls().key(), raft.tls().ca()));
         }
         if (config.group() instanceof GroupSettings.MySqlBackend backend) {
-            read.add(backend.tls().authorities());
+            read.add(backend.tls().trustedCaFile());
         }
         for (StoreConfig store : config.stores()) {
             read.addAll(store.kind().files());
             read.addAll(store.source().files());
         }
         List<Path> written = config.features().stream()
-                .flatMap(feature -> feature.writes().stream())
+                .flatMap(feature -> feature.writtenFiles().stream())
                 .toList();
         try {
-            List<String> problems = new ArrayList<>(user.problems(existingFiles(read), existingFiles(written)));
-            if (data != null && !user.owns(data)) {
-                problems.add(user.mayNotWrite(data));
+            List<String> problems =
+                    new ArrayList<>(user.findPermissionProblems(existingFiles(read), existingFiles(written)));
+            if (data != null && !user.ownsRecursively(data)) {
+                problems.add(user.describeUnwritablePath(data));
             }
             return problems;
         } catch (IOException e) {
@@ -197,7 +198,7 @@ record ServiceUser(UserPrincipal user, GroupPrincipal group) {
      * @param read existing files that the user must be able to read
      * @param write existing files and directories that the user must be able to write
      */
-    List<String> problems(List<Path> read, List<Path> write) throws IOException {
+    List<String> findPermissionProblems(List<Path> read, List<Path> write) throws IOException {
         List<String> tests = new ArrayList<>();
         Stream.concat(read.stream(), write.stream())
                 .flatMap(file ->
@@ -221,7 +222,7 @@ record ServiceUser(UserPrincipal user, GroupPrincipal group) {
      * Whether the node's user owns a directory and all its contents. A run as root can leave files that the node cannot
      * change.
      */
-    boolean owns(Path directory) throws IOException {
+    boolean ownsRecursively(Path directory) throws IOException {
         if (!Files.exists(directory)) {
             return true;
         }
@@ -238,7 +239,7 @@ record ServiceUser(UserPrincipal user, GroupPrincipal group) {
     }
 
     /** Returns the error message for a path that the node's user cannot write, with the chown command that fixes it. */
-    String mayNotWrite(Path path) {
+    String describeUnwritablePath(Path path) {
         return "user " + user.getName() + " may not write " + path + ": chown -R " + user.getName() + ":"
                 + group.getName() + " " + path;
     }
@@ -247,14 +248,14 @@ record ServiceUser(UserPrincipal user, GroupPrincipal group) {
         String whom = "user " + user.getName() + " may not ";
         return switch (test) {
             case 'x' -> whom + "enter " + file + ": chmod o+x " + file;
-            case 'r' -> whom + "read " + file + ": " + letRead(group.getName(), Path.of(file));
-            default -> mayNotWrite(Path.of(file));
+            case 'r' -> whom + "read " + file + ": " + makeReadable(group.getName(), Path.of(file));
+            default -> describeUnwritablePath(Path.of(file));
         };
     }
 
     private List<String> runFileTests(List<String> tests) throws IOException {
         List<String> line = new ArrayList<>();
-        if (isAnother()) {
+        if (differsFromCurrentUser()) {
             boolean isNumber = user.getName().matches("\\d+");
             line.addAll(List.of("setpriv", "--reuid", user.getName(), "--regid", group.getName()));
             line.add(isNumber ? "--clear-groups" : "--init-groups");

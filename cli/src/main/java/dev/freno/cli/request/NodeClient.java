@@ -1,6 +1,6 @@
 package dev.freno.cli.request;
 
-import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonFields;
 import dev.freno.server.responses.StatusResponse;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -42,8 +42,8 @@ public final class NodeClient {
 
     private final List<String> baseUrls;
     private final @Nullable String authorization;
-    private final Consumer<HttpsURLConnection> tls;
-    private final String origin;
+    private final Consumer<HttpsURLConnection> tlsConfigurer;
+    private final String addressOrigin;
     private int currentIndex;
 
     /**
@@ -51,14 +51,18 @@ public final class NodeClient {
      *
      * @param baseUrls the base URL of each node, without a trailing slash; at least one
      * @param authorization the {@code Authorization} header; null for anonymous requests
-     * @param tls configures each HTTPS connection
-     * @param origin a phrase for error messages that says where the addresses came from; may be empty
+     * @param tlsConfigurer configures each HTTPS connection
+     * @param addressOrigin a phrase for error messages that says where the addresses came from; may be empty
      */
-    NodeClient(List<String> baseUrls, @Nullable String authorization, Consumer<HttpsURLConnection> tls, String origin) {
+    NodeClient(
+            List<String> baseUrls,
+            @Nullable String authorization,
+            Consumer<HttpsURLConnection> tlsConfigurer,
+            String addressOrigin) {
         this.baseUrls = List.copyOf(baseUrls);
         this.authorization = authorization;
-        this.tls = tls;
-        this.origin = origin;
+        this.tlsConfigurer = tlsConfigurer;
+        this.addressOrigin = addressOrigin;
     }
 
     /**
@@ -67,7 +71,7 @@ public final class NodeClient {
      * @param body the JSON text as received
      * @param fields the parsed body
      */
-    public record NodeAnswer(int httpStatus, String body, Fields fields) {
+    public record NodeResponse(int httpStatus, String body, JsonFields fields) {
         /**
          * Returns the HTTP status, or the body's {@code StatusCode} if HTTP reports 200, as {@code /explain} does for a
          * refused app.
@@ -100,21 +104,21 @@ public final class NodeClient {
     public static final class RefusedException extends IOException {
         private static final long serialVersionUID = 1;
 
-        private final transient NodeAnswer answer;
+        private final transient NodeResponse answer;
 
-        RefusedException(NodeAnswer answer) {
+        RefusedException(NodeResponse answer) {
             super(answer.message());
             this.answer = answer;
         }
 
-        NodeAnswer answer() {
+        NodeResponse answer() {
             return answer;
         }
     }
 
     /** Sends a GET request and returns the parsed body. Throws unless the HTTP status is 200. */
-    public Fields read(String target) throws NoAnswerException, RefusedException {
-        NodeAnswer answer = get(target);
+    public JsonFields fetchJson(String target) throws NoAnswerException, RefusedException {
+        NodeResponse answer = get(target);
         if (answer.httpStatus() != 200) {
             throw new RefusedException(answer);
         }
@@ -122,8 +126,8 @@ public final class NodeClient {
     }
 
     /** Sends a GET request, and returns the response whatever its HTTP status. */
-    public NodeAnswer get(String target) throws NoAnswerException {
-        return ask("GET", target, Duration.ZERO);
+    public NodeResponse get(String target) throws NoAnswerException {
+        return sendRequest("GET", target, Duration.ZERO);
     }
 
     /**
@@ -133,13 +137,13 @@ public final class NodeClient {
      * @param target the path and query
      * @param wait how long the node may hold the request; added to the timeout
      */
-    public NodeAnswer ask(String method, String target, Duration wait) throws NoAnswerException {
-        return callFirstAvailable(base -> {
-            HttpURLConnection connection = connect(base, method, target, limit(target, wait));
+    public NodeResponse sendRequest(String method, String target, Duration wait) throws NoAnswerException {
+        return callFirstAvailable(baseUrl -> {
+            HttpURLConnection connection = connect(baseUrl, method, target, requestTimeout(target, wait));
             int status = connection.getResponseCode();
             try (InputStream body = openBody(connection)) {
                 String text = new String(body.readNBytes(MAX_RESPONSE_BYTES), StandardCharsets.UTF_8);
-                Fields fields = Fields.of(text);
+                JsonFields fields = JsonFields.parseOrNull(text);
                 if (fields == null
                         || (target.startsWith("/check/")
                                 && StatusResponse.read(fields).statusCode() == null)) {
@@ -148,12 +152,12 @@ public final class NodeClient {
                 if (status == HttpURLConnection.HTTP_NOT_FOUND) {
                     connection.disconnect(); // a load balancer may send the next request to a node with a leader
                 }
-                return new NodeAnswer(status, text, fields);
+                return new NodeResponse(status, text, fields);
             }
         });
     }
 
-    public static Duration limit(String target, Duration wait) {
+    public static Duration requestTimeout(String target, Duration wait) {
         return wait.plus(target.startsWith("/check/") ? CHECK_TIMEOUT : REQUEST_TIMEOUT);
     }
 
@@ -165,7 +169,7 @@ public final class NodeClient {
     /** Sends a HEAD request and returns the HTTP status. */
     public int status(String target) throws NoAnswerException {
         return callFirstAvailable(
-                base -> connect(base, "HEAD", target, REQUEST_TIMEOUT).getResponseCode());
+                baseUrl -> connect(baseUrl, "HEAD", target, REQUEST_TIMEOUT).getResponseCode());
     }
 
     /**
@@ -174,9 +178,9 @@ public final class NodeClient {
      * @param readTimeout how long the node may send nothing before reading fails
      * @return the response body; closing it disconnects
      */
-    public InputStream follow(String target, Duration readTimeout) throws NoAnswerException {
-        return callFirstAvailable(base -> {
-            HttpURLConnection connection = connect(base, "GET", target, readTimeout);
+    public InputStream openStream(String target, Duration readTimeout) throws NoAnswerException {
+        return callFirstAvailable(baseUrl -> {
+            HttpURLConnection connection = connect(baseUrl, "GET", target, readTimeout);
             int status = connection.getResponseCode();
             if (status != HttpURLConnection.HTTP_OK) {
                 throw new IOException("it answers with status " + status);
@@ -191,24 +195,24 @@ public final class NodeClient {
     }
 
     private interface NodeCall<T> {
-        T ask(String base) throws IOException;
+        T sendRequest(String baseUrl) throws IOException;
     }
 
     private <T> T callFirstAvailable(NodeCall<T> call) throws NoAnswerException {
         List<String> failures = new ArrayList<>();
         for (int tried = 0; tried < baseUrls.size(); tried++) {
-            String base = baseUrls.get(currentIndex);
+            String baseUrl = baseUrls.get(currentIndex);
             try {
-                return call.ask(base);
+                return call.sendRequest(baseUrl);
             } catch (IOException e) {
-                failures.add(base + " (" + describeFailure(base, e) + ")");
+                failures.add(baseUrl + " (" + describeFailure(baseUrl, e) + ")");
                 switchToNextNode();
             }
         }
-        throw new NoAnswerException("no freno node answers at " + String.join(", nor at ", failures) + origin);
+        throw new NoAnswerException("no freno node answers at " + String.join(", nor at ", failures) + addressOrigin);
     }
 
-    private static String describeFailure(String base, IOException failure) {
+    private static String describeFailure(String baseUrl, IOException failure) {
         return switch (failure) {
             case ConnectException _ -> "nothing listens there";
             case UnknownHostException _ -> "there is no such host";
@@ -220,7 +224,7 @@ public final class NodeClient {
             }
             // A node that expects TLS closes the connection when it receives plain HTTP.
             case SocketException _
-            when base.startsWith("http:") && CONNECTION_CLOSED_MESSAGES.contains(failure.getMessage()) ->
+            when baseUrl.startsWith("http:") && CONNECTION_CLOSED_MESSAGES.contains(failure.getMessage()) ->
                 failure.getMessage() + "; does it need https?";
             default -> String.valueOf(failure.getMessage());
         };
@@ -231,15 +235,15 @@ public final class NodeClient {
         return cause == null ? failure : rootCause(cause);
     }
 
-    private HttpURLConnection connect(String base, String method, String target, Duration limit) throws IOException {
+    private HttpURLConnection connect(String baseUrl, String method, String target, Duration limit) throws IOException {
         HttpURLConnection connection =
-                (HttpURLConnection) URI.create(base + target).toURL().openConnection();
+                (HttpURLConnection) URI.create(baseUrl + target).toURL().openConnection();
         connection.setRequestMethod(method);
         connection.setInstanceFollowRedirects(false); // the credentials must not be sent to another host
         connection.setConnectTimeout((int) Math.min(CONNECT_TIMEOUT.toMillis(), limit.toMillis()));
         connection.setReadTimeout((int) limit.toMillis());
         if (connection instanceof HttpsURLConnection secured) {
-            tls.accept(secured);
+            tlsConfigurer.accept(secured);
         }
         if (authorization != null) {
             connection.setRequestProperty("Authorization", authorization);

@@ -2,10 +2,10 @@ package dev.freno.cli.request;
 
 import dev.freno.cli.command.FrenoCommand;
 import dev.freno.cli.request.NodeClient.NoAnswerException;
-import dev.freno.cli.request.NodeClient.NodeAnswer;
+import dev.freno.cli.request.NodeClient.NodeResponse;
 import dev.freno.cli.request.NodeClient.RefusedException;
-import dev.freno.server.config.PlainText;
-import dev.freno.server.net.Fields;
+import dev.freno.server.config.TextSanitizer;
+import dev.freno.server.net.JsonFields;
 import dev.freno.server.responses.ConsensusStatusResponse;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -24,31 +24,31 @@ import picocli.CommandLine.ParameterException;
         exitCodeList = {"0:done", "1:refused", "2:wrong arguments, or a login is missing", "3:no node answers"})
 public abstract class NodeCommand extends FrenoCommand {
     @ArgGroup(validate = false, heading = "%nNode and login:%n", order = 90)
-    private ServerFlags server = new ServerFlags();
+    private ConnectionFlags server = new ConnectionFlags();
 
     @Override
     protected final int run() throws IOException, InterruptedException {
         try {
-            return run(server.node(spec.commandLine()));
+            return run(server.createClient(spec.commandLine()));
         } catch (NoAnswerException e) {
-            return failed(NO_ANSWER, e.getMessage() + advice());
+            return failWith(EXIT_NO_ANSWER, e.getMessage() + adviceIfUnreachable());
         } catch (RefusedException e) {
-            return failed(exitCodeFor(e.answer()), describeRefusal(e.answer()));
+            return failWith(exitCodeFor(e.answer()), describeRefusal(e.answer()));
         } catch (NodeRequest.NameException e) {
-            return failed(MISUSED, String.valueOf(e.getMessage()));
+            return failWith(EXIT_USAGE, String.valueOf(e.getMessage()));
         }
     }
 
     protected abstract int run(NodeClient node) throws IOException, InterruptedException;
 
     /** Returns the advice that is appended to the error "no freno node answers". */
-    protected String advice() {
+    protected String adviceIfUnreachable() {
         return ". --server or $FRENO_URL names another";
     }
 
     /** Returns a client for a second node, whose URL comes from a flag such as {@code --with} or {@code --from}. */
-    protected final NodeClient otherNode(String flag, String url) {
-        return server.other(spec.commandLine(), flag, url);
+    protected final NodeClient clientForOtherNode(String flag, String url) {
+        return server.createClientForUrl(spec.commandLine(), flag, url);
     }
 
     /**
@@ -59,12 +59,12 @@ public abstract class NodeCommand extends FrenoCommand {
     protected final ConsensusStatusResponse fetchConsensusStatus(NodeClient other, String flag)
             throws NoAnswerException, RefusedException {
         try {
-            return ConsensusStatusResponse.read(other.read("/consensus/status"));
+            return ConsensusStatusResponse.read(other.fetchJson("/consensus/status"));
         } catch (RefusedException e) {
             if (e.answer().httpStatus() != HttpURLConnection.HTTP_UNAUTHORIZED) {
                 throw e;
             }
-            String why = PlainText.line(e.answer().message());
+            String why = TextSanitizer.sanitizeLine(e.answer().message());
             throw new ParameterException(
                     spec.commandLine(),
                     flag + ": " + why + ". Its URL takes the login: http://NAME:PASSWORD@HOST:PORT",
@@ -73,59 +73,59 @@ public abstract class NodeCommand extends FrenoCommand {
     }
 
     /** Returns the node's error message, with a hint on how to log in if the node requires a login. */
-    protected static String describeRefusal(NodeAnswer answer) {
-        String message = PlainText.line(answer.message());
+    protected static String describeRefusal(NodeResponse answer) {
+        String message = TextSanitizer.sanitizeLine(answer.message());
         if (answer.httpStatus() != 401 || !message.startsWith("log in")) {
             return message;
         }
-        return message + ": --user NAME asks for a password, $" + ServerFlags.TOKEN + " holds a token"
+        return message + ": --user NAME asks for a password, $" + ConnectionFlags.TOKEN + " holds a token"
                 + (message.endsWith("observe") ? ", and root on the node's own machine needs only --config FILE" : "");
     }
 
     /** Maps the status of a node's answer to the command's exit code. */
-    protected static int exitCodeFor(NodeAnswer answer) {
+    protected static int exitCodeFor(NodeResponse answer) {
         return switch (answer.status()) {
-            case 200 -> FINE;
-            case 400, 401, 403 -> MISUSED;
-            default -> FAILED;
+            case 200 -> EXIT_OK;
+            case 400, 401, 403 -> EXIT_USAGE;
+            default -> EXIT_FAILED;
         };
     }
 
     /** A command that sends one request to a node, and prints the answer as text or JSON. */
-    public abstract static class Request extends NodeCommand {
+    public abstract static class SingleRequestCommand extends NodeCommand {
         @Option(names = "--json", order = 50, description = "Print the node's answer as JSON.")
         private boolean json;
 
-        protected abstract NodeRequest target();
+        protected abstract NodeRequest buildRequest();
 
         /** Returns the request to send. Commands override this if they must query the node to build the request. */
-        protected NodeRequest target(NodeClient node) throws IOException {
-            return target();
+        protected NodeRequest buildRequest(NodeClient node) throws IOException {
+            return buildRequest();
         }
 
         /**
          * Reads the node's JSON response into its record from {@code dev.freno.server.responses}, and prints it as
          * text.
          */
-        protected abstract void show(Fields answer, PrintWriter out);
+        protected abstract void printAnswer(JsonFields answer, PrintWriter out);
 
         /** Prints additional output that needs a further request to the node. Does nothing by default. */
-        protected void showMore(NodeClient node, PrintWriter out) throws NoAnswerException {}
+        protected void printExtraOutput(NodeClient node, PrintWriter out) throws NoAnswerException {}
 
         /** Whether the node's answer contains the requested data, and not just an error message. */
-        protected boolean hasPrintableResult(NodeAnswer answer) {
+        protected boolean hasPrintableResult(NodeResponse answer) {
             return answer.httpStatus() == 200;
         }
 
         @Override
         protected final int run(NodeClient node) throws IOException {
-            NodeRequest target = target(node);
-            NodeAnswer answer = node.ask(target.method, target.toString(), Duration.ZERO);
+            NodeRequest target = buildRequest(node);
+            NodeResponse answer = node.sendRequest(target.method, target.toString(), Duration.ZERO);
             if (json) {
-                programOut().print(answer.body());
+                rawOut().print(answer.body());
             } else if (hasPrintableResult(answer)) {
-                show(answer.fields(), out());
-                showMore(node, out());
+                printAnswer(answer.fields(), out());
+                printExtraOutput(node, out());
             } else {
                 throw new RefusedException(answer);
             }

@@ -46,7 +46,7 @@ public final class NodeRequest {
     }
 
     /** Adds a query parameter. A null value is omitted, so that the node uses its default. */
-    public NodeRequest with(String name, @Nullable Object value) {
+    public NodeRequest withParameter(String name, @Nullable Object value) {
         if (value != null) {
             text.append(separator).append(name).append('=').append(urlEncode(value.toString()));
             separator = '&';

@@ -1,9 +1,9 @@
 package dev.freno.cli.rules;
 
-import dev.freno.cli.request.NodeCommand.Request;
+import dev.freno.cli.request.NodeCommand.SingleRequestCommand;
 import dev.freno.cli.request.NodeRequest;
-import dev.freno.cli.terminal.Words;
-import dev.freno.server.net.Fields;
+import dev.freno.cli.terminal.DisplayFormat;
+import dev.freno.server.net.JsonFields;
 import dev.freno.server.responses.StatusResponse;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -21,15 +21,15 @@ public final class RuleCommands {
      * The base of commands that set or remove a rule and print the node's confirmation. Omitted options get the node's
      * defaults.
      */
-    abstract static class RuleCommand extends Request {
+    abstract static class RuleCommand extends SingleRequestCommand {
         @Option(names = "--reason", paramLabel = "TEXT", description = "Reason, shown by freno events and the page.")
         private @Nullable String reason;
 
         final NodeRequest target(String method, String path, String name, @Nullable Duration duration) {
             return new NodeRequest(path, name)
                     .withMethod(method)
-                    .with("ttlMinutes", duration == null ? null : roundUpToMinutes(duration))
-                    .with("reason", reason);
+                    .withParameter("ttlMinutes", duration == null ? null : roundUpToMinutes(duration))
+                    .withParameter("reason", reason);
         }
 
         /**
@@ -47,12 +47,12 @@ public final class RuleCommands {
         }
 
         @Override
-        protected final void show(Fields answer, PrintWriter out) {
+        protected final void printAnswer(JsonFields answer, PrintWriter out) {
             StatusResponse result = StatusResponse.read(answer);
-            out.println(Words.local(Words.orEmpty(result.done())));
+            out.println(DisplayFormat.localizeTimestamps(DisplayFormat.orEmpty(result.done())));
             if (result.warning() != null) {
                 out.flush();
-                tell("warning: " + result.warning());
+                printToStderr("warning: " + result.warning());
             }
         }
     }
@@ -92,7 +92,7 @@ public final class RuleCommands {
                 // stores.
                 throw new NodeRequest.NameException("");
             }
-            return target(method, path, app, duration).with("store_name", name);
+            return target(method, path, app, duration).withParameter("store_name", name);
         }
     }
 
@@ -115,16 +115,16 @@ public final class RuleCommands {
          * Sends ratio 1 if only {@code --for} is given. Otherwise an existing partial throttle would keep its ratio.
          */
         @Override
-        protected NodeRequest target() {
+        protected NodeRequest buildRequest() {
             return target("POST", "/throttle-app", duration)
-                    .with("ratio", ratio == null && duration != null ? "1" : ratio);
+                    .withParameter("ratio", ratio == null && duration != null ? "1" : ratio);
         }
     }
 
     @Command(description = "End a throttle.")
     public static final class Unthrottle extends AppRuleCommand {
         @Override
-        protected NodeRequest target() {
+        protected NodeRequest buildRequest() {
             return target("DELETE", "/throttle-app", null);
         }
     }
@@ -138,7 +138,7 @@ public final class RuleCommands {
         private @Nullable Duration duration;
 
         @Override
-        protected NodeRequest target() {
+        protected NodeRequest buildRequest() {
             return target("POST", "/exempt-app", duration);
         }
     }
@@ -146,7 +146,7 @@ public final class RuleCommands {
     @Command(description = "End an exemption.")
     public static final class Unexempt extends AppRuleCommand {
         @Override
-        protected NodeRequest target() {
+        protected NodeRequest buildRequest() {
             return target("DELETE", "/exempt-app", null);
         }
     }
@@ -162,7 +162,7 @@ public final class RuleCommands {
         private @Nullable Duration duration;
 
         @Override
-        protected NodeRequest target() {
+        protected NodeRequest buildRequest() {
             return target("POST", host, duration);
         }
     }
@@ -173,7 +173,7 @@ public final class RuleCommands {
         private String host = "";
 
         @Override
-        protected NodeRequest target() {
+        protected NodeRequest buildRequest() {
             return target("DELETE", host, null);
         }
     }

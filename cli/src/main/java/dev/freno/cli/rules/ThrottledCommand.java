@@ -1,10 +1,10 @@
 package dev.freno.cli.rules;
 
-import dev.freno.cli.request.NodeCommand.Request;
+import dev.freno.cli.request.NodeCommand.SingleRequestCommand;
 import dev.freno.cli.request.NodeRequest;
+import dev.freno.cli.terminal.DisplayFormat;
 import dev.freno.cli.terminal.Table;
-import dev.freno.cli.terminal.Words;
-import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonFields;
 import dev.freno.server.responses.RulesResponse;
 import dev.freno.server.responses.RulesResponse.RuleEntry;
 import java.io.PrintWriter;
@@ -12,49 +12,55 @@ import picocli.CommandLine.Command;
 
 /** {@code freno throttled}: lists the throttles, skipped hosts and exemptions that are in force. */
 @Command(description = {"List throttled apps, exempt apps and skipped hosts.", "It shows who set each rule, and why."})
-public final class ThrottledCommand extends Request {
+public final class ThrottledCommand extends SingleRequestCommand {
     @Override
-    protected NodeRequest target() {
+    protected NodeRequest buildRequest() {
         return new NodeRequest("/rules");
     }
 
     @Override
-    protected void show(Fields answer, PrintWriter out) {
+    protected void printAnswer(JsonFields answer, PrintWriter out) {
         RulesResponse rules = RulesResponse.read(answer);
         Table apps = new Table("APP", "STORE", "REFUSED", "UNTIL", "BY", "REASON");
         for (RuleEntry rule : rules.throttles()) {
             Double ratio = rule.ratio();
-            String refused = ratio == null ? "" : Words.percent(ratio);
-            apps.add(
+            String refused = ratio == null ? "" : DisplayFormat.percent(ratio);
+            apps.addRow(
                     rule.name(),
                     storeOf(rule),
                     refused,
                     formatExpiry(rule),
                     authorOf(rule),
-                    Words.orEmpty(rule.reason()));
+                    DisplayFormat.orEmpty(rule.reason()));
         }
         apps.print(out, "No app is throttled.");
         out.println();
         Table hosts = new Table("SKIPPED HOST", "UNTIL", "BY", "REASON");
         rules.skippedHosts()
-                .forEach(rule ->
-                        hosts.add(rule.name(), formatExpiry(rule), authorOf(rule), Words.orEmpty(rule.reason())));
+                .forEach(rule -> hosts.addRow(
+                        rule.name(), formatExpiry(rule), authorOf(rule), DisplayFormat.orEmpty(rule.reason())));
         hosts.print(out, "No host is skipped.");
         out.println();
         Table exempt = new Table("EXEMPT APP", "STORE", "UNTIL", "BY", "REASON");
         rules.exemptions()
-                .forEach(rule -> exempt.add(
-                        rule.name(), storeOf(rule), formatExpiry(rule), authorOf(rule), Words.orEmpty(rule.reason())));
+                .forEach(rule -> exempt.addRow(
+                        rule.name(),
+                        storeOf(rule),
+                        formatExpiry(rule),
+                        authorOf(rule),
+                        DisplayFormat.orEmpty(rule.reason())));
         exempt.print(out, "No app is exempt.");
     }
 
     private static String formatExpiry(RuleEntry rule) {
         String end = rule.expireAt();
-        return end.isEmpty() || end.equals(RulesResponse.NEVER_EXPIRES) ? "no end" : Words.time(Words.millis(end));
+        return end.isEmpty() || end.equals(RulesResponse.NEVER_EXPIRES)
+                ? "no end"
+                : DisplayFormat.localTime(DisplayFormat.parseEpochMillis(end));
     }
 
     private static String authorOf(RuleEntry rule) {
-        return rule.by() == null ? Words.orEmpty(rule.from()) : rule.by();
+        return rule.by() == null ? DisplayFormat.orEmpty(rule.from()) : rule.by();
     }
 
     private static String storeOf(RuleEntry rule) {

@@ -1,9 +1,9 @@
 package dev.freno.cli.status;
 
-import dev.freno.cli.request.JobFlags;
-import dev.freno.cli.terminal.Words;
-import dev.freno.server.config.PlainText;
-import dev.freno.server.net.Fields;
+import dev.freno.cli.request.CheckFlags;
+import dev.freno.cli.terminal.DisplayFormat;
+import dev.freno.server.config.TextSanitizer;
+import dev.freno.server.net.JsonFields;
 import dev.freno.server.responses.EventLine;
 import dev.freno.server.responses.LiveRule;
 import dev.freno.server.responses.LiveUpdate;
@@ -36,9 +36,9 @@ public final class NodeStatus {
     private List<LiveRule> skippedHosts = List.of();
     private List<EventLine> events = List.of();
 
-    /** Applies a snapshot or an update in the format of {@code /now}, with its texts sanitized by {@link PlainText}. */
-    public void applyMessage(Fields message) {
-        LiveUpdate update = LiveUpdate.read(message.plain());
+    /** Applies a snapshot or an update in the format of {@code /now}, with its texts sanitized by {@link TextSanitizer}. */
+    public void applyMessage(JsonFields message) {
+        LiveUpdate update = LiveUpdate.read(message.sanitize());
         if (update.isFullSnapshot()) {
             stores.clear();
             events = List.of();
@@ -75,7 +75,7 @@ public final class NodeStatus {
             return hasLeader() ? "takes" : "no leader";
         }
         Long since = store.status.refusingSinceMillis();
-        return "refuses" + (since == null ? "" : ", " + Words.span(nowMillis - since));
+        return "refuses" + (since == null ? "" : ", " + DisplayFormat.duration(nowMillis - since));
     }
 
     /** Returns the first line of the status, such as "1 of 3 stores refuses writes". */
@@ -110,11 +110,12 @@ public final class NodeStatus {
 
     /** Formats an event as one line with its time, text, author and reason. */
     static String formatEvent(EventLine event) {
-        String text = Words.orEmpty(event.text());
-        String author = event.by() == null ? Words.orEmpty(event.from()) : event.by();
-        return Words.time(Words.millis(event.at())) + "  "
-                + Words.local(text).replaceFirst("\\.$", "")
-                + Words.origin(text.contains(" " + author + " ") ? "" : author, Words.orEmpty(event.reason()));
+        String text = DisplayFormat.orEmpty(event.text());
+        String author = event.by() == null ? DisplayFormat.orEmpty(event.from()) : event.by();
+        return DisplayFormat.localTime(DisplayFormat.parseEpochMillis(event.at())) + "  "
+                + DisplayFormat.localizeTimestamps(text).replaceFirst("\\.$", "")
+                + DisplayFormat.authorAndReason(
+                        text.contains(" " + author + " ") ? "" : author, DisplayFormat.orEmpty(event.reason()));
     }
 
     /** Describes each throttle, exemption and skipped host in a sentence without a full stop. */
@@ -134,12 +135,14 @@ public final class NodeStatus {
         } else if (ratio == null) {
             effect = " is exempt" + onStore + ", it may write although the store is behind,";
         } else {
-            effect = " is throttled" + onStore + (ratio == 1 ? "" : " by " + Words.percent(ratio));
+            effect = " is throttled" + onStore + (ratio == 1 ? "" : " by " + DisplayFormat.percent(ratio));
         }
         return rule.name()
                 + effect
-                + (rule.expiryMillis() == null ? ", without an end" : " until " + Words.time(rule.expiryMillis()))
-                + Words.origin(Words.orEmpty(rule.by()), Words.orEmpty(rule.reason()));
+                + (rule.expiryMillis() == null
+                        ? ", without an end"
+                        : " until " + DisplayFormat.localTime(rule.expiryMillis()))
+                + DisplayFormat.authorAndReason(DisplayFormat.orEmpty(rule.by()), DisplayFormat.orEmpty(rule.reason()));
     }
 
     /** Returns the node's recent events, newest first. */
@@ -161,7 +164,7 @@ public final class NodeStatus {
      */
     public record Store(StoreStatus status, NavigableMap<Long, @Nullable Double> loadHistory) {
         private static final long STEP_MILLIS = 5_000;
-        private static final int STEPS = 180;
+        private static final int MAX_HISTORY_STEPS = 180;
         private static final int MAX_LISTED_APPS = 3;
         private static final String CHART_BARS = "▁▂▃▄▅▆";
 
@@ -181,14 +184,14 @@ public final class NodeStatus {
         Store mergeUpdate(Store newer) {
             NavigableMap<Long, @Nullable Double> all = new TreeMap<>(loadHistory);
             all.putAll(newer.loadHistory);
-            while (all.size() > STEPS) {
+            while (all.size() > MAX_HISTORY_STEPS) {
                 all.pollFirstEntry();
             }
             return new Store(newer.status, all);
         }
 
         public String name() {
-            return JobFlags.displayName(status.name());
+            return CheckFlags.displayName(status.name());
         }
 
         boolean acceptsWrites() {
@@ -203,7 +206,7 @@ public final class NodeStatus {
         /** Returns the store's load: its metric value as a multiple of the threshold. */
         String formatLoad() {
             Double load = status.load();
-            return load == null ? "" : Words.tenths(load);
+            return load == null ? "" : DisplayFormat.oneDecimal(load);
         }
 
         /**
@@ -213,7 +216,7 @@ public final class NodeStatus {
         String drawLoadChart(int columns) {
             StringBuilder chart = new StringBuilder();
             long end = loadHistory.isEmpty() ? 0 : loadHistory.lastKey();
-            long span = STEPS * STEP_MILLIS / columns;
+            long span = MAX_HISTORY_STEPS * STEP_MILLIS / columns;
             for (long from = end - columns * span; from < end; from += span) {
                 chart.append(chartSymbol(
                         loadHistory.subMap(from, false, from + span, true).values()));
@@ -235,12 +238,14 @@ public final class NodeStatus {
         }
 
         String formatValue() {
-            return Words.amount(status.value(), Words.orEmpty(status.unit()));
+            return DisplayFormat.valueWithUnit(status.value(), DisplayFormat.orEmpty(status.unit()));
         }
 
         String formatThreshold() {
             Double threshold = status.threshold();
-            return threshold == null ? "" : Words.threshold(threshold, Words.orEmpty(status.unit()));
+            return threshold == null
+                    ? ""
+                    : DisplayFormat.thresholdWithUnit(threshold, DisplayFormat.orEmpty(status.unit()));
         }
 
         /**
@@ -254,8 +259,8 @@ public final class NodeStatus {
             if (isRecovering()) {
                 return status.message();
             }
-            String host = Words.orEmpty(status.host());
-            String cause = (host + " " + Words.orEmpty(status.failure())).strip();
+            String host = DisplayFormat.orEmpty(status.host());
+            String cause = (host + " " + DisplayFormat.orEmpty(status.failure())).strip();
             String detail = status.hosts().stream()
                     .filter(row -> row.name().equals(host))
                     .findFirst()
@@ -283,7 +288,7 @@ public final class NodeStatus {
                 return name() + " takes writes.";
             }
             String why = status.value() != null && !isRecovering()
-                    ? Words.orEmpty(status.host()) + " is at " + formatValue() + ", the threshold is "
+                    ? DisplayFormat.orEmpty(status.host()) + " is at " + formatValue() + ", the threshold is "
                             + formatThreshold()
                     : describeCause();
             return name() + " refuses writes: " + why + ".";

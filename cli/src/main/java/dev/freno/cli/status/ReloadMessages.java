@@ -1,6 +1,6 @@
 package dev.freno.cli.status;
 
-import dev.freno.cli.terminal.Words;
+import dev.freno.cli.terminal.DisplayFormat;
 import dev.freno.server.responses.ReloadStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,10 +18,10 @@ public final class ReloadMessages {
         List<String> sentences = new ArrayList<>();
         if (!refused.isEmpty()) {
             int more = refused.size() - 1;
-            sentences.add(
-                    "The node has refused its configuration" + formatSince(configuration) + ", and goes on as before: "
-                            + refused.getFirst()
-                            + (more == 0 ? "" : ", and " + Words.counted(more, "reason", "reasons") + " more"));
+            sentences.add("The node has refused its configuration" + formatSince(configuration)
+                    + ", and goes on as before: "
+                    + refused.getFirst()
+                    + (more == 0 ? "" : ", and " + DisplayFormat.pluralize(more, "reason", "reasons") + " more"));
         }
         String later = describePendingRestart(configuration);
         if (!later.isEmpty()) {
@@ -36,7 +36,7 @@ public final class ReloadMessages {
      *
      * @param changedMillis the latest modification time of the configuration files
      */
-    public static String describeUnapplied(ReloadStatus configuration, long changedMillis) {
+    public static String describeUnappliedConfig(ReloadStatus configuration, long changedMillis) {
         Long readAt = configuration.readAtMillis();
         List<String> refused = configuration.refused();
         if (readAt != null && readAt != 0 && readAt < changedMillis) {
@@ -55,7 +55,7 @@ public final class ReloadMessages {
      */
     private static String formatSince(ReloadStatus configuration) {
         Long since = configuration.sinceMillis();
-        return since == null ? "" : " at " + Words.time(since);
+        return since == null ? "" : " at " + DisplayFormat.localTime(since);
     }
 
     /** Returns a sentence that lists the changed configuration keys that need a restart; empty if there are none. */

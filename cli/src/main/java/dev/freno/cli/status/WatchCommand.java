@@ -3,11 +3,11 @@ package dev.freno.cli.status;
 import dev.freno.cli.request.NodeClient;
 import dev.freno.cli.request.NodeCommand;
 import dev.freno.cli.terminal.Colour;
+import dev.freno.cli.terminal.DisplayFormat;
 import dev.freno.cli.terminal.Table;
 import dev.freno.cli.terminal.Terminal;
 import dev.freno.cli.terminal.WindowSize;
-import dev.freno.cli.terminal.Words;
-import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonFields;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -35,23 +35,23 @@ public final class WatchCommand extends NodeCommand {
     @Override
     protected int run(NodeClient node) throws IOException, InterruptedException {
         NodeStatus nodeStatus = new NodeStatus();
-        nodeStatus.applyMessage(node.read("/now"));
-        try (Terminal terminal = Terminal.standard(plain, System.getenv())) {
-            View view = new View(terminal);
-            view.show(nodeStatus, null);
-            while (!terminal.isGone()) {
-                view.show(nodeStatus, follow(node, nodeStatus, view));
+        nodeStatus.applyMessage(node.fetchJson("/now"));
+        try (Terminal terminal = Terminal.forStandardOutput(plain, System.getenv())) {
+            StatusDisplay view = new StatusDisplay(terminal);
+            view.showStatus(nodeStatus, null);
+            while (!terminal.hasWriteError()) {
+                view.showStatus(nodeStatus, followStream(node, nodeStatus, view));
                 TimeUnit.SECONDS.sleep(1);
             }
-            return FINE;
+            return EXIT_OK;
         }
     }
 
     /** Displays the node's event stream until the stream ends, and returns the reason why it ended. */
-    private static String follow(NodeClient node, NodeStatus nodeStatus, View view) {
+    private static String followStream(NodeClient node, NodeStatus nodeStatus, StatusDisplay view) {
         try (BufferedReader lines = new BufferedReader(
-                new InputStreamReader(node.follow("/events/stream", STREAM_TIMEOUT), StandardCharsets.UTF_8))) {
-            return follow(lines, STREAM_TIMEOUT, nodeStatus, view);
+                new InputStreamReader(node.openStream("/events/stream", STREAM_TIMEOUT), StandardCharsets.UTF_8))) {
+            return followStream(lines, STREAM_TIMEOUT, nodeStatus, view);
         } catch (IOException e) {
             return String.valueOf(e.getMessage());
         }
@@ -61,14 +61,16 @@ public final class WatchCommand extends NodeCommand {
      * Displays updates until the stream ends or carries only keep-alive lines for {@code timeout}, and returns the
      * reason.
      */
-    static String follow(BufferedReader lines, Duration timeout, NodeStatus nodeStatus, View view) throws IOException {
+    static String followStream(BufferedReader lines, Duration timeout, NodeStatus nodeStatus, StatusDisplay view)
+            throws IOException {
         long lastMessageNanos = System.nanoTime();
-        for (String line = lines.readLine(); line != null && !view.terminal.isGone(); line = lines.readLine()) {
-            Fields message = line.startsWith(DATA_PREFIX) ? Fields.of(line.substring(DATA_PREFIX.length())) : null;
+        for (String line = lines.readLine(); line != null && !view.terminal.hasWriteError(); line = lines.readLine()) {
+            JsonFields message =
+                    line.startsWith(DATA_PREFIX) ? JsonFields.parseOrNull(line.substring(DATA_PREFIX.length())) : null;
             if (message != null) {
                 lastMessageNanos = System.nanoTime();
                 nodeStatus.applyMessage(message);
-                view.show(nodeStatus, null);
+                view.showStatus(nodeStatus, null);
             } else if (System.nanoTime() - lastMessageNanos > timeout.toNanos()) {
                 return "the node answers, but shows nothing new; its log has the reason";
             }
@@ -79,7 +81,7 @@ public final class WatchCommand extends NodeCommand {
     /**
      * Displays the node's status: redrawn in full on a terminal, or else as one line for each store that has changed.
      */
-    static final class View {
+    static final class StatusDisplay {
         /** The minimum terminal width, in columns, at which the column BECAUSE OF is shown. */
         private static final int MIN_COLUMNS_FOR_CAUSE = 100;
 
@@ -93,7 +95,7 @@ public final class WatchCommand extends NodeCommand {
          */
         private final Map<String, String> lastPrinted = new HashMap<>();
 
-        View(Terminal terminal) {
+        StatusDisplay(Terminal terminal) {
             this.terminal = terminal;
         }
 
@@ -102,11 +104,11 @@ public final class WatchCommand extends NodeCommand {
          *
          * @param disconnectReason the reason why updates have stopped; null while they arrive
          */
-        void show(NodeStatus nodeStatus, @Nullable String disconnectReason) {
+        void showStatus(NodeStatus nodeStatus, @Nullable String disconnectReason) {
             String staleNotice = disconnectReason == null
                     ? ""
-                    : "No news since " + Words.time(nodeStatus.nowMillis()) + ": " + disconnectReason;
-            if (terminal.isLive()) {
+                    : "No news since " + DisplayFormat.localTime(nodeStatus.nowMillis()) + ": " + disconnectReason;
+            if (terminal.isInteractive()) {
                 terminal.redraw(renderScreen(nodeStatus, staleNotice));
             } else if (disconnectReason == null && nodeStatus.hasLeader()) {
                 lastPrinted.remove("");
@@ -116,15 +118,17 @@ public final class WatchCommand extends NodeCommand {
                             : " Waiting: " + store.describeWaitingApps() + ".";
                     String state = store.acceptsWrites() + waiting;
                     if (!state.equals(lastPrinted.put(store.name(), state))) {
-                        terminal.say(
-                                Words.time(nodeStatus.nowMillis()) + "  " + store.describeInOneSentence() + waiting);
+                        terminal.printLine(DisplayFormat.localTime(nodeStatus.nowMillis()) + "  "
+                                + store.describeInOneSentence() + waiting);
                     }
                 }
             } else {
                 String why = disconnectReason == null ? nodeStatus.headline() : staleNotice;
                 if (!why.equals(lastPrinted.get(""))) {
-                    terminal.say(
-                            disconnectReason == null ? Words.time(nodeStatus.nowMillis()) + "  " + why + "." : why);
+                    terminal.printLine(
+                            disconnectReason == null
+                                    ? DisplayFormat.localTime(nodeStatus.nowMillis()) + "  " + why + "."
+                                    : why);
                 }
                 if (disconnectReason == null) {
                     lastPrinted.clear(); // so that every store is printed again when the group has a leader
@@ -135,63 +139,64 @@ public final class WatchCommand extends NodeCommand {
 
         /** Lays out the screen: stores get most of the rows, rules at most a quarter, and events the rest. */
         private List<String> renderScreen(NodeStatus nodeStatus, String staleNotice) {
-            WindowSize window = terminal.size();
+            WindowSize window = terminal.windowSize();
             List<String> lines = new ArrayList<>();
             lines.add(
                     staleNotice.isEmpty()
-                            ? terminal.paint(Colour.BOLD, nodeStatus.headline()) + "  "
-                                    + terminal.paint(Colour.GREY, Words.time(nodeStatus.nowMillis()))
-                            : terminal.paint(Colour.YELLOW, staleNotice));
+                            ? terminal.colourize(Colour.BOLD, nodeStatus.headline()) + "  "
+                                    + terminal.colourize(Colour.GREY, DisplayFormat.localTime(nodeStatus.nowMillis()))
+                            : terminal.colourize(Colour.YELLOW, staleNotice));
             String reloadWarning = ReloadMessages.summaryLine(nodeStatus.configuration());
             if (!reloadWarning.isEmpty()) {
-                lines.add(terminal.paint(Colour.YELLOW, reloadWarning));
+                lines.add(terminal.colourize(Colour.YELLOW, reloadWarning));
             }
             lines.add("");
-            int room = window.rows() - lines.size() - 1;
+            int availableRows = window.rows() - lines.size() - 1;
             List<String> rules = nodeStatus.describeRules();
-            int ruleLines = Math.min(rules.size(), Math.max(1, room / 4));
-            int storeLines = Math.max(2, room - (ruleLines == 0 ? 0 : ruleLines + 1));
+            int ruleLines = Math.min(rules.size(), Math.max(1, availableRows / 4));
+            int storeLines = Math.max(2, availableRows - (ruleLines == 0 ? 0 : ruleLines + 1));
             addTruncated(
                     lines, renderStores(nodeStatus, window.columns() >= MIN_COLUMNS_FOR_CAUSE), storeLines, "stores");
             if (!rules.isEmpty()) {
                 lines.add("");
                 addTruncated(lines, rules, ruleLines, "rules");
             }
-            int left = window.rows() - lines.size() - 2;
-            if (left > 0 && !nodeStatus.events().isEmpty()) {
+            int remainingRows = window.rows() - lines.size() - 2;
+            if (remainingRows > 0 && !nodeStatus.events().isEmpty()) {
                 lines.add("");
                 nodeStatus.events().stream()
-                        .limit(left)
-                        .forEach(event -> lines.add(terminal.paint(Colour.GREY, NodeStatus.formatEvent(event))));
+                        .limit(remainingRows)
+                        .forEach(event -> lines.add(terminal.colourize(Colour.GREY, NodeStatus.formatEvent(event))));
             }
             return lines;
         }
 
-        private static void addTruncated(List<String> lines, List<String> all, int maxLines, String what) {
+        private static void addTruncated(List<String> lines, List<String> all, int maxLines, String itemsName) {
             if (all.size() <= maxLines) {
                 lines.addAll(all);
             } else {
                 lines.addAll(all.subList(0, maxLines - 1));
-                lines.add("… and " + (all.size() - maxLines + 1) + " more " + what);
+                lines.add("… and " + (all.size() - maxLines + 1) + " more " + itemsName);
             }
         }
 
-        private List<String> renderStores(NodeStatus nodeStatus, boolean wide) {
-            Table table = new Table("STORE", "WRITES", "LAST 15 MIN", "LOAD", "WAITING", wide ? "BECAUSE OF" : "");
+        private List<String> renderStores(NodeStatus nodeStatus, boolean showsCause) {
+            Table table =
+                    new Table("STORE", "WRITES", "LAST 15 MIN", "LOAD", "WAITING", showsCause ? "BECAUSE OF" : "");
             for (NodeStatus.Store store : nodeStatus.stores()) {
-                table.add(
-                        Terminal.shortened(store.name(), NAME_COLUMNS),
+                table.addRow(
+                        Terminal.truncateWithEllipsis(store.name(), NAME_COLUMNS),
                         nodeStatus.describeWrites(store),
                         store.drawLoadChart(CHART_COLUMNS),
                         store.formatLoad(),
                         store.describeWaitingApps(),
-                        wide ? store.describeCause() : "");
+                        showsCause ? store.describeCause() : "");
             }
             List<String> lines = new ArrayList<>(table.lines());
-            lines.set(0, terminal.paint(Colour.GREY, lines.getFirst()));
+            lines.set(0, terminal.colourize(Colour.GREY, lines.getFirst()));
             for (int i = 1; i < lines.size(); i++) {
                 if (!nodeStatus.stores().get(i - 1).acceptsWrites()) {
-                    lines.set(i, terminal.paint(Colour.RED, lines.get(i)));
+                    lines.set(i, terminal.colourize(Colour.RED, lines.get(i)));
                 }
             }
             return lines;

@@ -1,12 +1,12 @@
 package dev.freno.cli.status;
 
-import dev.freno.cli.request.JobFlags;
+import dev.freno.cli.request.CheckFlags;
 import dev.freno.cli.request.NodeClient;
 import dev.freno.cli.request.NodeCommand;
 import dev.freno.cli.request.NodeRequest;
+import dev.freno.cli.terminal.DisplayFormat;
 import dev.freno.cli.terminal.Table;
-import dev.freno.cli.terminal.Words;
-import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonFields;
 import dev.freno.server.responses.MetricHistory;
 import dev.freno.server.responses.MissingRange;
 import dev.freno.server.responses.WhatIfResponse;
@@ -34,7 +34,7 @@ import picocli.CommandLine.ParameterException;
             "${COMMAND-FULL-NAME} -s STORE --threshold N [OPTIONS]",
             "       ${COMMAND-FULL-NAME} -s STORE --suggest [OPTIONS]"
         })
-public final class WhatIfCommand extends NodeCommand.Request {
+public final class WhatIfCommand extends NodeCommand.SingleRequestCommand {
     private static final int MAX_LISTED_APPS = 20;
 
     /** The resolution of a node's metric history. For a coarser step, the node returns only the maximum. */
@@ -65,7 +65,7 @@ public final class WhatIfCommand extends NodeCommand.Request {
     @Option(
             names = "--suggest",
             description = "Try the lowest one that was kept for 99 %% of the time in which the value was not 0.")
-    private boolean suggests;
+    private boolean shouldSuggest;
 
     @Option(names = "--since", paramLabel = "TIME", description = "How far to look back, such as 6h (default: 24h).")
     private Duration since = Duration.ofHours(24);
@@ -77,22 +77,22 @@ public final class WhatIfCommand extends NodeCommand.Request {
     private @Nullable String metric;
 
     @Override
-    protected NodeRequest target() {
-        return JobFlags.storeTarget("/what-if", store)
-                .with("threshold", threshold)
-                .with("from", "-" + since.toSeconds() + "s")
-                .with("metric", metric);
+    protected NodeRequest buildRequest() {
+        return CheckFlags.buildStoreRequest("/what-if", store)
+                .withParameter("threshold", threshold)
+                .withParameter("from", "-" + since.toSeconds() + "s")
+                .withParameter("metric", metric);
     }
 
     @Override
-    protected NodeRequest target(NodeClient node) throws IOException {
-        if (suggests != threshold.isEmpty()) {
+    protected NodeRequest buildRequest(NodeClient node) throws IOException {
+        if (shouldSuggest != threshold.isEmpty()) {
             throw new ParameterException(spec.commandLine(), "say --threshold N to try one, or --suggest to get one");
         }
-        if (suggests) {
+        if (shouldSuggest) {
             threshold = suggestThreshold(node);
         }
-        return target();
+        return buildRequest();
     }
 
     /** Returns the 99th percentile of the metric's recorded values above 0, rounded up to two significant digits. */
@@ -100,15 +100,17 @@ public final class WhatIfCommand extends NodeCommand.Request {
         List<Double> values = new ArrayList<>();
         String name = metric;
         long to = Math.ceilDiv(Instant.now().toEpochMilli(), STEP_MILLIS) * STEP_MILLIS;
-        for (long left = Math.ceilDiv(since.toMillis(), STEP_MILLIS); left > 0; left -= MAX_STEPS_PER_REQUEST) {
-            long steps = Math.min(left, MAX_STEPS_PER_REQUEST);
+        for (long remainingSteps = Math.ceilDiv(since.toMillis(), STEP_MILLIS);
+                remainingSteps > 0;
+                remainingSteps -= MAX_STEPS_PER_REQUEST) {
+            long steps = Math.min(remainingSteps, MAX_STEPS_PER_REQUEST);
             long from = to - steps * STEP_MILLIS;
-            NodeRequest request = JobFlags.storeTarget("/history/stores", store)
-                    .with("from", from)
-                    .with("to", to)
-                    .with("points", steps)
-                    .with("hosts", false);
-            for (MetricHistory series : MetricHistory.readAll(node.read(request.toString()))) {
+            NodeRequest request = CheckFlags.buildStoreRequest("/history/stores", store)
+                    .withParameter("from", from)
+                    .withParameter("to", to)
+                    .withParameter("points", steps)
+                    .withParameter("hosts", false);
+            for (MetricHistory series : MetricHistory.readAll(node.fetchJson(request.toString()))) {
                 name = name == null ? series.name() : name;
                 if (series.name().equals(name)) {
                     series.values().stream()
@@ -130,15 +132,19 @@ public final class WhatIfCommand extends NodeCommand.Request {
     }
 
     @Override
-    protected void show(Fields answer, PrintWriter out) {
+    protected void printAnswer(JsonFields answer, PrintWriter out) {
         WhatIfResponse result = WhatIfResponse.read(answer);
-        long fromMillis = Words.millis(result.from());
-        String unit = Words.orEmpty(result.unit());
+        long fromMillis = DisplayFormat.parseEpochMillis(result.from());
+        String unit = DisplayFormat.orEmpty(result.unit());
         Double recordedThreshold = result.recordedThreshold();
-        out.println(store + " with a threshold of " + Words.threshold(result.threshold(), unit)
-                + (recordedThreshold == null ? "" : " instead of " + Words.threshold(recordedThreshold, unit))
+        out.println(store + " with a threshold of " + DisplayFormat.thresholdWithUnit(result.threshold(), unit)
+                + (recordedThreshold == null
+                        ? ""
+                        : " instead of " + DisplayFormat.thresholdWithUnit(recordedThreshold, unit))
                 + (result.metric().equals("default") ? "" : " for " + result.metric()) + ", in the last "
-                + Words.span(Words.millis(result.to()) - fromMillis).replace(" 00 min", "") + ":");
+                + DisplayFormat.duration(DisplayFormat.parseEpochMillis(result.to()) - fromMillis)
+                        .replace(" 00 min", "")
+                + ":");
         out.println();
         if (result.apps().isEmpty()) {
             out.println(result.text());
@@ -149,9 +155,10 @@ public final class WhatIfCommand extends NodeCommand.Request {
         }
         String recordedFrom = result.recordedFrom();
         if (recordedFrom != null
-                && Words.millis(recordedFrom) - fromMillis
+                && DisplayFormat.parseEpochMillis(recordedFrom) - fromMillis
                         > Duration.ofMinutes(1).toMillis()) {
-            out.println("Nothing is known before " + Words.time(Words.millis(recordedFrom)) + ".");
+            out.println("Nothing is known before "
+                    + DisplayFormat.localTime(DisplayFormat.parseEpochMillis(recordedFrom)) + ".");
         }
         for (MissingRange missing : result.missing()) {
             err().println("warning: " + missing.node() + " " + missing.why() + ": what only it knows is missing");
@@ -161,11 +168,11 @@ public final class WhatIfCommand extends NodeCommand.Request {
     private static void printApps(List<SimulatedApp> apps, PrintWriter out) {
         Table table = new Table("APP", "HELD FOR", "INSTEAD OF", "AT A STRETCH", "CAUSE");
         for (SimulatedApp app : apps.subList(0, Math.min(MAX_LISTED_APPS, apps.size()))) {
-            table.add(
+            table.addRow(
                     app.app(),
-                    Words.span(app.simulated().totalMillis()),
-                    Words.span(app.recorded().totalMillis()),
-                    Words.span(app.simulated().longestMillis()),
+                    DisplayFormat.duration(app.simulated().totalMillis()),
+                    DisplayFormat.duration(app.recorded().totalMillis()),
+                    DisplayFormat.duration(app.simulated().longestMillis()),
                     app.simulated().cause());
         }
         table.print(out);

@@ -20,7 +20,7 @@ public enum Colour {
     }
 
     /** Wraps the text in the ANSI escape sequences that set and reset this colour. */
-    String on(String text) {
+    String applyTo(String text) {
         return "\u001b[" + code + "m" + text + "\u001b[0m";
     }
 }

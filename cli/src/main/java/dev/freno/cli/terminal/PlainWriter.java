@@ -1,10 +1,10 @@
 package dev.freno.cli.terminal;
 
-import dev.freno.server.config.PlainText;
+import dev.freno.server.config.TextSanitizer;
 import java.io.PrintWriter;
 
 /**
- * A writer that sanitizes text with {@link PlainText}, because names and errors from databases may contain terminal
+ * A writer that sanitizes text with {@link TextSanitizer}, because names and errors from databases may contain terminal
  * control characters. {@link #println(String)} always prints and flushes a single line; {@link #print(String)} keeps
  * line breaks.
  */
@@ -15,11 +15,11 @@ public final class PlainWriter extends PrintWriter {
 
     @Override
     public void print(String text) {
-        super.print(PlainText.lines(text));
+        super.print(TextSanitizer.sanitizeLines(text));
     }
 
     @Override
     public void println(String line) {
-        super.println(PlainText.line(line));
+        super.println(TextSanitizer.sanitizeLine(line));
     }
 }

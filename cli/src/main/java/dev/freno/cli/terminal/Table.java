@@ -1,6 +1,6 @@
 package dev.freno.cli.terminal;
 
-import dev.freno.server.config.PlainText;
+import dev.freno.server.config.TextSanitizer;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -12,12 +12,12 @@ public final class Table {
     private final List<List<String>> rows = new ArrayList<>();
 
     public Table(String... headings) {
-        add(headings);
+        addRow(headings);
     }
 
     /** Adds a row, which must have one cell for each heading. */
-    public void add(String... cells) {
-        rows.add(Arrays.stream(cells).map(PlainText::line).toList());
+    public void addRow(String... cells) {
+        rows.add(Arrays.stream(cells).map(TextSanitizer::sanitizeLine).toList());
     }
 
     public void print(PrintWriter out) {
@@ -41,10 +41,10 @@ public final class Table {
                         .max()
                         .orElse(0))
                 .toArray();
-        return rows.stream().map(row -> line(row, widths)).toList();
+        return rows.stream().map(row -> formatRow(row, widths)).toList();
     }
 
-    private static String line(List<String> row, int[] widths) {
+    private static String formatRow(List<String> row, int[] widths) {
         StringBuilder line = new StringBuilder();
         for (int column = 0; column < widths.length; column++) {
             String cell = row.get(column);

@@ -1,6 +1,6 @@
 package dev.freno.cli.terminal;
 
-import dev.freno.server.config.PlainText;
+import dev.freno.server.config.TextSanitizer;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Map;
@@ -44,12 +44,12 @@ public final class Terminal implements AutoCloseable {
      * @param plain whether to disable colours and redrawing even on an interactive terminal
      * @param environment the environment variables, for {@code NO_COLOR} and {@code TERM}
      */
-    public static Terminal standard(boolean plain, Map<String, String> environment) {
+    public static Terminal forStandardOutput(boolean plain, Map<String, String> environment) {
         boolean live = !plain
                 && !environment.getOrDefault("TERM", "dumb").equals("dumb")
-                && WindowSize.now().isPresent();
+                && WindowSize.current().isPresent();
         Terminal terminal = new Terminal(
-                System.out, live, environment.getOrDefault("NO_COLOR", "").isEmpty(), WindowSize::now);
+                System.out, live, environment.getOrDefault("NO_COLOR", "").isEmpty(), WindowSize::current);
         if (live) {
             // The hook also runs after Ctrl-C.
             Runtime.getRuntime().addShutdownHook(new Thread(terminal::restoreCursor));
@@ -58,27 +58,27 @@ public final class Terminal implements AutoCloseable {
     }
 
     /** Whether the output is an interactive terminal, on which {@link #redraw} works. */
-    public boolean isLive() {
+    public boolean isInteractive() {
         return live;
     }
 
     /** Whether writing has failed, for example because the output was piped to {@code head}, which has exited. */
-    public boolean isGone() {
+    public boolean hasWriteError() {
         return out.checkError();
     }
 
     /** Returns the window's current size, which changes when the user resizes it; 80 by 24 without a terminal. */
-    public WindowSize size() {
+    public WindowSize windowSize() {
         return live ? window.get().orElse(WindowSize.USUAL) : WindowSize.USUAL;
     }
 
     /** Returns the text in the given colour, or unchanged if colours are disabled. */
-    public String paint(Colour colour, String text) {
-        return coloured ? colour.on(text) : text;
+    public String colourize(Colour colour, String text) {
+        return coloured ? colour.applyTo(text) : text;
     }
 
     /** Erases the progress display, and prints a line that stays on the screen. */
-    public void say(String line) {
+    public void printLine(String line) {
         erase();
         out.println(sanitizeKeepingColours(line));
         out.flush();
@@ -89,10 +89,10 @@ public final class Terminal implements AutoCloseable {
         if (!live) {
             return;
         }
-        WindowSize size = size();
+        WindowSize size = windowSize();
         int height = Math.max(1, size.rows() - 1);
         List<String> shown = lines.subList(Math.max(0, lines.size() - height), lines.size()).stream()
-                .map(line -> shortened(sanitizeKeepingColours(line), size.columns() - 1))
+                .map(line -> truncateWithEllipsis(sanitizeKeepingColours(line), size.columns() - 1))
                 .toList();
         StringBuilder frame = new StringBuilder(HIDE_CURSOR).append(cursorToFrameTop(size));
         shown.forEach(line -> frame.append(CLEAR_LINE).append(line).append('\n'));
@@ -103,7 +103,7 @@ public final class Terminal implements AutoCloseable {
 
     private void erase() {
         if (!drawn.isEmpty()) {
-            out.print(cursorToFrameTop(size()) + CLEAR_BELOW + SHOW_CURSOR);
+            out.print(cursorToFrameTop(windowSize()) + CLEAR_BELOW + SHOW_CURSOR);
             drawn = List.of();
         }
     }
@@ -119,16 +119,17 @@ public final class Terminal implements AutoCloseable {
         return rows == 0 ? "" : "\r\u001b[" + Math.min(rows, size.rows() - 1) + "A";
     }
 
-    /** Removes terminal control characters from a line, but keeps the colour codes that {@link #paint} added. */
+    /** Removes terminal control characters from a line, but keeps the colour codes that {@link #colourize} added. */
     private static String sanitizeKeepingColours(String line) {
         StringBuilder plain = new StringBuilder();
         Matcher colour = Colour.CODE.matcher(line);
         int from = 0;
         while (colour.find()) {
-            plain.append(PlainText.lines(line.substring(from, colour.start()))).append(colour.group());
+            plain.append(TextSanitizer.sanitizeLines(line.substring(from, colour.start())))
+                    .append(colour.group());
             from = colour.end();
         }
-        return plain.append(PlainText.lines(line.substring(from))).toString();
+        return plain.append(TextSanitizer.sanitizeLines(line.substring(from))).toString();
     }
 
     private static int visibleLength(String line) {
@@ -136,12 +137,12 @@ public final class Terminal implements AutoCloseable {
     }
 
     /** Truncates a line to the given width, and ends it with an ellipsis if text was removed. */
-    public static String shortened(String line, int columns) {
-        return visibleLength(line) <= columns ? line : cut(line, columns - 1) + "…";
+    public static String truncateWithEllipsis(String line, int columns) {
+        return visibleLength(line) <= columns ? line : truncate(line, columns - 1) + "…";
     }
 
     /** Truncates a line to the given width. Colour codes take no width, and are all kept. */
-    static String cut(String line, int columns) {
+    static String truncate(String line, int columns) {
         StringBuilder cut = new StringBuilder();
         Matcher control = Colour.CODE.matcher(line);
         int left = Math.max(0, columns);

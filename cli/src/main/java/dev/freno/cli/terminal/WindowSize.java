@@ -24,7 +24,7 @@ public record WindowSize(int columns, int rows) {
     private static final long TIOCGWINSZ = 0x5413;
 
     /** Reads the window size with a cheap ioctl. Empty if standard output is not a terminal or has no size. */
-    static Optional<WindowSize> now() {
+    static Optional<WindowSize> current() {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment answer = arena.allocate(ValueLayout.JAVA_SHORT, 4);
             int failure = (int) Ioctl.HANDLE.invokeExact(STANDARD_OUTPUT, TIOCGWINSZ, answer);

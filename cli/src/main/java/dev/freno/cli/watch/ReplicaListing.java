@@ -1,8 +1,8 @@
 package dev.freno.cli.watch;
 
 import dev.freno.cli.login.Database;
+import dev.freno.cli.login.Privilege;
 import dev.freno.cli.login.ReplicaFlag;
-import dev.freno.cli.login.Right;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.core.store.InstanceKey;
 import java.sql.Connection;
@@ -17,7 +17,7 @@ import java.util.Map;
  * @param problem for {@link Outcome#REFUSED} and {@link Outcome#MAYBE_REPLICAS}, why the replicas cannot be listed and
  *     what to do, as the rest of a sentence that begins with the server's name; otherwise empty
  */
-record ReplicaListing(Outcome outcome, List<Entry> replicas, String problem) {
+record ReplicaListing(Outcome outcome, List<ListedReplica> replicas, String problem) {
     private static final int VALIDATION_SECONDS = 5;
 
     /** ER_HOST_NOT_PRIVILEGED: no account at all may log in from freno's machine. */
@@ -48,16 +48,16 @@ record ReplicaListing(Outcome outcome, List<Entry> replicas, String problem) {
      *
      * @param host empty if the replica has no {@code report_host}
      */
-    record Entry(String serverId, String host, int port) {
+    record ListedReplica(String serverId, String host, int port) {
         /**
          * Returns a name for a replica whose address is unknown, for use with {@code --ignore} and
          * {@code freno skip-host}.
          */
-        String placeholder() {
-            return placeholder(serverId);
+        String placeholderName() {
+            return placeholderName(serverId);
         }
 
-        static String placeholder(String serverId) {
+        static String placeholderName(String serverId) {
             return "server-id-" + serverId;
         }
 
@@ -68,7 +68,7 @@ record ReplicaListing(Outcome outcome, List<Entry> replicas, String problem) {
         List<InstanceKey> candidateAddresses(Connection source) throws SQLException {
             List<String> hosts = !host.isEmpty()
                     ? List.of(host)
-                    : Sql.rows(source, DUMP_THREADS).stream()
+                    : Sql.queryRows(source, DUMP_THREADS).stream()
                             .map(row -> row.getOrDefault("host", "").replaceFirst(":\\d+$", ""))
                             .distinct()
                             .toList();
@@ -87,21 +87,21 @@ record ReplicaListing(Outcome outcome, List<Entry> replicas, String problem) {
     /** Lists the replicas of the server at the other end of the connection. */
     static ReplicaListing read(Database database, Connection source) throws SQLException {
         boolean isMariaDb = Database.isMariaDb(source);
-        String groupProblem = isMariaDb ? "" : findGroupProblem(source);
+        String groupProblem = isMariaDb ? "" : findGroupReplicationProblem(source);
         if (!groupProblem.isEmpty()) {
             return new ReplicaListing(Outcome.REFUSED, List.of(), groupProblem);
         }
-        String count = isMariaDb ? Database.value(source, "SHOW GLOBAL STATUS LIKE 'Slaves_connected'") : "";
+        String count = isMariaDb ? Database.queryVariable(source, "SHOW GLOBAL STATUS LIKE 'Slaves_connected'") : "";
         if (count.equals("0")) {
             return new ReplicaListing(Outcome.NONE_CONNECTED, List.of(), "");
         }
         try {
             List<Map<String, String>> rows = isMariaDb
-                    ? Sql.rows(source, "SHOW SLAVE HOSTS")
-                    : Database.rows(source, "SHOW REPLICAS", "SHOW SLAVE HOSTS");
+                    ? Sql.queryRows(source, "SHOW SLAVE HOSTS")
+                    : Database.queryWithFallback(source, "SHOW REPLICAS", "SHOW SLAVE HOSTS");
             return new ReplicaListing(
                     Outcome.LISTED,
-                    rows.stream().map(row -> toEntry(row, database)).toList(),
+                    rows.stream().map(row -> parseRow(row, database)).toList(),
                     "");
         } catch (SQLException refused) {
             if (!source.isValid(VALIDATION_SECONDS)) {
@@ -110,32 +110,32 @@ record ReplicaListing(Outcome outcome, List<Entry> replicas, String problem) {
             return new ReplicaListing(
                     count.isEmpty() ? Outcome.MAYBE_REPLICAS : Outcome.REFUSED,
                     List.of(),
-                    (count.isEmpty() ? "may have replicas" : "has " + Replicas.counted(Integer.parseInt(count)))
+                    (count.isEmpty() ? "may have replicas" : "has " + Replicas.formatCount(Integer.parseInt(count)))
                             + ", and '" + database.url().user() + "' may not ask which: "
-                            + database.grant(source, Right.LIST_REPLICAS));
+                            + database.grantStatement(source, Privilege.LIST_REPLICAS));
         }
     }
 
-    private static Entry toEntry(Map<String, String> row, Database database) {
+    private static ListedReplica parseRow(Map<String, String> row, Database database) {
         int port = Integer.parseInt(row.getOrDefault("port", "0"));
-        return new Entry(
+        return new ListedReplica(
                 row.getOrDefault("server_id", ""),
                 row.getOrDefault("host", ""),
-                port == 0 ? database.url().kind().port() : port);
+                port == 0 ? database.url().kind().defaultPort() : port);
     }
 
     /**
      * Returns an error text if the server has group replication peers, which {@code SHOW REPLICAS} omits; otherwise
      * empty.
      */
-    private static String findGroupProblem(Connection source) throws SQLException {
+    private static String findGroupReplicationProblem(Connection source) throws SQLException {
         try {
-            int members = Sql.rows(source, GROUP_MEMBERS).size();
+            int members = Sql.queryRows(source, GROUP_MEMBERS).size();
             return members > 1 ? "is in a group of " + members + " servers: name the others with --replica" : "";
         } catch (SQLException refused) {
             // Fall back to the group's name, which every account may read. That variable does not exist without the
             // plugin.
-            return Database.value(source, Database.GROUP).isEmpty()
+            return Database.queryVariable(source, Database.GROUP_NAME_QUERY).isEmpty()
                     ? ""
                     : "is in a group, and the account may not ask for its members: name the others with --replica";
         }
@@ -144,25 +144,25 @@ record ReplicaListing(Outcome outcome, List<Entry> replicas, String problem) {
     /** Logs in to an address, and returns the {@code server_id} of the server that answers there. */
     static String readServerId(Database database, InstanceKey address) throws SQLException {
         try (Connection server = database.connect(address)) {
-            return Sql.text(server, "SELECT @@server_id");
+            return Sql.queryString(server, "SELECT @@server_id");
         }
     }
 
     /**
      * Describes a failed login to a replica: the address, the error, and the {@code GRANT} if the account is refused.
      */
-    static String describeFailure(Database database, Connection source, InstanceKey address, SQLException failure)
+    static String describeLoginFailure(Database database, Connection source, InstanceKey address, SQLException failure)
             throws SQLException {
         String error = String.valueOf(failure.getMessage())
                 .lines()
                 .findFirst()
                 .orElse("")
                 .replaceFirst("^\\(conn=-?\\d+\\) ", "");
-        boolean isRefused = Database.isLogin(failure) || failure.getErrorCode() == HOST_NOT_ALLOWED;
+        boolean isRefused = Database.isLoginRefused(failure) || failure.getErrorCode() == HOST_NOT_ALLOWED;
         return address + " (" + error
                 + (isRefused
                         ? ". Create the account on that replica, and run there: "
-                                + database.grant(source, Right.READ_POSITION)
+                                + database.grantStatement(source, Privilege.READ_POSITION)
                                 + ". "
                                 + ReplicaFlag.adviseOtherAccount(
                                         address, database.url().kind())
@@ -173,6 +173,6 @@ record ReplicaListing(Outcome outcome, List<Entry> replicas, String problem) {
     /** Returns advice for a replica whose address freno cannot find, such as setting {@code report_host}. */
     static String adviseOnAddresses(Database database, Connection source) throws SQLException {
         return "set report_host and report_port on each replica, name them with --replica, or let freno see their"
-                + " connections: " + database.grant(source, Right.SEE_SESSIONS);
+                + " connections: " + database.grantStatement(source, Privilege.SEE_SESSIONS);
     }
 }

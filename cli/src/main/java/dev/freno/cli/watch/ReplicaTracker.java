@@ -1,8 +1,8 @@
 package dev.freno.cli.watch;
 
 import dev.freno.cli.login.Database;
-import dev.freno.cli.login.Right;
-import dev.freno.cli.watch.ReplicaListing.Entry;
+import dev.freno.cli.login.Privilege;
+import dev.freno.cli.watch.ReplicaListing.ListedReplica;
 import dev.freno.cli.watch.ReplicaListing.Outcome;
 import dev.freno.core.store.InstanceKey;
 import java.sql.Connection;
@@ -83,7 +83,7 @@ final class ReplicaTracker implements AutoCloseable {
      * @throws SQLException if the primary cannot be asked
      */
     DiscoveredReplicas start() throws SQLException {
-        searchUnanswered(primary, listReplicas(primary), new HashSet<>(Set.of(primary.serverId())));
+        locateUnreachedReplicas(primary, listReplicas(primary), new HashSet<>(Set.of(primary.serverId())));
         DiscoveredReplicas before;
         DiscoveredReplicas latest = snapshot();
         do {
@@ -99,7 +99,7 @@ final class ReplicaTracker implements AutoCloseable {
         Set<String> answeringIds = new HashSet<>();
         for (TrackedServer server : servers.values()) {
             try {
-                if (server.isDue()) {
+                if (server.isPollDue()) {
                     listings.put(server, listReplicas(server));
                     answeringIds.add(server.serverId());
                 }
@@ -111,7 +111,7 @@ final class ReplicaTracker implements AutoCloseable {
         searches.keySet().removeAll(answeringIds);
         listings.forEach((server, listing) -> {
             try {
-                searchUnanswered(server, listing, answeringIds);
+                locateUnreachedReplicas(server, listing, answeringIds);
             } catch (SQLException failed) {
                 server.reconnectLater();
             }
@@ -162,7 +162,7 @@ final class ReplicaTracker implements AutoCloseable {
      * replicas.
      */
     private static String findGaleraProblem(Connection connection) throws SQLException {
-        String nodes = Database.value(connection, "SHOW GLOBAL STATUS LIKE 'wsrep_cluster_size'");
+        String nodes = Database.queryVariable(connection, "SHOW GLOBAL STATUS LIKE 'wsrep_cluster_size'");
         return nodes.matches("0?|1")
                 ? ""
                 : "is in a Galera cluster of " + nodes
@@ -173,22 +173,22 @@ final class ReplicaTracker implements AutoCloseable {
      * Searches for the address of each replica that {@code SHOW REPLICAS} lists but that freno has not reached in this
      * poll.
      */
-    private void searchUnanswered(TrackedServer source, ReplicaListing listing, Set<String> answeringIds)
+    private void locateUnreachedReplicas(TrackedServer source, ReplicaListing listing, Set<String> answeringIds)
             throws SQLException {
-        List<Entry> unanswered = listing.replicas().stream()
+        List<ListedReplica> unanswered = listing.replicas().stream()
                 .filter(replica -> !answeringIds.contains(replica.serverId()))
-                .filter(replica -> !options.ignored().contains(replica.placeholder()))
+                .filter(replica -> !options.ignored().contains(replica.placeholderName()))
                 .toList();
-        if (unanswered.stream().noneMatch(replica -> searchTimer(replica).isDue())) {
+        if (unanswered.stream().noneMatch(replica -> retryTimerFor(replica).isDue())) {
             return;
         }
-        Map<Entry, UnwatchableReplica> notFound = new LinkedHashMap<>();
+        Map<ListedReplica, UnwatchableReplica> notFound = new LinkedHashMap<>();
         Set<InstanceKey> ignoredAddresses = new HashSet<>();
-        List<Entry> perhapsIgnored = new ArrayList<>();
-        for (Entry replica : unanswered) {
-            searchTimer(replica).postpone();
+        List<ListedReplica> perhapsIgnored = new ArrayList<>();
+        for (ListedReplica replica : unanswered) {
+            retryTimerFor(replica).postpone();
             List<InstanceKey> candidates = replica.candidateAddresses(source.connection());
-            UnwatchableReplica failure = searchReplica(replica, candidates, source.connection());
+            UnwatchableReplica failure = locateReplica(replica, candidates, source.connection());
             if (failure == null) {
                 answeringIds.add(replica.serverId());
                 unwatchable.remove(replica.serverId());
@@ -218,7 +218,7 @@ final class ReplicaTracker implements AutoCloseable {
         }
     }
 
-    private RetryTimer searchTimer(Entry replica) {
+    private RetryTimer retryTimerFor(ListedReplica replica) {
         return searches.computeIfAbsent(replica.serverId(), _ -> new RetryTimer());
     }
 
@@ -226,8 +226,8 @@ final class ReplicaTracker implements AutoCloseable {
      * Logs in to each possible address of a replica, and tracks the address that has the replica's {@code server_id}.
      * Returns null on success, or else the reason why the replica cannot be watched.
      */
-    private @Nullable UnwatchableReplica searchReplica(Entry replica, List<InstanceKey> candidates, Connection source)
-            throws SQLException {
+    private @Nullable UnwatchableReplica locateReplica(
+            ListedReplica replica, List<InstanceKey> candidates, Connection source) throws SQLException {
         List<InstanceKey> untried = candidates.stream()
                 .filter(address -> !servers.containsKey(address) && !options.ignores(address))
                 .toList();
@@ -238,20 +238,22 @@ final class ReplicaTracker implements AutoCloseable {
                     continue;
                 }
             } catch (SQLException refused) {
-                failures.add(ReplicaListing.describeFailure(database, source, address, refused));
+                failures.add(ReplicaListing.describeLoginFailure(database, source, address, refused));
                 continue;
             }
-            if (!database.seesPosition(address)) {
+            if (!database.canReadReplicationPosition(address)) {
                 return new UnwatchableReplica(
                         address,
                         "the account may not read the replication status of " + address + ": "
-                                + database.grant(source, Right.READ_POSITION));
+                                + database.grantStatement(source, Privilege.READ_POSITION));
             }
             trackReplica(address, replica.serverId());
             return null;
         }
         return new UnwatchableReplica(
-                untried.size() == 1 && !failures.isEmpty() ? untried.getFirst() : placeholder(replica.placeholder()),
+                untried.size() == 1 && !failures.isEmpty()
+                        ? untried.getFirst()
+                        : placeholderAddress(replica.placeholderName()),
                 failures.isEmpty()
                         ? "freno finds no address of the replica with server_id " + replica.serverId() + ": "
                                 + ReplicaListing.adviseOnAddresses(database, source)
@@ -276,7 +278,7 @@ final class ReplicaTracker implements AutoCloseable {
         return servers.values().stream().anyMatch(server -> server.serverId().equals(serverId));
     }
 
-    private static InstanceKey placeholder(String name) {
+    private static InstanceKey placeholderAddress(String name) {
         return new InstanceKey(name, InstanceKey.NO_PORT);
     }
 
@@ -286,10 +288,12 @@ final class ReplicaTracker implements AutoCloseable {
             // An unwatchable replica is named by a guessed address. If that address is another replica's, use its
             // server_id.
             boolean isTaken = servers.containsKey(replica.name()) || reasons.containsKey(replica.name());
-            reasons.put(isTaken ? placeholder(Entry.placeholder(serverId)) : replica.name(), replica.reason());
+            reasons.put(
+                    isTaken ? placeholderAddress(ListedReplica.placeholderName(serverId)) : replica.name(),
+                    replica.reason());
         });
         if (!listingProblems.isEmpty() && !options.ignored().contains(UNLISTED)) {
-            reasons.put(placeholder(UNLISTED), String.join("; ", listingProblems.values()));
+            reasons.put(placeholderAddress(UNLISTED), String.join("; ", listingProblems.values()));
         }
         return new DiscoveredReplicas(
                 servers.keySet().stream().skip(1).toList(), reasons, Set.copyOf(promoted), isPrimaryRecognizable);

@@ -4,7 +4,7 @@ import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.stores.postgresql.PostgresKind;
+import dev.freno.server.stores.postgresql.PostgresStoreKind;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -20,11 +20,11 @@ import java.util.Set;
  *
  * @param connected the {@code server_id} of each replica that MySQL or MariaDB lists, watched or not
  * @param names the names of the replicas that are watched
- * @param logins the addresses at which freno logs in to watch them; empty if the primary reports their lag
- * @param missing why some replicas cannot be watched, as the rest of a sentence that begins with the primary's name;
+ * @param addresses the addresses at which freno logs in to watch them; empty if the primary reports their lag
+ * @param problem why some replicas cannot be watched, as the rest of a sentence that begins with the primary's name;
  *     empty if all can be watched
  */
-public record Replicas(Set<String> connected, List<String> names, List<InstanceKey> logins, String missing) {
+public record Replicas(Set<String> connected, List<String> names, List<InstanceKey> addresses, String problem) {
     /**
      * Lists PostgreSQL's physical standbys, without logical replication consumers and WAL archivers such as
      * pg_receivewal. Without pg_monitor, {@code state} is null.
@@ -36,8 +36,8 @@ public record Replicas(Set<String> connected, List<String> names, List<InstanceK
             """;
 
     /** Creates a list of replicas all of which freno can watch. */
-    public static Replicas watched(List<String> names, List<InstanceKey> logins) {
-        return new Replicas(Set.of(), names, logins, "");
+    public static Replicas allWatchable(List<String> names, List<InstanceKey> addresses) {
+        return new Replicas(Set.of(), names, addresses, "");
     }
 
     /** Creates an empty list for a primary whose replicas cannot be listed, with the reason for the user. */
@@ -52,17 +52,17 @@ public record Replicas(Set<String> connected, List<String> names, List<InstanceK
     public static Replicas of(Database database, Connection primary, WatchOptions options) throws SQLException {
         List<InstanceKey> named = options.replicas();
         if (options.ignoresReplicas()) {
-            return watched(List.of(), List.of());
+            return allWatchable(List.of(), List.of());
         }
         Replicas all = !named.isEmpty()
-                ? watched(named.stream().map(InstanceKey::toString).toList(), named)
+                ? allWatchable(named.stream().map(InstanceKey::toString).toList(), named)
                 : database.url().kind() == DatabaseUrl.Kind.POSTGRESQL
                         ? findStandbys(primary)
                         : findMySqlReplicas(database, primary, options);
-        return all.without(options.ignored());
+        return all.withoutIgnored(options.ignored());
     }
 
-    private Replicas without(List<String> ignored) {
+    private Replicas withoutIgnored(List<String> ignored) {
         return new Replicas(
                 connected,
                 names.stream()
@@ -70,43 +70,44 @@ public record Replicas(Set<String> connected, List<String> names, List<InstanceK
                                 && !ignored.contains("standby." + name)
                                 && !ignored.contains(name.replaceFirst(":\\d+$", "")))
                         .toList(),
-                logins.stream().filter(login -> !isNamed(login, ignored)).toList(),
-                missing);
+                addresses.stream().filter(login -> !isInList(login, ignored)).toList(),
+                problem);
     }
 
     /** Whether a list of host names contains this server, with or without its port. */
-    static boolean isNamed(InstanceKey server, List<String> names) {
+    static boolean isInList(InstanceKey server, List<String> names) {
         return names.contains(server.toString()) || names.contains(server.host());
     }
 
     /** Returns the names of the watched replicas that were not in the earlier listing. */
-    public List<String> joinedSince(Replicas before) {
+    public List<String> replicasAddedSince(Replicas before) {
         return names.stream().filter(name -> !before.names.contains(name)).toList();
     }
 
     /** Whether a replica has connected since the earlier listing, while some replica cannot be watched. */
-    public boolean hasUnwatchedSince(Replicas before) {
-        return !missing.isEmpty() && !before.connected.containsAll(connected);
+    public boolean hasNewUnwatchableReplica(Replicas before) {
+        return !problem.isEmpty() && !before.connected.containsAll(connected);
     }
 
     private static Replicas findStandbys(Connection primary) throws SQLException {
-        List<Map<String, String>> standbys = Sql.rows(primary, STANDBYS);
+        List<Map<String, String>> standbys = Sql.queryRows(primary, STANDBYS);
         // The suggested GRANT must name current_user, which differs from the login role after SET ROLE.
-        String role = Sql.text(primary, "SELECT quote_ident(current_user)");
+        String role = Sql.queryString(primary, "SELECT quote_ident(current_user)");
         return standbys.stream()
                         .anyMatch(standby -> standby.getOrDefault("state", "").isEmpty())
-                ? unlistable("has " + counted(standbys.size()) + ", and '" + role
+                ? unlistable("has " + formatCount(standbys.size()) + ", and '" + role
                         + "' may not see how far behind they are: GRANT pg_monitor TO " + role)
-                : watched(standbys.stream().map(Replicas::name).toList(), List.of());
+                : allWatchable(standbys.stream().map(Replicas::standbyName).toList(), List.of());
     }
 
     /**
      * Returns the name of a standby in {@code pg_stat_replication}. Refused checks show the same name, so users can
      * copy it to {@code --ignore}.
      */
-    public static String name(Map<String, String> standby) {
+    public static String standbyName(Map<String, String> standby) {
         String address = standby.getOrDefault("address", "");
-        return PostgresKind.standby(standby.getOrDefault("application_name", ""), address.isEmpty() ? null : address)
+        return PostgresStoreKind.standbyHostName(
+                        standby.getOrDefault("application_name", ""), address.isEmpty() ? null : address)
                 .replaceFirst("^standby\\.", "");
     }
 
@@ -118,8 +119,8 @@ public record Replicas(Set<String> connected, List<String> names, List<InstanceK
         }
         Set<String> listedIds = new LinkedHashSet<>();
         Set<InstanceKey> addresses = new LinkedHashSet<>();
-        for (ReplicaListing.Entry replica : listing.replicas()) {
-            if (!options.ignored().contains(replica.placeholder())) {
+        for (ReplicaListing.ListedReplica replica : listing.replicas()) {
+            if (!options.ignored().contains(replica.placeholderName())) {
                 listedIds.add(replica.serverId());
                 addresses.addAll(replica.candidateAddresses(primary));
             }
@@ -132,17 +133,17 @@ public record Replicas(Set<String> connected, List<String> names, List<InstanceK
             try {
                 serverIds.put(address, ReplicaListing.readServerId(database, address));
             } catch (SQLException refused) {
-                failures.add(ReplicaListing.describeFailure(database, primary, address, refused));
+                failures.add(ReplicaListing.describeLoginFailure(database, primary, address, refused));
             }
         }
-        Replicas found = reached(listedIds, candidates - addresses.size(), serverIds, failures);
-        return found.missing.isEmpty() || !failures.isEmpty()
+        Replicas found = matchByServerId(listedIds, candidates - addresses.size(), serverIds, failures);
+        return found.problem.isEmpty() || !failures.isEmpty()
                 ? found
                 : new Replicas(
                         found.connected,
                         found.names,
-                        found.logins,
-                        found.missing + ": " + ReplicaListing.adviseOnAddresses(database, primary));
+                        found.addresses,
+                        found.problem + ": " + ReplicaListing.adviseOnAddresses(database, primary));
     }
 
     /**
@@ -153,7 +154,7 @@ public record Replicas(Set<String> connected, List<String> names, List<InstanceK
      * @param serverIds the {@code server_id} at each address at which the login succeeded
      * @param failures a description of each login that failed
      */
-    public static Replicas reached(
+    public static Replicas matchByServerId(
             Set<String> listedIds, int ignoredAddresses, Map<InstanceKey, String> serverIds, List<String> failures) {
         List<InstanceKey> reached = new ArrayList<>();
         Set<String> foundIds = new HashSet<>();
@@ -164,16 +165,16 @@ public record Replicas(Set<String> connected, List<String> names, List<InstanceK
         });
         boolean isComplete = foundIds.size() == listedIds.size()
                 || (failures.isEmpty() && foundIds.size() + ignoredAddresses >= listedIds.size());
-        String missing = "has " + counted(listedIds.size()) + ", and freno cannot log in to "
+        String problem = "has " + formatCount(listedIds.size()) + ", and freno cannot log in to "
                 + (failures.isEmpty() ? "all of them" : String.join(" and ", failures));
         // Return the reachable replicas even if some are not, so that a job notices a new replica while another is
         // down.
         return new Replicas(
-                listedIds, reached.stream().map(InstanceKey::toString).toList(), reached, isComplete ? "" : missing);
+                listedIds, reached.stream().map(InstanceKey::toString).toList(), reached, isComplete ? "" : problem);
     }
 
     /** Formats names as "replicas db2, db3 and db4:3307", without the default ports. */
-    public static String enumerate(List<String> names) {
+    public static String formatNames(List<String> names) {
         List<String> shown = names.stream()
                 .map(name -> name.replaceFirst(":(3306|5432)$", ""))
                 .toList();
@@ -182,7 +183,7 @@ public record Replicas(Set<String> connected, List<String> names, List<InstanceK
                 : "replicas " + String.join(", ", shown.subList(0, shown.size() - 1)) + " and " + shown.getLast();
     }
 
-    static String counted(int replicas) {
+    static String formatCount(int replicas) {
         return replicas == 1 ? "a replica" : replicas + " replicas";
     }
 }

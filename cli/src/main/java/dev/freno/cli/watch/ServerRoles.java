@@ -39,7 +39,8 @@ public final class ServerRoles {
     private record ServerIdentity(String serverId, String group) {
         static ServerIdentity of(Connection connection) throws SQLException {
             return new ServerIdentity(
-                    Sql.text(connection, "SELECT @@server_id"), Database.value(connection, Database.GROUP));
+                    Sql.queryString(connection, "SELECT @@server_id"),
+                    Database.queryVariable(connection, Database.GROUP_NAME_QUERY));
         }
     }
 
@@ -49,7 +50,8 @@ public final class ServerRoles {
      *
      * @throws IOException if a server has another role; the message suggests a correction
      */
-    public static void require(Database database, WatchOptions options) throws SQLException, IOException {
+    public static void requirePrimaryAndReplicas(Database database, WatchOptions options)
+            throws SQLException, IOException {
         try (Connection connection = database.connect()) {
             if (database.url().kind() == DatabaseUrl.Kind.POSTGRESQL) {
                 requirePostgreSqlPrimary(database, connection);
@@ -57,7 +59,7 @@ public final class ServerRoles {
                 requireMySqlPrimary(database, connection, options.ignored());
             }
             for (InstanceKey replica : options.replicas()) {
-                if (!Replicas.isNamed(replica, options.ignored())) {
+                if (!Replicas.isInList(replica, options.ignored())) {
                     requireReplica(database, connection, replica);
                 }
             }
@@ -75,19 +77,19 @@ public final class ServerRoles {
 
     /** Whether a MySQL or MariaDB server is writable and has no replication source, as after a promotion. */
     static boolean isWritableWithoutSource(Connection connection) throws SQLException {
-        return Sql.text(connection, "SELECT @@global.read_only").matches("0|OFF")
+        return Sql.queryString(connection, "SELECT @@global.read_only").matches("0|OFF")
                 && List.of().equals(readReplicationSources(connection));
     }
 
     private static void requirePostgreSqlPrimary(Database database, Connection connection)
             throws SQLException, IOException {
         InstanceKey server = database.url().server();
-        if (Sql.text(connection, STANDBY).equals("t")) {
-            String sender = Sql.text(connection, SENDER);
+        if (Sql.queryString(connection, STANDBY).equals("t")) {
+            String sender = Sql.queryString(connection, SENDER);
             throw new IOException(server + " is a standby, to which nobody can write. Use the address of its primary"
                     + (sender.isEmpty() ? "" : ": it replicates from " + sender));
         }
-        if (Sql.text(connection, "SHOW transaction_read_only").equals("on")) {
+        if (Sql.queryString(connection, "SHOW transaction_read_only").equals("on")) {
             throw new IOException(
                     "default_transaction_read_only is on for '" + database.url().user() + "' on " + server
                             + ". PGOPTIONS='-c default_transaction_read_only=off' allows this job to write");
@@ -101,7 +103,7 @@ public final class ServerRoles {
         List<ReplicationSource> sources = readReplicationSources(connection);
         for (ReplicationSource source : sources == null ? List.<ReplicationSource>of() : sources) {
             // A primary may have a replication source, if two primaries replicate from each other.
-            if (!Replicas.isNamed(source.address, ignored)
+            if (!Replicas.isInList(source.address, ignored)
                     && !Boolean.TRUE.equals(replicatesFrom(database, source.address, identity, MAX_CHAIN_DEPTH))) {
                 throw new IOException(server + " is a replica of " + source.address
                         + ": write to that one. If both are primaries, add --ignore " + source.address);
@@ -111,7 +113,7 @@ public final class ServerRoles {
             throw new IOException(server + " is a replica: write to its primary. '"
                     + database.url().user() + "' may not ask which one that is");
         }
-        if (!Sql.text(connection, "SELECT @@global.read_only").matches("0|OFF")) {
+        if (!Sql.queryString(connection, "SELECT @@global.read_only").matches("0|OFF")) {
             throw new IOException(
                     server + " is read-only, so it is no primary. SET GLOBAL read_only = OFF makes it one");
         }
@@ -122,8 +124,8 @@ public final class ServerRoles {
         boolean isReplica;
         try (Connection connection = database.connect(replica)) {
             if (database.url().kind() == DatabaseUrl.Kind.POSTGRESQL) {
-                isReplica = Sql.text(connection, STANDBY).equals("t")
-                        && Sql.text(connection, CLUSTER).equals(Sql.text(primary, CLUSTER));
+                isReplica = Sql.queryString(connection, STANDBY).equals("t")
+                        && Sql.queryString(connection, CLUSTER).equals(Sql.queryString(primary, CLUSTER));
             } else {
                 ServerIdentity identity = ServerIdentity.of(primary);
                 Boolean replicates = replicatesFrom(database, replica, identity, MAX_CHAIN_DEPTH);
@@ -136,7 +138,7 @@ public final class ServerRoles {
         } catch (SQLException refused) {
             throw new IOException(
                     "--replica " + replica + ": " + SqlFailure.of(refused).message()
-                            + (Database.isLogin(refused)
+                            + (Database.isLoginRefused(refused)
                                     ? "\n"
                                             + ReplicaFlag.adviseOtherAccount(
                                                     replica, database.url().kind())
@@ -181,8 +183,8 @@ public final class ServerRoles {
     private static @Nullable List<ReplicationSource> readReplicationSources(Connection connection) throws SQLException {
         try {
             List<Map<String, String>> channels = Database.isMariaDb(connection)
-                    ? Sql.rows(connection, "SHOW ALL SLAVES STATUS")
-                    : Database.rows(connection, "SHOW REPLICA STATUS", "SHOW SLAVE STATUS");
+                    ? Sql.queryRows(connection, "SHOW ALL SLAVES STATUS")
+                    : Database.queryWithFallback(connection, "SHOW REPLICA STATUS", "SHOW SLAVE STATUS");
             return channels.stream()
                     .filter(channel -> !channel.getOrDefault("channel_name", "").startsWith("group_replication_")
                             && !sourceColumn(channel, "host").isEmpty())
@@ -207,7 +209,7 @@ public final class ServerRoles {
      * Whether {@code Slave_running} is ON. MariaDB shows this status variable to every account; MySQL does not have it.
      */
     private static boolean isReplicating(Connection connection) throws SQLException {
-        return Database.value(connection, "SHOW GLOBAL STATUS LIKE 'Slave_running'")
+        return Database.queryVariable(connection, "SHOW GLOBAL STATUS LIKE 'Slave_running'")
                 .equals("ON");
     }
 }

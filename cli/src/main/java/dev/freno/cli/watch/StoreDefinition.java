@@ -97,7 +97,7 @@ public final class StoreDefinition {
     public StoreConfig toStore() {
         String stores = toJson(Map.of("User", database.url().user()), "");
         return database.withLogins(
-                ConfigLoader.stores(stores, Map.of(), Features.PLUGINS).getFirst());
+                ConfigLoader.parseStores(stores, Map.of(), Features.PLUGINS).getFirst());
     }
 
     /**
@@ -121,7 +121,7 @@ public final class StoreDefinition {
                 Map.of("Hosts", hosts.stream().map(InstanceKey::toString).toList()));
         Map<String, Object> section = new LinkedHashMap<>(login);
         section.put("Clusters", Map.of(name, keys));
-        return render(Map.of(database.url().kind().section, section), indent);
+        return renderJson(Map.of(database.url().kind().section, section), indent);
     }
 
     /**
@@ -134,17 +134,17 @@ public final class StoreDefinition {
                 : Stream.of("=" + ignored);
     }
 
-    private static String render(Object value, String indent) {
+    private static String renderJson(Object value, String indent) {
         return switch (value) {
             case Map<?, ?> object when object.isEmpty() -> "{}";
             case Map<?, ?> object ->
                 object.entrySet().stream()
-                        .map(member -> indent + INDENT + render(member.getKey(), "") + ": "
-                                + render(member.getValue(), indent + INDENT))
+                        .map(member -> indent + INDENT + renderJson(member.getKey(), "") + ": "
+                                + renderJson(member.getValue(), indent + INDENT))
                         .collect(Collectors.joining(",\n", "{\n", "\n" + indent + "}"));
             case List<?> list ->
-                list.stream().map(item -> render(item, indent)).collect(Collectors.joining(", ", "[", "]"));
-            default -> JsonWriter.of(value).toString().strip();
+                list.stream().map(item -> renderJson(item, indent)).collect(Collectors.joining(", ", "[", "]"));
+            default -> JsonWriter.serialize(value).toString().strip();
         };
     }
 }

@@ -37,7 +37,7 @@ final class TrackedServer implements AutoCloseable {
     }
 
     /** Whether the server may be polled now: its connection is open, or the backoff after its last failure is over. */
-    boolean isDue() {
+    boolean isPollDue() {
         return connection != null || retry.isDue();
     }
 
@@ -49,7 +49,7 @@ final class TrackedServer implements AutoCloseable {
             connection = open;
             isNewSession = true;
             open.setNetworkTimeout(Runnable::run, (int) QUERY_TIMEOUT.toMillis());
-            serverId = Sql.text(open, "SELECT @@server_id");
+            serverId = Sql.queryString(open, "SELECT @@server_id");
         }
         return open;
     }

@@ -24,6 +24,6 @@ public interface WatchOptions {
 
     /** Whether {@code --ignore} names this server, with or without its port. */
     default boolean ignores(InstanceKey server) {
-        return Replicas.isNamed(server, ignored());
+        return Replicas.isInList(server, ignored());
     }
 }

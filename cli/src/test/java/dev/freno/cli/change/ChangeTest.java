@@ -30,7 +30,9 @@ class ChangeTest {
     }
 
     private static Change change(Task task, String name) {
-        Change.Guard guard = new Change.Guard(null, "", "", Duration.ZERO, List.of(), false, List.of(), null);
-        return new Change(task, name, guard, new Change.Pace(Duration.ZERO, Duration.ZERO, null, false, false));
+        Change.ThrottleOptions guard =
+                new Change.ThrottleOptions(null, "", "", Duration.ZERO, List.of(), false, List.of(), null);
+        return new Change(
+                task, name, guard, new Change.TimingOptions(Duration.ZERO, Duration.ZERO, null, false, false));
     }
 }

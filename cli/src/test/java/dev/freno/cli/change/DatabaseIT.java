@@ -8,14 +8,14 @@ import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.watch.Replicas;
 import dev.freno.cli.watch.ServerRoles;
-import dev.freno.client.change.sql.Sessions;
+import dev.freno.client.change.sql.SessionSource;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.core.store.InstanceKey;
+import dev.freno.lab.ChildProcess;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FreePorts;
-import dev.freno.lab.LabConfig;
 import dev.freno.lab.PostgresCluster;
-import dev.freno.lab.Program;
+import dev.freno.lab.TestClusterConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,15 +45,15 @@ class DatabaseIT {
     private PostgresCluster lab;
 
     static boolean isPoolerInstalled() {
-        return Program.isInstalled("pgbouncer");
+        return ChildProcess.isInstalled("pgbouncer");
     }
 
     @BeforeAll
     void start() {
-        lab = PostgresCluster.start(LabConfig.of(1)
+        lab = PostgresCluster.start(TestClusterConfig.ofReplicas(1)
                 .withTls()
-                .with("listen_addresses", "127.0.0.1,127.0.0.2")
-                .with("timezone", "Asia/Tokyo"));
+                .withSetting("listen_addresses", "127.0.0.1,127.0.0.2")
+                .withSetting("timezone", "Asia/Tokyo"));
         lab.primary().execute("create role job login password 'secret'", "create database shop owner job");
     }
 
@@ -75,9 +75,9 @@ class DatabaseIT {
     void connect_hasTheSettingsThatPsqlHas(String options) throws SQLException {
         lab.primary().execute("alter database shop set datestyle = 'ISO, DMY'");
         try (Connection session = job(lab.primary().address(), options).connect()) {
-            assertThat(Sql.text(session, "SHOW DateStyle")).isEqualTo("ISO, DMY");
-            assertThat(Sql.text(session, "SHOW TimeZone")).isEqualTo("Asia/Tokyo");
-            assertThat(Sql.text(session, "SELECT ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()"))
+            assertThat(Sql.queryString(session, "SHOW DateStyle")).isEqualTo("ISO, DMY");
+            assertThat(Sql.queryString(session, "SHOW TimeZone")).isEqualTo("Asia/Tokyo");
+            assertThat(Sql.queryString(session, "SELECT ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()"))
                     .isEqualTo(options.endsWith("disable") ? "f" : "t");
         }
     }
@@ -95,18 +95,19 @@ class DatabaseIT {
     @Test
     @EnabledIf("isPoolerInstalled")
     void begin_behindAPooler_limitsNobodyElse() throws IOException, SQLException {
-        int port = FreePorts.next();
-        try (Program pooler = startPooler(port, 1)) {
+        int port = FreePorts.allocate();
+        try (ChildProcess pooler = startPooler(port, 1)) {
             Database database = job("127.0.0.1:" + port, "");
             Eventually.eventually("the pooler listens", Duration.ofSeconds(20), () -> isReached(database));
             assertThat(pooler.isAlive()).isTrue();
             try (Connection session = database.connect()) {
                 session.setAutoCommit(false);
-                new JobSessions(database, ServerRolesIT.PACE, warning -> {}).begin(session, Sessions.Purpose.CHANGE);
-                assertThat(Sql.text(session, LIMITS)).isEqualTo("500ms 1500ms 10s");
+                new JobSessions(database, ServerRolesIT.PACE, warning -> {})
+                        .prepareTransaction(session, SessionSource.TransactionPurpose.CHANGE);
+                assertThat(Sql.queryString(session, LIMITS)).isEqualTo("500ms 1500ms 10s");
                 session.commit();
                 try (Connection other = database.connect()) {
-                    assertThat(Sql.text(other, LIMITS)).isEqualTo("0 0 0");
+                    assertThat(Sql.queryString(other, LIMITS)).isEqualTo("0 0 0");
                 }
             }
         }
@@ -116,18 +117,18 @@ class DatabaseIT {
     @Test
     @EnabledIf("isPoolerInstalled")
     void stopJob_behindAPooler_cancelsTheSearch_andForbidsItsCommit() throws IOException, SQLException {
-        int port = FreePorts.next();
+        int port = FreePorts.allocate();
         Database database = job("127.0.0.1:" + port, "");
         List<String> warnings = new CopyOnWriteArrayList<>();
-        try (Program pooler = startPooler(port, 2);
+        try (ChildProcess pooler = startPooler(port, 2);
                 JobSessions sessions = new JobSessions(database, ServerRolesIT.PACE, warnings::add)) {
             Eventually.eventually("the pooler listens", Duration.ofSeconds(20), () -> isReached(database));
             try (Connection session = sessions.open()) {
                 session.setAutoCommit(false);
-                sessions.begin(session, Sessions.Purpose.SEARCH);
-                sessions.canceller().stopJob(Duration.ZERO);
+                sessions.prepareTransaction(session, SessionSource.TransactionPurpose.SEARCH);
+                sessions.canceller().startCancelling(Duration.ZERO);
                 assertThatExceptionOfType(SQLException.class)
-                        .isThrownBy(() -> Sql.text(session, "SELECT pg_sleep(600)"))
+                        .isThrownBy(() -> Sql.queryString(session, "SELECT pg_sleep(600)"))
                         .withMessageContaining("due to user request");
                 assertThatExceptionOfType(SQLException.class)
                         .isThrownBy(session::commit)
@@ -154,7 +155,7 @@ class DatabaseIT {
                     other,
                     "create constraint trigger waits after insert on slow_commit initially deferred"
                             + " for each row execute function await_lock()");
-            Sql.text(other, "select pg_advisory_lock(1)");
+            Sql.queryString(other, "select pg_advisory_lock(1)");
             writer.setAutoCommit(false);
             Sql.execute(writer, "insert into slow_commit values (1)");
             FutureTask<Boolean> commit = new FutureTask<>(() -> {
@@ -168,20 +169,22 @@ class DatabaseIT {
                     () -> lab.primary().queryLong("select count(*) from pg_locks where not granted") == 1);
 
             session.cancel(other);
-            assertThat(session.abandon()).isFalse();
+            assertThat(session.abortConnection()).isFalse();
 
-            Sql.text(other, "select pg_advisory_unlock(1)");
+            Sql.queryString(other, "select pg_advisory_unlock(1)");
             assertThat(commit.get()).isTrue();
-            assertThat(Sql.text(other, "select count(*) from slow_commit")).isEqualTo("1");
+            assertThat(Sql.queryString(other, "select count(*) from slow_commit"))
+                    .isEqualTo("1");
         }
     }
 
-    private static Change.Guard watching(InstanceKey... replicas) {
-        return new Change.Guard(null, "", "change", Duration.ofSeconds(1), List.of(replicas), false, List.of(), null);
+    private static Change.ThrottleOptions watching(InstanceKey... replicas) {
+        return new Change.ThrottleOptions(
+                null, "", "change", Duration.ofSeconds(1), List.of(replicas), false, List.of(), null);
     }
 
     private static void require(Database database, InstanceKey... replicas) throws IOException, SQLException {
-        ServerRoles.require(database, watching(replicas));
+        ServerRoles.requirePrimaryAndReplicas(database, watching(replicas));
     }
 
     /** With --replica, a job took a primary for its own replica, and went on while the real one was behind. */
@@ -199,7 +202,7 @@ class DatabaseIT {
                 .isThrownBy(() -> require(job(standby.toString(), "")))
                 .withMessageContaining(standby + " is a standby")
                 .withMessageContaining("it replicates from ");
-        try (PostgresCluster stranger = PostgresCluster.start(LabConfig.of(1))) {
+        try (PostgresCluster stranger = PostgresCluster.start(TestClusterConfig.ofReplicas(1))) {
             stranger.primary().execute("create role job login password 'secret'", "create database shop");
             InstanceKey other = InstanceKey.parse(stranger.standby(0).address(), 0);
             stranger.awaitCaughtUp(stranger.standby(0), stranger.primary());
@@ -222,7 +225,7 @@ class DatabaseIT {
     @Test
     void loggedIn_ofSeveralServers_takesThePrimary() throws SQLException {
         Database found = job(lab.standby(0).address() + "," + lab.primary().address(), "")
-                .loggedIn();
+                .verifyLogin();
         assertThat(found.url().server()).hasToString(lab.primary().address());
     }
 
@@ -235,7 +238,7 @@ class DatabaseIT {
                         + lab.certificates().orElseThrow().authority());
         database.connect().close();
         List<String> warnings = new CopyOnWriteArrayList<>();
-        new WatchedDatabase(database, watching(), Replicas.watched(List.of(), List.of()), warnings::add).close();
+        new WatchedDatabase(database, watching(), Replicas.allWatchable(List.of(), List.of()), warnings::add).close();
         assertThat(warnings).isEmpty();
     }
 
@@ -247,7 +250,7 @@ class DatabaseIT {
                 "postgresql://" + lab.rootUser().name() + ":" + lab.rootUser().password() + "@"
                         + lab.primary().address() + "/shop?options=-c%20role%3Downer"));
         try (Connection session = database.connect()) {
-            assertThat(Replicas.of(database, session, watching()).missing()).endsWith("GRANT pg_monitor TO owner");
+            assertThat(Replicas.of(database, session, watching()).problem()).endsWith("GRANT pg_monitor TO owner");
         }
     }
 
@@ -258,11 +261,11 @@ class DatabaseIT {
         try (Connection session = database.connect()) {
             Sql.execute(session, "CREATE SCHEMA tenants");
             Sql.execute(session, "CREATE TABLE t (id int)");
-            assertThat(database.hiddenRows(session, "t")).isEmpty();
+            assertThat(database.rowSecurityHint(session, "t")).isEmpty();
             Sql.execute(session, "ALTER TABLE t ENABLE ROW LEVEL SECURITY");
             Sql.execute(session, "ALTER TABLE t FORCE ROW LEVEL SECURITY");
-            assertThat(database.hiddenRows(session, "t")).contains("applies to 'job'");
-            assertThat(database.title(session))
+            assertThat(database.rowSecurityHint(session, "t")).contains("applies to 'job'");
+            assertThat(database.describeServer(session))
                     .startsWith("shop on " + lab.primary().address() + ", schema tenants (PostgreSQL ");
         }
     }
@@ -273,8 +276,8 @@ class DatabaseIT {
         Database database = job(lab.primary().address(), "");
         try (Connection other = database.connect();
                 Connection session = database.connect()) {
-            assertThat(HeldBecause.commit(other)).isEmpty();
-            lab.primary().set("synchronous_standby_names", "missing");
+            assertThat(WaitReasons.describeWaitingCommit(other)).isEmpty();
+            lab.primary().alterSystemSetting("synchronous_standby_names", "missing");
             // The server takes a moment to know of the setting, in which commits do not wait yet.
             AtomicBoolean isOver = new AtomicBoolean();
             Thread commit = Thread.ofVirtual().start(() -> {
@@ -301,7 +304,7 @@ class DatabaseIT {
 
     private static String reason(Connection other) {
         try {
-            return HeldBecause.commit(other);
+            return WaitReasons.describeWaitingCommit(other);
         } catch (SQLException lost) {
             throw new IllegalStateException(lost);
         }
@@ -316,7 +319,7 @@ class DatabaseIT {
         }
     }
 
-    private Program startPooler(int port, int poolSize) throws IOException {
+    private ChildProcess startPooler(int port, int poolSize) throws IOException {
         Path folder = lab.directory();
         Files.writeString(folder.resolve("users.txt"), "\"job\" \"secret\"");
         Path settings = Files.writeString(folder.resolve("pgbouncer.ini"), """
@@ -331,11 +334,11 @@ class DatabaseIT {
                 unix_socket_dir =
                 """.formatted(
                         lab.primary().port(), poolSize, port, folder.resolve("users.txt")));
-        List<String> command =
-                new ArrayList<>(List.of(Program.find("pgbouncer").orElseThrow().toString(), settings.toString()));
+        List<String> command = new ArrayList<>(
+                List.of(ChildProcess.findExecutable("pgbouncer").orElseThrow().toString(), settings.toString()));
         if (System.getProperty("user.name").equals("root")) {
             command.addAll(0, List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"));
         }
-        return Program.start(command, folder.resolve("pgbouncer.log"));
+        return ChildProcess.start(command, folder.resolve("pgbouncer.log"));
     }
 }

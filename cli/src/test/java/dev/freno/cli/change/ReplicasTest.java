@@ -18,36 +18,38 @@ class ReplicasTest {
     private static final InstanceKey DB3 = new InstanceKey("db3", 3306);
     private static final InstanceKey DB4 = new InstanceKey("db4", 3306);
 
-    private final Replicas before = Replicas.reached(Set.of("2", "3"), 0, Map.of(DB2, "2", DB3, "3"), List.of());
+    private final Replicas before =
+            Replicas.matchByServerId(Set.of("2", "3"), 0, Map.of(DB2, "2", DB3, "3"), List.of());
 
     @Test
     void joinedSince_whileAnotherReplicaIsDown_hasTheNewOne() {
-        Replicas now = Replicas.reached(Set.of("2", "3", "4"), 0, Map.of(DB2, "2", DB4, "4"), List.of("db3 (refused)"));
-        assertThat(now.joinedSince(before)).containsExactly("db4:3306");
+        Replicas now = Replicas.matchByServerId(
+                Set.of("2", "3", "4"), 0, Map.of(DB2, "2", DB4, "4"), List.of("db3 (refused)"));
+        assertThat(now.replicasAddedSince(before)).containsExactly("db4:3306");
     }
 
     /** A job on MySQL or MariaDB went on without a new replica that its account could not log in to, or not even list. */
     @Test
     void hasUnwatchedSince_isTrueOnlyForANewReplica() {
-        Replicas joined =
-                Replicas.reached(Set.of("2", "3", "4"), 0, Map.of(DB2, "2", DB3, "3"), List.of("db4 (refused)"));
-        assertThat(joined.hasUnwatchedSince(before)).isTrue();
+        Replicas joined = Replicas.matchByServerId(
+                Set.of("2", "3", "4"), 0, Map.of(DB2, "2", DB3, "3"), List.of("db4 (refused)"));
+        assertThat(joined.hasNewUnwatchableReplica(before)).isTrue();
         Replicas unlisted = Replicas.unlistable("has a replica, and 'job' may not ask which");
-        assertThat(unlisted.hasUnwatchedSince(Replicas.watched(List.of(), List.of())))
+        assertThat(unlisted.hasNewUnwatchableReplica(Replicas.allWatchable(List.of(), List.of())))
                 .isTrue();
-        Replicas down = Replicas.reached(Set.of("2", "3"), 0, Map.of(DB2, "2"), List.of("db3 (refused)"));
-        assertThat(down.hasUnwatchedSince(before)).isFalse();
-        assertThat(before.hasUnwatchedSince(before)).isFalse();
+        Replicas down = Replicas.matchByServerId(Set.of("2", "3"), 0, Map.of(DB2, "2"), List.of("db3 (refused)"));
+        assertThat(down.hasNewUnwatchableReplica(before)).isFalse();
+        assertThat(before.hasNewUnwatchableReplica(before)).isFalse();
     }
 
     /** The job showed 2001:db8::1, and --ignore with this name changed nothing. */
     @Test
     void name_ofAStandbyWithoutOne_isThatOfChecks() {
-        assertThat(Replicas.name(Map.of("application_name", "walreceiver", "address", "2001:db8::1")))
+        assertThat(Replicas.standbyName(Map.of("application_name", "walreceiver", "address", "2001:db8::1")))
                 .isEqualTo("2001-db8--1");
-        assertThat(Replicas.name(Map.of("application_name", "berlin", "address", "10.0.0.7")))
+        assertThat(Replicas.standbyName(Map.of("application_name", "berlin", "address", "10.0.0.7")))
                 .isEqualTo("berlin");
-        assertThat(Replicas.name(Map.of("application_name", "walreceiver", "address", "")))
+        assertThat(Replicas.standbyName(Map.of("application_name", "walreceiver", "address", "")))
                 .isEqualTo("local");
     }
 
@@ -56,8 +58,8 @@ class ReplicasTest {
     void warn_whenTheJobNoLongerWaitsForASlot_saysSo() {
         List<String> warnings = new ArrayList<>();
         InstanceKey slot = new InstanceKey("slot.cdc", InstanceKey.NO_PORT);
-        WatchedDatabase.warn(
-                new Event.HostAbandoned(new StoreKey("postgresql", "main"), slot, "keeps 5 GB"), warnings::add);
+        WatchedDatabase.warnAboutEvent(
+                new Event.ConsumerAbandoned(new StoreKey("postgresql", "main"), slot, "keeps 5 GB"), warnings::add);
         assertThat(warnings).containsExactly("Warning: slot.cdc keeps 5 GB. The job does not wait for it.");
     }
 
@@ -67,9 +69,9 @@ class ReplicasTest {
         List<String> warnings = new ArrayList<>();
         StoreKey store = new StoreKey("postgresql", "main");
         InstanceKey server = new InstanceKey("db1", 5432);
-        WatchedDatabase.warn(
+        WatchedDatabase.warnAboutEvent(
                 new Event.HostFails(store, server, "busy", FailureKind.AUTH, "grant pg_monitor to it"), warnings::add);
-        WatchedDatabase.warn(
+        WatchedDatabase.warnAboutEvent(
                 new Event.HostFails(store, server, "busy", FailureKind.TIMEOUT, "after 1 s"), warnings::add);
         assertThat(warnings)
                 .containsExactly(

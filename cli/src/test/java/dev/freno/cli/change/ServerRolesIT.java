@@ -6,14 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.watch.ServerRoles;
-import dev.freno.client.change.sql.Sessions;
+import dev.freno.client.change.sql.SessionSource;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.Eventually;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.SharedTestCluster;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -26,9 +26,10 @@ import org.junit.jupiter.api.Test;
 /** The servers and sessions of a job on MariaDB. */
 class ServerRolesIT {
     /** Statements may take a second, and wait for a lock for half of one. */
-    static final Change.Pace PACE = new Change.Pace(Duration.ofMillis(50), Duration.ofMillis(500), null, false, false);
+    static final Change.TimingOptions PACE =
+            new Change.TimingOptions(Duration.ofMillis(50), Duration.ofMillis(500), null, false, false);
 
-    private final LabCluster lab = SharedLab.reset();
+    private final MariaDbCluster lab = SharedTestCluster.reset();
 
     @BeforeEach
     void addAccount() {
@@ -57,8 +58,9 @@ class ServerRolesIT {
         List<InstanceKey> named = List.of(replicas).stream()
                 .map(server -> InstanceKey.parse(server.address(), 0))
                 .toList();
-        ServerRoles.require(
-                database, new Change.Guard(null, "", "change", Duration.ofSeconds(1), named, false, ignored, null));
+        ServerRoles.requirePrimaryAndReplicas(
+                database,
+                new Change.ThrottleOptions(null, "", "change", Duration.ofSeconds(1), named, false, ignored, null));
     }
 
     /** The rows were deleted on the replica alone, and its replication stopped at the next change of one of them. */
@@ -93,7 +95,7 @@ class ServerRolesIT {
         String mode = lab.primary().queryText("select @@global.sql_mode");
         lab.primary().execute("set global sql_mode = ''");
         try (Connection session = database("job:secret", lab.primary()).connect()) {
-            assertThat(Sql.text(session, "SELECT @@sql_mode")).isEmpty();
+            assertThat(Sql.queryString(session, "SELECT @@sql_mode")).isEmpty();
         } finally {
             lab.primary().execute("set global sql_mode = '" + mode + "'");
         }
@@ -105,14 +107,14 @@ class ServerRolesIT {
         try (Connection session = job.connect();
                 JobSessions sessions = new JobSessions(job, PACE, warning -> {})) {
             session.setAutoCommit(false);
-            sessions.begin(session, Sessions.Purpose.CHANGE);
-            assertThat(Sql.text(session, "SELECT @@max_statement_time")).isEqualTo("2.000000");
+            sessions.prepareTransaction(session, SessionSource.TransactionPurpose.CHANGE);
+            assertThat(Sql.queryString(session, "SELECT @@max_statement_time")).isEqualTo("2.000000");
             Sql.execute(session, "SET max_statement_time = 7");
-            sessions.begin(session, Sessions.Purpose.CHANGE);
-            assertThat(Sql.text(session, "SELECT @@max_statement_time")).isEqualTo("7.000000");
-            sessions.failed(SqlFailure.of(new SQLException("too slow", "70100")));
-            sessions.begin(session, Sessions.Purpose.CHANGE);
-            assertThat(Sql.text(session, "SELECT @@max_statement_time")).isEqualTo("3.000000");
+            sessions.prepareTransaction(session, SessionSource.TransactionPurpose.CHANGE);
+            assertThat(Sql.queryString(session, "SELECT @@max_statement_time")).isEqualTo("7.000000");
+            sessions.onChunkFailed(SqlFailure.of(new SQLException("too slow", "70100")));
+            sessions.prepareTransaction(session, SessionSource.TransactionPurpose.CHANGE);
+            assertThat(Sql.queryString(session, "SELECT @@max_statement_time")).isEqualTo("3.000000");
         }
     }
 }

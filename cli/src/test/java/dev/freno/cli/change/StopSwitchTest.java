@@ -12,19 +12,19 @@ class StopSwitchTest {
     /** An interrupt would close a Unix socket in the middle of a commit. */
     @Test
     void request_outsideOfAWait_interruptsNoThread_andEndsTheNextWait() {
-        stop.request(StopSwitch.Cause.DEADLINE);
-        stop.request(StopSwitch.Cause.SIGNAL);
+        stop.requestStop(StopSwitch.Cause.DEADLINE);
+        stop.requestStop(StopSwitch.Cause.SIGNAL);
         assertThat(Thread.currentThread().isInterrupted()).isFalse();
         assertThatExceptionOfType(InterruptedException.class)
-                .isThrownBy(() -> stop.interruptibly(new CountDownLatch(1)::await));
+                .isThrownBy(() -> stop.runInterruptibly(new CountDownLatch(1)::await));
         assertThat(stop.cause()).isEqualTo(StopSwitch.Cause.DEADLINE);
     }
 
     @Test
     void request_duringAWait_endsIt() {
         assertThatExceptionOfType(InterruptedException.class)
-                .isThrownBy(() -> stop.interruptibly(() -> {
-                    Thread.ofVirtual().start(() -> stop.request(StopSwitch.Cause.SIGNAL));
+                .isThrownBy(() -> stop.runInterruptibly(() -> {
+                    Thread.ofVirtual().start(() -> stop.requestStop(StopSwitch.Cause.SIGNAL));
                     new CountDownLatch(1).await();
                 }));
     }
@@ -32,7 +32,7 @@ class StopSwitchTest {
     @Test
     void request_justAsAWaitEnds_leavesNoInterruptBehind() {
         assertThatExceptionOfType(InterruptedException.class)
-                .isThrownBy(() -> stop.interruptibly(() -> stop.request(StopSwitch.Cause.SIGNAL)));
+                .isThrownBy(() -> stop.runInterruptibly(() -> stop.requestStop(StopSwitch.Cause.SIGNAL)));
         assertThat(Thread.currentThread().isInterrupted()).isFalse();
     }
 }

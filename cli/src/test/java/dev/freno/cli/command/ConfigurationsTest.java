@@ -35,7 +35,7 @@ class ConfigurationsTest {
                 TWICE=2
                 """);
 
-        assertThat(Configurations.variables(file))
+        assertThat(Configurations.environmentVariables(file))
                 .containsExactlyInAnyOrderEntriesOf(Map.ofEntries(
                         Map.entry("PLAIN", "p@ss $word'\"#;"),
                         Map.entry("EMPTY", ""),
@@ -56,16 +56,19 @@ class ConfigurationsTest {
         Path process = Files.createDirectory(directory.resolve("4201"));
         Files.writeString(process.resolve("environ"), "FRENO_DB_PASSWORD=old = secret\0SAME=1\0OWN=x=y\0");
         Files.writeString(process.resolve("cgroup"), "0::/system.slice/freno.service\n");
-        assertThat(Configurations.outdated(file, process)).containsExactly("FRENO_DB_PASSWORD");
+        assertThat(Configurations.changedSinceStart(file, process)).containsExactly("FRENO_DB_PASSWORD");
 
         Files.writeString(process.resolve("cgroup"), "0::/user.slice/session-1.scope\n");
-        assertThat(Configurations.outdated(file, process)).isEmpty();
-        assertThat(Configurations.outdated(file, directory.resolve("none"))).isEmpty();
-        assertThat(Configurations.outdated(directory.resolve("none"), process)).isEmpty();
+        assertThat(Configurations.changedSinceStart(file, process)).isEmpty();
+        assertThat(Configurations.changedSinceStart(file, directory.resolve("none")))
+                .isEmpty();
+        assertThat(Configurations.changedSinceStart(directory.resolve("none"), process))
+                .isEmpty();
     }
 
     @Test
     void variables_whereThereIsNone_isEmpty() {
-        assertThat(Configurations.variables(directory.resolve("none"))).isEmpty();
+        assertThat(Configurations.environmentVariables(directory.resolve("none")))
+                .isEmpty();
     }
 }

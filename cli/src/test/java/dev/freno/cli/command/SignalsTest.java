@@ -18,11 +18,12 @@ class SignalsTest {
         // Under nohup, and so under some test runs, the signal would be ignored.
         Process process = new ProcessBuilder("env", "--default-signal=HUP", "cat").start();
         try {
-            Signals.hangUp(process.pid());
+            Signals.sendSighup(process.pid());
 
             assertThat(process.waitFor(1, TimeUnit.MINUTES)).isTrue();
             assertThat(process.exitValue()).isEqualTo(ENDED_BY_SIGHUP);
-            assertThatThrownBy(() -> Signals.hangUp(process.pid())).hasMessageContaining("no process " + process.pid());
+            assertThatThrownBy(() -> Signals.sendSighup(process.pid()))
+                    .hasMessageContaining("no process " + process.pid());
         } finally {
             process.destroyForcibly();
         }
@@ -31,6 +32,6 @@ class SignalsTest {
     @ParameterizedTest
     @ValueSource(longs = {-1, 0, 1L << 32})
     void hangUp_toManyAtOnce_isRefused(long process) {
-        assertThatThrownBy(() -> Signals.hangUp(process)).hasMessageContaining("no process " + process);
+        assertThatThrownBy(() -> Signals.sendSighup(process)).hasMessageContaining("no process " + process);
     }
 }

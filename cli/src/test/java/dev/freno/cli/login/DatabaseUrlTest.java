@@ -37,7 +37,7 @@ class DatabaseUrlTest {
                 DatabaseUrl.parse("postgresql://a%3Ab:p%40s+s@db1/shop?sslmode=verify-full&sslrootcert=/ca.pem");
         assertThat(url.user()).isEqualTo("a:b");
         assertThat(url.password()).isEqualTo("p@s+s");
-        assertThat(url.options()).isEqualTo(Map.of("sslmode", "verify-full", "sslrootcert", "/ca.pem"));
+        assertThat(url.driverOptions()).isEqualTo(Map.of("sslmode", "verify-full", "sslrootcert", "/ca.pem"));
         assertThat(url.toString()).doesNotContain("p@s");
     }
 
@@ -75,7 +75,7 @@ class DatabaseUrlTest {
         "?connect_timeout=3&connection_limit=1, connectTimeout, 3"
     })
     void parse_takesOptionsOfOtherPrograms(String options, String name, String value) {
-        assertThat(DatabaseUrl.parse("postgresql://db1/shop" + options).options())
+        assertThat(DatabaseUrl.parse("postgresql://db1/shop" + options).driverOptions())
                 .isEqualTo(Map.of(name, value));
     }
 
@@ -118,13 +118,13 @@ class DatabaseUrlTest {
                 "host=db0 host = db1  port=5433 dbname='my shop' user=job password='it\\'s' options=-cgeqo=off");
         assertThat(url).hasToString("postgresql://job@db1:5433/my shop");
         assertThat(url.password()).isEqualTo("it's");
-        assertThat(url.options()).isEqualTo(Map.of("options", "-cgeqo=off"));
+        assertThat(url.driverOptions()).isEqualTo(Map.of("options", "-cgeqo=off"));
     }
 
     /** The driver took the seconds for milliseconds. */
     @Test
     void parse_ofMySqlsConnectTimeout_takesSeconds() {
-        assertThat(DatabaseUrl.parse("mysql://db1/shop?connect_timeout=3").options())
+        assertThat(DatabaseUrl.parse("mysql://db1/shop?connect_timeout=3").driverOptions())
                 .isEqualTo(Map.of("connectTimeout", "3000"));
     }
 
@@ -134,15 +134,15 @@ class DatabaseUrlTest {
         DatabaseUrl url = DatabaseUrl.parse("postgresql://db1/shop?user=job&password=p%40s&sslmode=require");
         assertThat(url.user()).isEqualTo("job");
         assertThat(url.password()).isEqualTo("p@s");
-        assertThat(url.options()).isEqualTo(Map.of("sslmode", "require"));
+        assertThat(url.driverOptions()).isEqualTo(Map.of("sslmode", "require"));
     }
 
     /** The driver ignored the word of MySQL's own programs, and the session was not encrypted. */
     @Test
     void parse_takesTheModesOfMySql() {
-        assertThat(DatabaseUrl.parse("mysql://db1/shop?ssl-mode=REQUIRED").options())
+        assertThat(DatabaseUrl.parse("mysql://db1/shop?ssl-mode=REQUIRED").driverOptions())
                 .isEqualTo(Map.of("sslMode", "trust"));
-        assertThat(DatabaseUrl.parse("mysql://db1/shop?ssl-mode=PREFERRED").options())
+        assertThat(DatabaseUrl.parse("mysql://db1/shop?ssl-mode=PREFERRED").driverOptions())
                 .isEqualTo(Map.of("sslMode", Database.PREFER));
     }
 

@@ -2,7 +2,7 @@ package dev.freno.cli.migration;
 
 import dev.freno.cli.Freno;
 import dev.freno.cli.migration.Comparison.ComparedAnswer;
-import dev.freno.cli.migration.Comparison.Level;
+import dev.freno.cli.migration.Comparison.MetricValue;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
@@ -14,7 +14,7 @@ public final class ComparisonSample {
     private ComparisonSample() {}
 
     private static ComparedAnswer measured(int status, double value) {
-        return new ComparedAnswer(status, new Level(value, 1), "", "");
+        return new ComparedAnswer(status, new MetricValue(value, 1), "", "");
     }
 
     /**
@@ -37,7 +37,7 @@ public final class ComparisonSample {
         line.setOut(new PrintWriter(out, true));
         line.parseArgs("compare", "--with", otherUrl);
         CompareCommand command = line.getSubcommands().get("compare").getCommand();
-        command.show(List.of(any, other, report), Duration.ofMinutes(1), 3);
+        command.printSummary(List.of(any, other, report), Duration.ofMinutes(1), 3);
         return out.toString();
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.cli.migration.Comparison.ComparedAnswer;
 import dev.freno.cli.migration.Comparison.Difference;
-import dev.freno.cli.migration.Comparison.Level;
+import dev.freno.cli.migration.Comparison.MetricValue;
 import java.time.Duration;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
@@ -15,7 +15,7 @@ class ComparisonTest {
     private static final ComparedAnswer DENIED = new ComparedAnswer(417, null, "App denied", "");
 
     private static ComparedAnswer measured(int status, double value) {
-        return new ComparedAnswer(status, new Level(value, 1), status == 200 ? "" : "Threshold exceeded", "");
+        return new ComparedAnswer(status, new MetricValue(value, 1), status == 200 ? "" : "Threshold exceeded", "");
     }
 
     /** One that answers 200 here, and there what the function says, each half second for ten seconds. */
@@ -37,7 +37,7 @@ class ComparisonTest {
     @Test
     void difference_whereOneSeesItBeforeTheOther_isOfMoments() {
         Comparison comparison = compare(ofAny(false), FINE, i -> i == 3 || i == 10 || i == 11 ? BEHIND : FINE);
-        assertThat(comparison.isLasting()).isFalse();
+        assertThat(comparison.hasLastingDifference()).isFalse();
         assertThat(comparison.differences().count).isEqualTo(2);
         assertThat(comparison.differences().longest).isEqualTo(Duration.ofSeconds(1));
     }
@@ -45,29 +45,31 @@ class ComparisonTest {
     @Test
     void difference_thatStaysForSeconds_isLasting() {
         Comparison comparison = compare(ofAny(false), FINE, i -> i >= 5 && i < 12 ? BEHIND : FINE);
-        assertThat(comparison.isLasting()).isTrue();
+        assertThat(comparison.hasLastingDifference()).isTrue();
         assertThat(comparison.differences().longest).isEqualTo(Duration.ofMillis(3500));
     }
 
     @Test
     void values_thatAreFarApartForAMoment_areNoDifference() {
         assertThat(compare(ofAny(false), FINE, i -> i == 3 ? measured(200, 0.1) : FINE)
-                        .isDifferent())
+                        .hasDifferences())
                 .isFalse();
-        assertThat(compare(ofAny(false), FINE, i -> measured(200, 0.1)).isLasting())
+        assertThat(compare(ofAny(false), FINE, i -> measured(200, 0.1)).hasLastingDifference())
                 .isTrue();
     }
 
     @Test
     void refusal_byARuleThatRefusesAShare_isNoDifference() {
-        assertThat(compare(ofAny(true), FINE, i -> DENIED).isDifferent()).isFalse();
-        assertThat(compare(ofAny(false), FINE, i -> DENIED).isLasting()).isTrue();
+        assertThat(compare(ofAny(true), FINE, i -> DENIED).hasDifferences()).isFalse();
+        assertThat(compare(ofAny(false), FINE, i -> DENIED).hasLastingDifference())
+                .isTrue();
     }
 
     @Test
     void question_aboutRules_doesNotMindTheStore() {
-        assertThat(compare(aboutRules(), FINE, i -> BEHIND).isDifferent()).isFalse();
-        assertThat(compare(aboutRules(), FINE, i -> DENIED).isLasting()).isTrue();
+        assertThat(compare(aboutRules(), FINE, i -> BEHIND).hasDifferences()).isFalse();
+        assertThat(compare(aboutRules(), FINE, i -> DENIED).hasLastingDifference())
+                .isTrue();
     }
 
     @Test

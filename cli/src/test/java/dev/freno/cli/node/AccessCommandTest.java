@@ -10,7 +10,7 @@ import dev.freno.server.config.AccessSettings;
 import dev.freno.server.config.ConfigLoader;
 import dev.freno.server.config.ConfigLoader.ConfigResult;
 import dev.freno.server.config.ConfigLoader.ConfigSources;
-import dev.freno.server.config.ConfigLoader.Overrides;
+import dev.freno.server.config.ConfigLoader.FlagOverrides;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -73,7 +73,8 @@ class AccessCommandTest {
     }
 
     private AccessSettings read() {
-        ConfigResult result = ConfigLoader.load(ConfigSources.only(config), Overrides.NONE, Map.of(), Features.PLUGINS);
+        ConfigResult result =
+                ConfigLoader.load(ConfigSources.singleFile(config), FlagOverrides.NONE, Map.of(), Features.PLUGINS);
         assertThat(result).isInstanceOf(ConfigResult.Loaded.class);
         return ((ConfigResult.Loaded) result).config().access();
     }
@@ -88,7 +89,8 @@ class AccessCommandTest {
         assertThat(err.toString()).contains("alice may operate.", "Written to " + file, "within seconds");
         assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
         assertThat(read().users())
-                .hasEntrySatisfying("alice", user -> assertThat(user.level()).isEqualTo(AccessLevel.OPERATE));
+                .hasEntrySatisfying(
+                        "alice", user -> assertThat(user.readLevel()).isEqualTo(AccessLevel.OPERATE));
         assertThat(Files.readString(file)).doesNotContain("secret");
     }
 

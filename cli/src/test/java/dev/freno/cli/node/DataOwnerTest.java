@@ -32,15 +32,15 @@ final class DataOwnerTest {
     void refusal_ofRootWithTheDataOfAnother_namesTheCommand() throws IOException {
         String owner = makeData();
 
-        assertThat(ServiceUser.refusal(group(false), "root"))
+        assertThat(ServiceUser.checkDataOwner(group(false), "root"))
                 .contains(directory + " belongs to " + owner)
                 .contains("sudo -u " + owner + " ");
-        assertThat(ServiceUser.refusal(group(true), "root")).contains("\"ForceLeadership\": true");
+        assertThat(ServiceUser.checkDataOwner(group(true), "root")).contains("\"ForceLeadership\": true");
     }
 
     @Test
     void refusal_ofAnotherUserOrWithoutData_isNone() throws IOException {
-        assertThat(ServiceUser.refusal(group(false), "root")).isNull();
-        assertThat(ServiceUser.refusal(group(false), makeData())).isNull();
+        assertThat(ServiceUser.checkDataOwner(group(false), "root")).isNull();
+        assertThat(ServiceUser.checkDataOwner(group(false), makeData())).isNull();
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.group.GroupReport;
-import dev.freno.server.group.PeerAbout;
+import dev.freno.server.group.PeerInfo;
 import dev.freno.server.group.PeerState;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -43,9 +43,9 @@ final class GroupTablesTest {
                         new InstanceKey("web", 8087),
                         Map.of(
                                 A,
-                                new PeerAbout("1.1.0", Duration.ZERO, false),
+                                new PeerInfo("1.1.0", Duration.ZERO, false),
                                 B,
-                                new PeerAbout("1.0.0", Duration.ofMillis(120_900), false)))))
+                                new PeerInfo("1.0.0", Duration.ofMillis(120_900), false)))))
                 .isTrue();
 
         assertThat(out).hasToString("""

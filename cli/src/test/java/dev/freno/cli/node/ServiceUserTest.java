@@ -3,8 +3,8 @@ package dev.freno.cli.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.cli.Freno;
-import dev.freno.server.config.Problem;
-import dev.freno.server.config.Problem.Place;
+import dev.freno.server.config.ConfigProblem;
+import dev.freno.server.config.ConfigProblem.ConfigLocation;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -70,7 +70,8 @@ class ServiceUserTest {
     void accessFile_thatIsNew_canBeReadByTheNode() throws IOException {
         String said = run(0, "access", "add-token", "job", "--config", config.toString());
         ServiceUser node = Objects.requireNonNull(ServiceUser.of(data));
-        assertThat(node.problems(List.of(access, config), List.of(data))).isEmpty();
+        assertThat(node.findPermissionProblems(List.of(access, config), List.of(data)))
+                .isEmpty();
         assertThat(run(0, "config", "check", config.toString())).contains("fine");
         if (ServiceUser.isRoot()) {
             assertThat(said).contains("so that the node can read it");
@@ -89,13 +90,13 @@ class ServiceUserTest {
         assertThat(run(1, "config", "check", config.toString()))
                 .contains(access.toString(), ServiceUser.isRoot() ? "user nobody may not read" : "not allowed to user");
         ServiceUser node = Objects.requireNonNull(ServiceUser.of(data));
-        assertThat(node.problems(List.of(access), List.of()))
+        assertThat(node.findPermissionProblems(List.of(access), List.of()))
                 .singleElement()
                 .asString()
                 .endsWith("may not read " + access + ": chgrp " + node.group().getName() + " " + access
                         + " && chmod 640 " + access);
         allow(data, "r-x------");
-        assertThat(node.problems(List.of(config), List.of(data)))
+        assertThat(node.findPermissionProblems(List.of(config), List.of(data)))
                 .singleElement()
                 .asString()
                 .contains("may not write " + data + ": chown -R " + node.user().getName());
@@ -131,10 +132,10 @@ class ServiceUserTest {
     @Test
     void configCheck_whereRootHasLeftFilesInTheData_saysHowToMendIt() throws IOException {
         ServiceUser node = Objects.requireNonNull(ServiceUser.of(data));
-        assertThat(node.owns(data)).isTrue();
+        assertThat(node.ownsRecursively(data)).isTrue();
         Path left = Files.createFile(data.resolve("left"));
         try {
-            assertThat(node.owns(data)).isEqualTo(!ServiceUser.isRoot());
+            assertThat(node.ownsRecursively(data)).isEqualTo(!ServiceUser.isRoot());
         } finally {
             Files.delete(left);
         }
@@ -142,13 +143,15 @@ class ServiceUserTest {
 
     @Test
     void serve_thatMayNotReadAFile_saysHowRootLetsIt() {
-        Problem forbidden = new Problem(new Place("/etc/a.json", 0, ""), "cannot be read: not allowed to user x");
-        assertThat(forbidden.isForbidden()).isTrue();
-        assertThat(ServeCommand.Flags.advice(forbidden))
+        ConfigProblem forbidden =
+                new ConfigProblem(new ConfigLocation("/etc/a.json", 0, ""), "cannot be read: not allowed to user x");
+        assertThat(forbidden.isPermissionDenied()).isTrue();
+        assertThat(ServeCommand.Flags.adviseOnUnreadableFile(forbidden))
                 .startsWith("note: as root: chgrp ")
                 .contains("chmod 640 /etc/a.json");
-        Place inFile = new Place("/etc/f.json", 3, "tls_server_config.cert_file");
-        assertThat(ServeCommand.Flags.advice(new Problem(inFile, "cannot read /k: not allowed to user x")))
+        ConfigLocation inFile = new ConfigLocation("/etc/f.json", 3, "tls_server_config.cert_file");
+        assertThat(ServeCommand.Flags.adviseOnUnreadableFile(
+                        new ConfigProblem(inFile, "cannot read /k: not allowed to user x")))
                 .contains("sudo", "config check");
     }
 }

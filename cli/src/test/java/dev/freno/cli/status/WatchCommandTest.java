@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.cli.terminal.Terminal;
 import dev.freno.cli.terminal.WindowSize;
-import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonFields;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -40,17 +40,17 @@ class WatchCommandTest {
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     private final NodeStatus now = new NodeStatus();
 
-    private WatchCommand.View view(int columns, int rows) {
+    private WatchCommand.StatusDisplay view(int columns, int rows) {
         PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
-        return new WatchCommand.View(
+        return new WatchCommand.StatusDisplay(
                 new Terminal(out, rows > 0, false, () -> Optional.of(new WindowSize(columns, rows))));
     }
 
     /** The lines on the screen, without what moves the cursor. */
-    private List<String> show(WatchCommand.View view, String message) {
+    private List<String> show(WatchCommand.StatusDisplay view, String message) {
         bytes.reset();
-        now.applyMessage(Objects.requireNonNull(Fields.of(message)));
-        view.show(now, null);
+        now.applyMessage(Objects.requireNonNull(JsonFields.parseOrNull(message)));
+        view.showStatus(now, null);
         return bytes.toString(StandardCharsets.UTF_8)
                 .replaceAll("\u001b\\[[0-9;?]*[A-Za-z]", "")
                 .lines()
@@ -71,7 +71,7 @@ class WatchCommandTest {
 
     @Test
     void show_afterAChange_keepsWhatWasNotNamed() {
-        WatchCommand.View view = view(80, 24);
+        WatchCommand.StatusDisplay view = view(80, 24);
         show(view, ALL);
         assertThat(show(view, CHANGE))
                 .anyMatch(line -> line.startsWith("b takes writes"))
@@ -94,7 +94,7 @@ class WatchCommandTest {
                 .anyMatch(line -> line.matches("a +no leader .*"))
                 .noneMatch(line -> line.contains("takes"));
 
-        WatchCommand.View plain = view(80, 0);
+        WatchCommand.StatusDisplay plain = view(80, 0);
         assertThat(show(plain, nobody)).singleElement().asString().endsWith("the group has no leader.");
         assertThat(show(plain, nobody)).isEmpty();
         assertThat(show(plain, ALL)).hasSize(2);
@@ -104,17 +104,18 @@ class WatchCommandTest {
     @Test
     void follow_whenTheNodeShowsNothingNew_ends() throws IOException {
         String lines = "data: " + ALL.replace("\n", " ") + "\n\n:\n\n:\n\n";
-        WatchCommand.View view = view(80, 24);
-        assertThat(WatchCommand.follow(new BufferedReader(new StringReader(lines)), Duration.ZERO, now, view))
+        WatchCommand.StatusDisplay view = view(80, 24);
+        assertThat(WatchCommand.followStream(new BufferedReader(new StringReader(lines)), Duration.ZERO, now, view))
                 .startsWith("the node answers, but shows nothing new");
         assertThat(now.stores()).hasSize(2);
-        assertThat(WatchCommand.follow(new BufferedReader(new StringReader(lines)), Duration.ofDays(1), now, view))
+        assertThat(WatchCommand.followStream(
+                        new BufferedReader(new StringReader(lines)), Duration.ofDays(1), now, view))
                 .isEqualTo("the node has ended the connection");
     }
 
     @Test
     void show_withoutATerminal_tellsEachChangeOnce() {
-        WatchCommand.View view = view(80, 0);
+        WatchCommand.StatusDisplay view = view(80, 0);
         assertThat(show(view, ALL))
                 .hasSize(2)
                 .first()

@@ -32,7 +32,7 @@ class TerminalTest {
         assertThat(written()).isEqualTo("^[?25l^[2Ka\n^[2Kb\n^[J");
         terminal.redraw(List.of("c"));
         assertThat(written()).isEqualTo("^[?25l\r^[2A^[2Kc\n^[J");
-        terminal.say("stays");
+        terminal.printLine("stays");
         assertThat(written()).isEqualTo("\r^[1A^[J^[?25hstays\n");
         terminal.close();
         assertThat(written()).isEmpty();
@@ -51,33 +51,33 @@ class TerminalTest {
 
     @Test
     void cut_countsWhatIsSeen() {
-        String red = Colour.RED.on("abcd");
-        assertThat(Terminal.cut(red + "efgh", 6)).isEqualTo(red + "ef");
-        assertThat(Terminal.cut(red + "efgh", 2)).isEqualTo(Colour.RED.on("ab"));
-        assertThat(Terminal.cut("ab", 6)).isEqualTo("ab");
+        String red = Colour.RED.applyTo("abcd");
+        assertThat(Terminal.truncate(red + "efgh", 6)).isEqualTo(red + "ef");
+        assertThat(Terminal.truncate(red + "efgh", 2)).isEqualTo(Colour.RED.applyTo("ab"));
+        assertThat(Terminal.truncate("ab", 6)).isEqualTo("ab");
     }
 
     @Test
     void paint_whereColoursAreNotWanted_leavesTheText() {
-        assertThat(live(true).paint(Colour.RED, "a")).isEqualTo("\u001b[31ma\u001b[0m");
-        assertThat(live(false).paint(Colour.RED, "a")).isEqualTo("a");
+        assertThat(live(true).colourize(Colour.RED, "a")).isEqualTo("\u001b[31ma\u001b[0m");
+        assertThat(live(false).colourize(Colour.RED, "a")).isEqualTo("a");
     }
 
     @Test
     void output_thatIsNoTerminal_getsPlainLinesOnly() {
         Terminal plain = new Terminal(out, false, true, Optional::empty);
         plain.redraw(List.of("a"));
-        plain.say(plain.paint(Colour.RED, "b"));
+        plain.printLine(plain.colourize(Colour.RED, "b"));
         plain.close();
         assertThat(written()).isEqualTo("b\n");
-        assertThat(plain.size()).isEqualTo(WindowSize.USUAL);
+        assertThat(plain.windowSize()).isEqualTo(WindowSize.USUAL);
     }
 
     /** What a database or client had chosen could move the cursor and set the title of the terminal. */
     @Test
     void lines_withControlCharactersFromOutside_keepOnlyOurColours() {
         Terminal terminal = live(true);
-        terminal.say(terminal.paint(Colour.RED, "a\u001b]0;t\u0007b") + "\u001b[2Jc\u009bd");
+        terminal.printLine(terminal.colourize(Colour.RED, "a\u001b]0;t\u0007b") + "\u001b[2Jc\u009bd");
         assertThat(written()).isEqualTo("^[31ma?]0;t?b^[0m?[2Jc?d\n");
         terminal.redraw(List.of("a\u001b[Hb"));
         assertThat(written()).isEqualTo("^[?25l^[2Ka?[Hb\n^[J");

@@ -57,7 +57,7 @@ public final class ThrottledSteps implements StepInterruptionPolicy {
         CompletableFuture<Void> permission =
                 throttler.permission(Duration.ofNanos(permitted == null ? 0 : System.nanoTime() - permitted));
         try {
-            while (!isGiven(permission, step)) {
+            while (!awaitPermissionBriefly(permission, step)) {
                 stops.checkInterrupted(step);
                 long asked = System.nanoTime();
                 if (isStopping(step.getJobExecution().getId())) {
@@ -89,7 +89,7 @@ public final class ThrottledSteps implements StepInterruptionPolicy {
         }
     }
 
-    private static boolean isGiven(CompletableFuture<Void> permission, StepExecution step)
+    private static boolean awaitPermissionBriefly(CompletableFuture<Void> permission, StepExecution step)
             throws JobInterruptedException {
         try {
             permission.get(STOP_NOTICED_WITHIN.toMillis(), TimeUnit.MILLISECONDS);

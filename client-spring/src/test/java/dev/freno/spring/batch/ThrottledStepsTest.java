@@ -79,7 +79,7 @@ class ThrottledStepsTest {
 
     @Test
     void step_whenTheThrottlerGivesUp_isStoppedAfterAWholeChunk() throws Exception {
-        server.says(FakeFreno.BEHIND);
+        server.respondWith(FakeFreno.BEHIND);
 
         JobExecution done =
                 operator().start(job(throttler.withLongestWait(Duration.ofMillis(50))), new JobParameters());
@@ -90,7 +90,7 @@ class ThrottledStepsTest {
 
     @Test
     void step_whenTheJobIsStopped_waitsNoLonger() throws Exception {
-        server.says(FakeFreno.BEHIND);
+        server.respondWith(FakeFreno.BEHIND);
         JobOperator operator = operator();
         Job job = job(throttler);
         CompletableFuture<JobExecution> running = CompletableFuture.supplyAsync(() -> {
@@ -100,7 +100,7 @@ class ThrottledStepsTest {
                 throw new IllegalStateException(e);
             }
         });
-        Wait.until("a question that waits", () -> server.waiting() > 0);
+        Wait.until("a question that waits", () -> server.longPollCount() > 0);
 
         operator.stop(Objects.requireNonNull(jobs.getLastJobExecution("archive", new JobParameters())));
 

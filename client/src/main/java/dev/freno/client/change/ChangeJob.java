@@ -2,21 +2,21 @@ package dev.freno.client.change;
 
 import dev.freno.client.change.checkpoint.Checkpoint;
 import dev.freno.client.change.checkpoint.Checkpoint.State;
-import dev.freno.client.change.checkpoint.CheckpointStore.Saved;
-import dev.freno.client.change.checkpoint.Cleanup;
+import dev.freno.client.change.checkpoint.CheckpointCleanup;
+import dev.freno.client.change.checkpoint.CheckpointStore.SavedCheckpoint;
 import dev.freno.client.change.checkpoint.KeyList;
 import dev.freno.client.change.checkpoint.Position;
-import dev.freno.client.change.checkpoint.TableStore;
+import dev.freno.client.change.checkpoint.TableCheckpointStore;
 import dev.freno.client.change.chunk.ChunkSize;
 import dev.freno.client.change.chunk.ReloadDetector;
 import dev.freno.client.change.family.CascadeReport;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.Task;
-import dev.freno.client.change.sql.Sessions;
-import dev.freno.client.change.sql.Sessions.Purpose;
+import dev.freno.client.change.sql.SessionSource;
+import dev.freno.client.change.sql.SessionSource.TransactionPurpose;
 import dev.freno.client.change.sql.SqlFailure;
-import dev.freno.client.change.sql.TableCount;
-import dev.freno.client.change.sql.Transactions;
+import dev.freno.client.change.sql.TableRowCount;
+import dev.freno.client.change.sql.TransactionRunner;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -26,7 +26,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a bulk change to a table. Each call of {@link #next} writes at most one small transaction, so the caller
+ * One run of a bulk change to a table. Each call of {@link #runNextStep} writes at most one small transaction, so the caller
  * can throttle between the calls. After a failure, the job reconnects, and resumes from the checkpoint that is stored
  * in the database.
  *
@@ -39,22 +39,22 @@ public final class ChangeJob implements AutoCloseable {
      * @param name the name under which the job's checkpoint is saved; null for a job without a checkpoint
      * @param typedNanos when the user started the command, by {@link System#nanoTime}. If an earlier job of this name
      *     was reported as finished before that time, a new job starts. Null if a finished job is never started again
-     * @param chunk the target duration of one chunk
+     * @param chunkTime the target duration of one chunk
      * @param fixedChunkRows a fixed number of rows per chunk, for repeatable tests; 0 to adapt the chunk size
      * @param childrenFirst whether a delete follows the foreign keys, and also deletes the child rows in chunks
      */
     public record Options(
             @Nullable String name,
             @Nullable Long typedNanos,
-            Duration chunk,
+            Duration chunkTime,
             int fixedChunkRows,
             boolean childrenFirst) {
-        public Options(@Nullable String name, @Nullable Long typedNanos, Duration chunk, int fixedChunkRows) {
-            this(name, typedNanos, chunk, fixedChunkRows, false);
+        public Options(@Nullable String name, @Nullable Long typedNanos, Duration chunkTime, int fixedChunkRows) {
+            this(name, typedNanos, chunkTime, fixedChunkRows, false);
         }
 
-        public Options(@Nullable String name, @Nullable Long typedNanos, Duration chunk) {
-            this(name, typedNanos, chunk, 0);
+        public Options(@Nullable String name, @Nullable Long typedNanos, Duration chunkTime) {
+            this(name, typedNanos, chunkTime, 0);
         }
     }
 
@@ -68,52 +68,52 @@ public final class ChangeJob implements AutoCloseable {
      * @param examples a few matching rows, if the job has a single {@code WHERE} condition
      * @param tables the number of rows that the tried chunks would change in each table
      */
-    public record Trial(
+    public record DryRunResult(
             long rows,
             long changed,
             Duration time,
             List<String> warnings,
             List<String> examples,
-            List<TableCount> tables) {}
+            List<TableRowCount> tables) {}
 
     private static final int VALIDATION_SECONDS = 5;
 
     private final Task task;
     private final Options options;
-    private final Sessions sessions;
+    private final SessionSource sessions;
     private final Consumer<String> notices;
-    private final Transactions transactions;
+    private final TransactionRunner transactions;
     private final ChunkSize size;
 
     // The job's plan and checkpoint storage are null until the first step has prepared the job.
     private @Nullable ChangePlan plan;
-    private @Nullable JobStorage storage;
+    private @Nullable CheckpointStorage storage;
 
     /** Detects that the table was truncated and reloaded between two runs; null if the job needs no such check. */
     private @Nullable ReloadDetector detector;
 
     /** The checkpoint of an earlier run, from which this run resumes; null for a new job. */
-    private @Nullable Checkpoint earlier;
+    private @Nullable Checkpoint earlierCheckpoint;
 
     /** Executes the job's chunks; null until this run has found its start position. */
     private @Nullable ChunkSequence chunks;
 
     private boolean needsCleanup;
-    private @Nullable Cleanup cleanup;
-    private String server = "";
+    private @Nullable CheckpointCleanup cleanup;
+    private String serverIdentity = "";
 
     /**
      * Creates a run of a job. The connection to the database is opened by the first step.
      *
      * @param notices receives messages for the user, such as the warning that a table cannot roll back
      */
-    public ChangeJob(Task task, Options options, Sessions sessions, Consumer<String> notices) {
+    public ChangeJob(Task task, Options options, SessionSource sessions, Consumer<String> notices) {
         this.task = task;
         this.options = options;
         this.sessions = sessions;
         this.notices = notices;
-        this.transactions = new Transactions(sessions);
-        this.size = new ChunkSize(options.chunk(), options.fixedChunkRows());
+        this.transactions = new TransactionRunner(sessions);
+        this.size = new ChunkSize(options.chunkTime(), options.fixedChunkRows());
     }
 
     /**
@@ -123,7 +123,7 @@ public final class ChangeJob implements AutoCloseable {
      * @throws IllegalArgumentException if the job cannot be split into chunks
      * @throws IllegalStateException if continuing the job would be unsafe
      */
-    public Step next() {
+    public Step runNextStep() {
         try {
             if (storage == null) {
                 return prepare();
@@ -131,10 +131,10 @@ public final class ChangeJob implements AutoCloseable {
             if (!transactions.isConnected()) {
                 reconnect();
             }
-            return chunks == null ? start() : proceed(chunks);
+            return chunks == null ? startChunks() : continueJob(chunks);
         } catch (SQLException failed) {
-            size.failed();
-            SqlFailure failure = classify(failed);
+            size.recordFailure();
+            SqlFailure failure = classifyFailure(failed);
             close();
             return new Step.Failed(failure);
         } catch (RuntimeException refused) {
@@ -146,12 +146,12 @@ public final class ChangeJob implements AutoCloseable {
     private Step.Ready prepare() throws SQLException {
         ChangePlan planned = connectAndPlan();
         Connection connection = transactions.connection();
-        server = transactions.dialect().server(connection);
-        JobStorage opened = JobStorage.open(transactions, task, planned, options, notices);
+        serverIdentity = transactions.dialect().serverIdentity(connection);
+        CheckpointStorage opened = CheckpointStorage.open(transactions, task, planned, options, notices);
         if (!planned.isIdempotent()) {
             plan = transactions.read(
-                    Purpose.CHANGE,
-                    open -> ResumeCheck.withEarlierKey(
+                    TransactionPurpose.CHANGE,
+                    open -> ResumeCheck.withCheckpointKey(
                             open, planned, opened.store().read(open)));
         }
         // A job that can start over rereads the table's first rows anyway, so it need not detect a reloaded table.
@@ -159,24 +159,24 @@ public final class ChangeJob implements AutoCloseable {
             connection.setAutoCommit(true);
             detector = new ReloadDetector(connection, transactions.dialect(), plan());
         }
-        Saved saved = readCheckpoint(opened);
-        if (earlier != null && ResumeCheck.hasUnusedList(earlier)) {
-            earlier = null;
+        SavedCheckpoint saved = readCheckpoint(opened);
+        if (earlierCheckpoint != null && ResumeCheck.hasUnusedKeyList(earlierCheckpoint)) {
+            earlierCheckpoint = null;
         }
         storage = opened;
-        List<TableCount> tables = planned.zeroCounts();
-        if (saved == null || earlier == null) {
-            return new Step.Ready("", "", 0, 0, !planned.reason().isEmpty(), false, tables, opened.afterStop());
+        List<TableRowCount> tables = planned.zeroCounts();
+        if (saved == null || earlierCheckpoint == null) {
+            return new Step.Ready("", "", 0, 0, !planned.keyListReason().isEmpty(), false, tables, opened.afterStop());
         }
-        Position position = earlier.position();
+        Position position = earlierCheckpoint.position();
         return new Step.Ready(
-                ChunkSequence.place(earlier),
-                saved.since(),
+                ChunkSequence.lastKeyText(earlierCheckpoint),
+                saved.savedAt(),
                 position.seen(),
                 position.changed(),
-                earlier.list() != null,
+                earlierCheckpoint.list() != null,
                 position.finished() && position.kept() == 0,
-                TableCount.sum(tables, position.tables()),
+                TableRowCount.sum(tables, position.tables()),
                 opened.afterStop());
     }
 
@@ -194,14 +194,14 @@ public final class ChangeJob implements AutoCloseable {
                             + ", which cannot roll back. If a chunk fails halfway, it changes some rows twice.");
                 }
             }
-            describeChildren(planned);
+            reportCascades(planned);
             plan = planned;
         }
         return plan;
     }
 
-    private void describeChildren(ChangePlan planned) throws SQLException {
-        ChangePlan.Matching matching = planned.matching();
+    private void reportCascades(ChangePlan planned) throws SQLException {
+        ChangePlan.MatchingChange matching = planned.matching();
         if (matching == null
                 && planned.isDelete()
                 && planned.changesOnlyTheChunk(planned.statements().size() - 1)) {
@@ -209,17 +209,17 @@ public final class ChangeJob implements AutoCloseable {
                     .describe(null)
                     .forEach(notices);
         } else if (matching != null && matching.hasChildren() && matching.move() == null) {
-            new CascadeReport(transactions, planned.key().table(), matching.family() != null)
-                    .describe(new CascadeReport.Parents(matching.from(), matching.alias(), matching.where()))
+            new CascadeReport(transactions, planned.key().table(), matching.childTables() != null)
+                    .describe(new CascadeReport.ParentRows(matching.from(), matching.alias(), matching.where()))
                     .forEach(notices);
         }
     }
 
-    /** Reads the saved checkpoint, and sets the field {@link #earlier} to the checkpoint to resume, if any. */
-    private @Nullable Saved readCheckpoint(JobStorage from) throws SQLException {
-        return transactions.read(Purpose.CHANGE, connection -> {
-            Saved saved = from.store().read(connection);
-            earlier = ResumeCheck.of(
+    /** Reads the saved checkpoint, and sets the field {@link #earlierCheckpoint} to the checkpoint to resume, if any. */
+    private @Nullable SavedCheckpoint readCheckpoint(CheckpointStorage from) throws SQLException {
+        return transactions.read(TransactionPurpose.CHANGE, connection -> {
+            SavedCheckpoint saved = from.store().read(connection);
+            earlierCheckpoint = ResumeCheck.checkpointToResume(
                     connection, transactions.dialect(), plan(), detector, from.store(), saved, options.typedNanos());
             return saved;
         });
@@ -231,15 +231,16 @@ public final class ChangeJob implements AutoCloseable {
      */
     private void reconnect() throws SQLException {
         transactions.connect();
-        String latest = transactions.dialect().server(transactions.connection());
+        String currentServerIdentity = transactions.dialect().serverIdentity(transactions.connection());
         ChunkSequence started = chunks;
         if (!storage().store().isDurable()) {
-            if (started != null && !server.equals(latest)) {
+            if (started != null && !serverIdentity.equals(currentServerIdentity)) {
                 notices.accept("there was a failover. If the new primary lacked the last chunks,"
                         + " run the job again when it is done");
             }
         } else if (started != null) {
-            Saved saved = transactions.read(Purpose.CHANGE, storage().store()::read);
+            SavedCheckpoint saved =
+                    transactions.read(TransactionPurpose.CHANGE, storage().store()::read);
             if (saved == null) {
                 throw new IllegalStateException("the checkpoint of " + storage().name()
                         + " is gone from freno_jobs: a failover has lost it, or somebody has deleted it."
@@ -252,31 +253,33 @@ public final class ChangeJob implements AutoCloseable {
         if (chunks == null) {
             readCheckpoint(storage());
         }
-        server = latest;
+        serverIdentity = currentServerIdentity;
     }
 
-    private Step start() throws SQLException {
-        long began = System.nanoTime();
-        ChunkSequence started = ChunkSequence.start(transactions, plan(), storage(), detector, size, earlier);
+    private Step startChunks() throws SQLException {
+        long startNanos = System.nanoTime();
+        ChunkSequence started = ChunkSequence.start(transactions, plan(), storage(), detector, size, earlierCheckpoint);
         chunks = started;
-        if (!started.notice().isEmpty()) {
-            notices.accept(started.notice());
+        if (!started.chunkerNotice().isEmpty()) {
+            notices.accept(started.chunkerNotice());
         }
         needsCleanup = storage().store().isDurable();
-        Long rows = started.matchingRows();
-        return rows == null ? done(started, began) : new Step.Noted(rows, plan().reason());
+        Long rows = started.matchingRowCount();
+        return rows == null ? progressStep(started, startNanos) : new Step.RowsFound(rows, plan().keyListReason());
     }
 
-    private Step proceed(ChunkSequence started) throws SQLException {
-        long began = System.nanoTime();
+    private Step continueJob(ChunkSequence started) throws SQLException {
+        long startNanos = System.nanoTime();
         if (started.checkpoint().state() == State.LISTING) {
-            started.writeListPart();
+            started.writeKeyListPart();
             return new Step.Housekeeping();
         }
         if (needsCleanup) {
-            cleanup = cleanup == null ? Cleanup.find(transactions, storage().name()) : cleanup;
+            cleanup = cleanup == null
+                    ? CheckpointCleanup.findObsoleteRows(transactions, storage().name())
+                    : cleanup;
             if (!cleanup.isDone()) {
-                cleanup.next();
+                cleanup.removeNextRow();
                 return new Step.Housekeeping();
             }
             cleanup = null;
@@ -289,20 +292,20 @@ public final class ChangeJob implements AutoCloseable {
                     && after.list() != null
                     && storage().store().isDurable();
         }
-        return done(started, began);
+        return progressStep(started, startNanos);
     }
 
-    private Step.Done done(ChunkSequence started, long began) {
+    private Step.ChunkDone progressStep(ChunkSequence started, long startNanos) {
         Position position = started.checkpoint().position();
-        return new Step.Done(
+        return new Step.ChunkDone(
                 position.chunks(),
                 position.seen(),
-                position.about(),
+                position.estimatedRows(),
                 position.changed(),
-                started.place(),
-                Duration.ofNanos(System.nanoTime() - began),
+                started.lastKeyText(),
+                Duration.ofNanos(System.nanoTime() - startNanos),
                 position.finished() && !needsCleanup,
-                TableCount.sum(plan().zeroCounts(), position.tables()),
+                TableRowCount.sum(plan().zeroCounts(), position.tables()),
                 position.kept());
     }
 
@@ -310,17 +313,17 @@ public final class ChangeJob implements AutoCloseable {
      * Classifies a database error as retryable or final. If the connection was lost during a commit, and there is no
      * checkpoint that shows whether the chunk was committed, the error is final for a job that is unsafe to repeat.
      */
-    private SqlFailure classify(SQLException cause) {
+    private SqlFailure classifyFailure(SQLException cause) {
         SqlFailure failure = SqlFailure.of(cause);
         ChunkSequence started = chunks;
         if (started == null
                 || !transactions.isCommitInDoubt()
                 || failure.kind() == SqlFailure.Kind.FINAL
-                || storage().afterStop() != Step.AfterStop.STARTS_OVER
+                || storage().afterStop() != Step.RestartBehavior.STARTS_OVER
                 || plan().isDelete()) {
             return failure;
         }
-        String place = started.place().isEmpty() ? "the first one" : started.place();
+        String place = started.lastKeyText().isEmpty() ? "the first one" : started.lastKeyText();
         return new SqlFailure(
                 SqlFailure.Kind.FINAL,
                 new SQLException(
@@ -330,11 +333,11 @@ public final class ChangeJob implements AutoCloseable {
     }
 
     /**
-     * Performs a dry run: changes a few chunks, and rolls each chunk back. Called instead of {@link #next}.
+     * Performs a dry run: changes a few chunks, and rolls each chunk back. Called instead of {@link #runNextStep}.
      *
      * @throws IllegalArgumentException if the job cannot be split into chunks, or if a table cannot roll back
      */
-    public Trial tryOut() throws SQLException {
+    public DryRunResult dryRun() throws SQLException {
         try {
             return new DryRun(transactions, connectAndPlan()).run();
         } finally {
@@ -347,15 +350,16 @@ public final class ChangeJob implements AutoCloseable {
      *
      * @return null if the job has no single {@code WHERE} condition, works from a key list, or is finished
      */
-    public @Nullable MatchCount startCount() throws SQLException {
-        ChangePlan.Matching matching = plan().matching();
+    public @Nullable MatchingRowCounter startRowCount() throws SQLException {
+        ChangePlan.MatchingChange matching = plan().matching();
         ChunkSequence started = chunks;
         if (matching == null || (started != null && started.checkpoint().list() != null)) {
             return null;
         }
         return started != null && started.checkpoint().position().finished()
                 ? null
-                : MatchCount.start(sessions, plan(), matching, started == null ? null : started.rowsAhead());
+                : MatchingRowCounter.start(
+                        sessions, plan(), matching, started == null ? null : started.remainingRows());
     }
 
     /**
@@ -365,23 +369,23 @@ public final class ChangeJob implements AutoCloseable {
      */
     public String keptRowsStatement() throws SQLException {
         KeyList list = chunks == null ? null : chunks.checkpoint().list();
-        ChangePlan.Matching matching = plan().matching();
+        ChangePlan.MatchingChange matching = plan().matching();
         if (list == null || matching == null) {
             return "";
         }
-        return inLastTransaction(connection ->
-                KeptRows.statements(connection, plan(), matching, storage().store(), list));
+        return writeAndDisconnect(connection ->
+                KeptRows.buildStatements(connection, plan(), matching, storage().store(), list));
     }
 
     /** Marks the checkpoint as reported to the user, so that the same command starts a new job next time. */
-    public void report() throws SQLException {
-        if (storage != null && storage.store() instanceof TableStore table) {
-            inLastTransaction(table::report);
+    public void markReported() throws SQLException {
+        if (storage != null && storage.store() instanceof TableCheckpointStore table) {
+            writeAndDisconnect(table::markReported);
         }
     }
 
     /** Runs one transaction after the job's end, reconnecting if necessary, and then closes the connection. */
-    private <T> T inLastTransaction(Transactions.Work<T> work) throws SQLException {
+    private <T> T writeAndDisconnect(TransactionRunner.TransactionBody<T> work) throws SQLException {
         try {
             if (!transactions.isConnected() || !transactions.connection().isValid(VALIDATION_SECONDS)) {
                 close();
@@ -397,7 +401,7 @@ public final class ChangeJob implements AutoCloseable {
         return Objects.requireNonNull(plan, "the first step has succeeded");
     }
 
-    private JobStorage storage() {
+    private CheckpointStorage storage() {
         return Objects.requireNonNull(storage, "the first step has succeeded");
     }
 

@@ -7,19 +7,19 @@ import dev.freno.client.change.checkpoint.KeyList;
 import dev.freno.client.change.checkpoint.Position;
 import dev.freno.client.change.checkpoint.TableSample;
 import dev.freno.client.change.chunk.ChunkSize;
+import dev.freno.client.change.chunk.ChunkStrategy;
 import dev.freno.client.change.chunk.ChunkWriter;
 import dev.freno.client.change.chunk.Chunker;
 import dev.freno.client.change.chunk.KeyListChunker;
-import dev.freno.client.change.chunk.KeySearch;
+import dev.freno.client.change.chunk.MatchingKeys;
 import dev.freno.client.change.chunk.ReloadDetector;
-import dev.freno.client.change.chunk.Strategy;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.Key;
-import dev.freno.client.change.sql.Sessions.Purpose;
+import dev.freno.client.change.sql.SessionSource.TransactionPurpose;
 import dev.freno.client.change.sql.Sql;
-import dev.freno.client.change.sql.TableCount;
-import dev.freno.client.change.sql.Transactions;
+import dev.freno.client.change.sql.TableRowCount;
+import dev.freno.client.change.sql.TransactionRunner;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 final class ChunkSequence {
     private static final int ROUND_TRIPS = 3;
 
-    private final Transactions transactions;
+    private final TransactionRunner transactions;
     private final CheckpointStore store;
     private final Chunker chunker;
     private final ChunkWriter writer;
@@ -54,7 +54,7 @@ final class ChunkSequence {
     private Checkpoint checkpoint;
 
     private ChunkSequence(
-            Transactions transactions,
+            TransactionRunner transactions,
             CheckpointStore store,
             Chunker chunker,
             ChunkWriter writer,
@@ -78,42 +78,47 @@ final class ChunkSequence {
      * Finds the start position of this run, and saves a checkpoint before any row is changed. If two runs of a job
      * start at the same time, one run fails to save its checkpoint, and then resumes the job of the other run.
      *
-     * @param earlier the checkpoint to resume; null for a new job
+     * @param earlierCheckpoint the checkpoint to resume; null for a new job
      */
     static ChunkSequence start(
-            Transactions transactions,
+            TransactionRunner transactions,
             ChangePlan plan,
-            JobStorage storage,
+            CheckpointStorage storage,
             @Nullable ReloadDetector detector,
             ChunkSize size,
-            @Nullable Checkpoint earlier)
+            @Nullable Checkpoint earlierCheckpoint)
             throws SQLException {
-        Strategy strategy = new Strategy(transactions, plan);
+        ChunkStrategy strategy = new ChunkStrategy(transactions, plan);
         CheckpointStore store = storage.store();
-        String run = earlier == null
+        String run = earlierCheckpoint == null
                 ? Long.toString(ThreadLocalRandom.current().nextLong(Long.MAX_VALUE), Character.MAX_RADIX)
-                : earlier.run();
-        KeyList list = earlier == null ? null : earlier.list();
+                : earlierCheckpoint.runId();
+        KeyList list = earlierCheckpoint == null ? null : earlierCheckpoint.list();
         List<String> parts = List.of();
-        long listedRows = earlier == null ? 0 : earlier.position().about();
-        if (earlier == null && strategy.needsKeyList()) {
-            KeySearch search = KeySearch.run(transactions, plan, Objects.requireNonNull(plan.matching()));
+        long listedRows =
+                earlierCheckpoint == null ? 0 : earlierCheckpoint.position().estimatedRows();
+        if (earlierCheckpoint == null && strategy.needsKeyList()) {
+            MatchingKeys search = MatchingKeys.read(transactions, plan, Objects.requireNonNull(plan.matching()));
             parts = search.parts();
             listedRows = search.rows();
             list = new KeyList("freno list " + run, parts.size(), 0, 0, search.checksum());
         }
         Chunker chunker = list == null
-                ? strategy.chunker(size.pageRows())
+                ? strategy.chunker(size.keysPerPage())
                 : new KeyListChunker(transactions, store, list, listedRows);
         ChunkWriter writer = strategy.writer(list != null, storage.refusalIfStillMatching());
-        long networkNanos = plan.statements().size() * transactions.read(Purpose.CHANGE, ChunkSequence::roundTrip);
-        if (earlier != null && earlier.position().finished()) {
-            return new ChunkSequence(transactions, store, chunker, writer, null, size, networkNanos, parts, earlier);
+        long networkNanos = plan.statements().size()
+                * transactions.read(TransactionPurpose.CHANGE, ChunkSequence::measureRoundTripNanos);
+        if (earlierCheckpoint != null && earlierCheckpoint.position().finished()) {
+            return new ChunkSequence(
+                    transactions, store, chunker, writer, null, size, networkNanos, parts, earlierCheckpoint);
         }
-        Position position = earlier == null ? chunker.begin() : chunker.resume(earlier.position());
-        TableSample sample = earlier == null ? TableSample.NONE : earlier.sample();
-        if (detector != null && earlier == null) {
-            sample = transactions.read(Purpose.CHANGE, detector::begin);
+        Position position = earlierCheckpoint == null
+                ? chunker.startPosition()
+                : chunker.resumePosition(earlierCheckpoint.position());
+        TableSample sample = earlierCheckpoint == null ? TableSample.NONE : earlierCheckpoint.sample();
+        if (detector != null && earlierCheckpoint == null) {
+            sample = transactions.read(TransactionPurpose.CHANGE, detector::initialSample);
         }
         Checkpoint first = new Checkpoint(
                         State.RUNNING,
@@ -124,23 +129,23 @@ final class ChunkSequence {
                         sample,
                         plan.canStartOver(),
                         0)
-                .with(position, list, sample);
+                .withProgress(position, list, sample);
         ChunkSequence sequence =
                 new ChunkSequence(transactions, store, chunker, writer, detector, size, networkNanos, parts, first);
         if (first.state() == State.LISTING) {
-            sequence.writeListPart();
+            sequence.writeKeyListPart();
         } else {
-            transactions.write(false, connection -> sequence.save(connection, first));
+            transactions.write(false, connection -> sequence.saveCheckpoint(connection, first));
         }
         return sequence;
     }
 
-    private static long roundTrip(Connection connection) throws SQLException {
+    private static long measureRoundTripNanos(Connection connection) throws SQLException {
         long least = Long.MAX_VALUE;
         for (int i = 0; i < ROUND_TRIPS; i++) {
-            long began = System.nanoTime();
-            Sql.text(connection, "SELECT 1");
-            least = Math.min(least, System.nanoTime() - began);
+            long startNanos = System.nanoTime();
+            Sql.queryString(connection, "SELECT 1");
+            least = Math.min(least, System.nanoTime() - startNanos);
         }
         return least;
     }
@@ -154,7 +159,7 @@ final class ChunkSequence {
      * that checkpoint, for example because another run has restarted the job.
      */
     boolean continueFrom(Checkpoint saved) {
-        boolean isSameJob = saved.run().equals(checkpoint.run())
+        boolean isSameJob = saved.runId().equals(checkpoint.runId())
                 && saved.state() != State.EXPIRED
                 && (saved.state() != State.LISTING || !listParts.isEmpty());
         if (isSameJob && !saved.equals(checkpoint)) {
@@ -164,12 +169,12 @@ final class ChunkSequence {
         return isSameJob;
     }
 
-    void writeListPart() throws SQLException {
+    void writeKeyListPart() throws SQLException {
         KeyList list = Objects.requireNonNull(checkpoint.list());
-        Checkpoint next = checkpoint.with(checkpoint.position(), list.withOneMorePart(), checkpoint.sample());
+        Checkpoint next = checkpoint.withProgress(checkpoint.position(), list.withOneMorePart(), checkpoint.sample());
         checkpoint = transactions.write(false, connection -> {
-            save(connection, next);
-            store.writePart(connection, list.name(), list.writtenParts(), listParts.get(list.writtenParts()));
+            saveCheckpoint(connection, next);
+            store.writeKeyListPart(connection, list.name(), list.writtenParts(), listParts.get(list.writtenParts()));
             return next;
         });
         if (checkpoint.state() != State.LISTING) {
@@ -180,79 +185,82 @@ final class ChunkSequence {
     /** Changes the next chunk, and saves the checkpoint in the same transaction. */
     void changeChunk() throws SQLException {
         Checkpoint before = checkpoint;
-        Chunker.Chunk chunk = chunker.next(before.position(), size.rows());
+        Chunker.Chunk chunk = chunker.nextChunk(before.position(), size.rows());
         ChunkRows rows = chunk.rows();
         if (rows == null) {
-            Checkpoint next = before.with(chunk.after(), before.list(), before.sample());
-            checkpoint = transactions.write(false, connection -> save(connection, next));
+            Checkpoint next = before.withProgress(chunk.after(), before.list(), before.sample());
+            checkpoint = transactions.write(false, connection -> saveCheckpoint(connection, next));
             return;
         }
         ReloadDetector sampler = detector;
         Map<Key, String> sampled = sampler != null
-                        && sampler.wantsRows(before.sample(), before.position().chunks())
-                ? transactions.read(Purpose.CHANGE, connection -> sampler.readBefore(connection, rows))
+                        && sampler.shouldSampleChunk(
+                                before.sample(), before.position().chunks())
+                ? transactions.read(
+                        TransactionPurpose.CHANGE, connection -> sampler.readHashesBeforeChange(connection, rows))
                 : Map.of();
         KeyList list = before.list();
         ChunkWriter.Request request =
-                new ChunkWriter.Request(rows, chunk.mostRows(), size.rows(), list == null ? null : list.checksum());
+                new ChunkWriter.Request(rows, chunk.maxRows(), size.rows(), list == null ? null : list.checksum());
 
-        Committed committed = transactions.write(writer.needsOneSnapshot(), connection -> {
+        CommittedChunk committed = transactions.write(writer.needsRepeatableRead(), connection -> {
             ChunkWriter.Result result = writer.write(connection, request);
-            List<Key> doubtful = result.doubtful();
+            List<Key> doubtful = result.unverifiedKeys();
             Position position = (result.isComplete() ? chunk.after() : before.position())
-                    .counting(result.changed(), result.tables(), result.kept() + doubtful.size());
+                    .plusChunkCounts(result.changed(), result.tables(), result.kept() + doubtful.size());
             TableSample sample = sampler == null
                             || sampled.isEmpty()
                             || result.tables().stream().allMatch(count -> count.rows() == 0)
                     ? before.sample()
-                    : sampler.extend(connection, before.sample(), sampled);
-            KeyList nextList = list == null ? null : list.with(result.checksum(), !doubtful.isEmpty());
-            Checkpoint next = save(connection, before.with(position, nextList, sample));
+                    : sampler.extendSample(connection, before.sample(), sampled);
+            KeyList nextList = list == null ? null : list.afterChunk(result.checksum(), !doubtful.isEmpty());
+            Checkpoint next = saveCheckpoint(connection, before.withProgress(position, nextList, sample));
             if (list != null && !doubtful.isEmpty()) {
-                store.writePart(connection, list.keptName(), list.keptParts(), Key.encodedLines(doubtful));
+                store.writeKeyListPart(
+                        connection, list.keptRowsListName(), list.keptParts(), Key.encodeLines(doubtful));
             }
-            return new Committed(next, result);
+            return new CommittedChunk(next, result);
         });
 
         checkpoint = committed.checkpoint();
         long changed = committed.result().tables().stream()
-                .mapToLong(TableCount::rows)
+                .mapToLong(TableRowCount::rows)
                 .max()
                 .orElse(0);
-        size.took(Duration.ofNanos(committed.result().nanos() - networkNanos), (int) changed);
+        size.recordChunk(Duration.ofNanos(committed.result().nanos() - networkNanos), (int) changed);
     }
 
-    private record Committed(Checkpoint checkpoint, ChunkWriter.Result result) {}
+    private record CommittedChunk(Checkpoint checkpoint, ChunkWriter.Result result) {}
 
-    private Checkpoint save(Connection connection, Checkpoint next) throws SQLException {
+    private Checkpoint saveCheckpoint(Connection connection, Checkpoint next) throws SQLException {
         store.save(connection, next);
         return next;
     }
 
     /** Returns the number of rows that this run has to change, or null if not all matching rows have been found. */
-    @Nullable Long matchingRows() {
-        return checkpoint.position().finished() ? null : chunker.matchingRows();
+    @Nullable Long matchingRowCount() {
+        return checkpoint.position().finished() ? null : chunker.matchingRowCount();
     }
 
-    String notice() {
-        return checkpoint.position().finished() ? "" : chunker.notice(checkpoint.position());
+    String chunkerNotice() {
+        return checkpoint.position().finished() ? "" : chunker.userNotice(checkpoint.position());
     }
 
-    @Nullable ChunkRows rowsAhead() {
-        return chunker.rowsAhead(checkpoint.position());
+    @Nullable ChunkRows remainingRows() {
+        return chunker.remainingRows(checkpoint.position());
     }
 
     /** Returns the key up to which all rows are processed, formatted for progress messages; empty if there is none. */
-    String place() {
-        String at = checkpoint.position().at();
-        return at == null ? "" : chunker.toText(at);
+    String lastKeyText() {
+        String at = checkpoint.position().doneTo();
+        return at == null ? "" : chunker.formatPosition(at);
     }
 
     /** Returns the key up to which an earlier run has processed all rows, for messages; empty if there is none. */
-    static String place(Checkpoint earlier) {
-        String at = earlier.position().at();
-        return at == null || earlier.position().finished() || earlier.list() != null
+    static String lastKeyText(Checkpoint earlierCheckpoint) {
+        String at = earlierCheckpoint.position().doneTo();
+        return at == null || earlierCheckpoint.position().finished() || earlierCheckpoint.list() != null
                 ? ""
-                : Key.decoded(at).toString();
+                : Key.decode(at).toString();
     }
 }

@@ -1,23 +1,23 @@
 package dev.freno.client.change;
 
+import dev.freno.client.change.checkpoint.InMemoryCheckpointStore;
 import dev.freno.client.change.checkpoint.KeyList;
-import dev.freno.client.change.checkpoint.MemoryStore;
 import dev.freno.client.change.checkpoint.Position;
+import dev.freno.client.change.chunk.ChunkStrategy;
 import dev.freno.client.change.chunk.ChunkWriter;
 import dev.freno.client.change.chunk.Chunker;
 import dev.freno.client.change.chunk.KeyListChunker;
-import dev.freno.client.change.chunk.KeySearch;
 import dev.freno.client.change.chunk.KeysetChunker;
-import dev.freno.client.change.chunk.Strategy;
+import dev.freno.client.change.chunk.MatchingKeys;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.Key;
-import dev.freno.client.change.sql.Sessions.Purpose;
-import dev.freno.client.change.sql.TableCount;
+import dev.freno.client.change.sql.SessionSource.TransactionPurpose;
+import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.TableKey;
-import dev.freno.client.change.sql.Template;
-import dev.freno.client.change.sql.Transactions;
+import dev.freno.client.change.sql.TableRowCount;
+import dev.freno.client.change.sql.TransactionRunner;
 import java.math.BigInteger;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -46,17 +46,17 @@ final class DryRun {
     private static final int EXAMPLES = 3;
     private static final int LONGEST_EXAMPLE = 300;
 
-    private final Transactions transactions;
+    private final TransactionRunner transactions;
     private final Dialect dialect;
     private final ChangePlan plan;
     private final TableKey key;
     private final Set<String> warnings = new LinkedHashSet<>();
-    private List<TableCount> tables;
+    private List<TableRowCount> tables;
     private long rows;
     private long changed;
     private long workedNanos;
 
-    DryRun(Transactions transactions, ChangePlan plan) {
+    DryRun(TransactionRunner transactions, ChangePlan plan) {
         this.transactions = transactions;
         this.dialect = transactions.dialect();
         this.plan = plan;
@@ -70,7 +70,7 @@ final class DryRun {
      *
      * @throws IllegalArgumentException if the storage engine of a changed table cannot roll back
      */
-    ChangeJob.Trial run() throws SQLException {
+    ChangeJob.DryRunResult run() throws SQLException {
         Connection connection = transactions.connection();
         for (String table : plan.tables()) {
             String engine = dialect.engineWithoutRollback(connection, table);
@@ -80,49 +80,53 @@ final class DryRun {
             }
         }
         if (plan.isDelete()) {
-            dialect.unindexedReferences(connection, key.table())
+            dialect.unindexedForeignKeys(connection, key.table())
                     .forEach(columns -> warnings.add(
                             columns + " refers to it without an index: each deleted row reads that whole table"));
         }
-        List<String> examples = transactions.read(Purpose.SEARCH, this::examples);
-        Strategy strategy = new Strategy(transactions, plan);
+        List<String> examples = transactions.read(TransactionPurpose.SEARCH, this::readExampleRows);
+        ChunkStrategy strategy = new ChunkStrategy(transactions, plan);
         boolean hasList = strategy.needsKeyList();
-        Chunker chunker = hasList ? listedKeys() : strategy.chunker(FIRST_ROWS + MORE_ROWS + 1);
+        Chunker chunker = hasList ? createKeyListChunker() : strategy.chunker(FIRST_ROWS + MORE_ROWS + 1);
         ChunkWriter writer = strategy.writer(hasList, "");
-        Position first = chunker.begin();
+        Position first = chunker.startPosition();
         if (!first.finished()) {
             boolean isAlongKey = chunker instanceof KeysetChunker;
-            if (isAlongKey && first.about() > SMALL_TABLE) {
-                warnings.addAll(transactions.read(Purpose.CHANGE, open -> explain(open, first)));
+            if (isAlongKey && first.estimatedRows() > SMALL_TABLE) {
+                warnings.addAll(transactions.read(TransactionPurpose.CHANGE, open -> queryPlanWarnings(open, first)));
             }
             Position tried = tryChunks(chunker, writer, first);
             if (tables.stream().allMatch(count -> count.rows() == 0)
                     && isAlongKey
-                    && key.isWholeNumber()
+                    && key.isSingleIntegerColumn()
                     && !tried.finished()) {
-                tryChunks(chunker, writer, transactions.read(Purpose.CHANGE, open -> middle(open, first)));
+                tryChunks(
+                        chunker,
+                        writer,
+                        transactions.read(TransactionPurpose.CHANGE, open -> middlePosition(open, first)));
             }
         }
-        return new ChangeJob.Trial(
+        return new ChangeJob.DryRunResult(
                 rows, changed, Duration.ofNanos(workedNanos), List.copyOf(warnings), examples, tables);
     }
 
     /** Lists the keys of all matching rows in memory, so that the dry run also detects a key list that is too long. */
-    private Chunker listedKeys() throws SQLException {
-        KeySearch search = KeySearch.run(transactions, plan, Objects.requireNonNull(plan.matching()));
-        MemoryStore store = new MemoryStore();
+    private Chunker createKeyListChunker() throws SQLException {
+        MatchingKeys search = MatchingKeys.read(transactions, plan, Objects.requireNonNull(plan.matching()));
+        InMemoryCheckpointStore store = new InMemoryCheckpointStore();
         int parts = search.parts().size();
         for (int part = 0; part < parts; part++) {
-            store.writePart(transactions.connection(), "", part, search.parts().get(part));
+            store.writeKeyListPart(
+                    transactions.connection(), "", part, search.parts().get(part));
         }
         return new KeyListChunker(transactions, store, new KeyList("", parts, parts, 0, null), search.rows());
     }
 
-    private Position middle(Connection connection, Position first) throws SQLException {
+    private Position middlePosition(Connection connection, Position first) throws SQLException {
         BigInteger end = new BigInteger(first.end());
-        Key lowest = key.next(connection, null, Key.decoded(first.end()), 1);
+        Key lowest = key.queryKeyAtOffset(connection, null, Key.decode(first.end()), 1);
         BigInteger begin = lowest == null ? end : new BigInteger(lowest.parts().get(0));
-        return first.between(begin.add(end).shiftRight(1).toString(), first.end());
+        return first.withRange(begin.add(end).shiftRight(1).toString(), first.end());
     }
 
     private Position tryChunks(Chunker chunker, ChunkWriter writer, Position before) throws SQLException {
@@ -133,39 +137,40 @@ final class DryRun {
     }
 
     private Position tryChunk(Chunker chunker, ChunkWriter writer, Position before, int size) throws SQLException {
-        Chunker.Chunk chunk = chunker.next(before, size);
+        Chunker.Chunk chunk = chunker.nextChunk(before, size);
         ChunkRows candidates = chunk.rows();
         if (candidates != null) {
-            transactions.begin(Purpose.CHANGE, writer.needsOneSnapshot());
+            transactions.begin(TransactionPurpose.CHANGE, writer.needsRepeatableRead());
             ChunkWriter.Result result = writer.write(
-                    transactions.connection(), new ChunkWriter.Request(candidates, chunk.mostRows(), size, null));
+                    transactions.connection(), new ChunkWriter.Request(candidates, chunk.maxRows(), size, null));
             transactions.rollback();
             changed += result.changed();
-            tables = TableCount.sum(tables, result.tables());
+            tables = TableRowCount.sum(tables, result.tables());
             workedNanos += result.nanos();
         }
         rows += chunk.after().seen() - before.seen();
         return chunk.after();
     }
 
-    private List<String> explain(Connection connection, Position first) throws SQLException {
-        Key end = Key.decoded(first.end());
-        Key last = key.next(connection, null, end, FIRST_ROWS);
+    private List<String> queryPlanWarnings(Connection connection, Position first) throws SQLException {
+        Key end = Key.decode(first.end());
+        Key last = key.queryKeyAtOffset(connection, null, end, FIRST_ROWS);
         ChunkRows chunk = new ChunkRows.Range(null, last == null ? end : last);
-        ChangePlan.Matching matching = plan.matching();
-        List<Template> statements = plan.statements();
+        ChangePlan.MatchingChange matching = plan.matching();
+        List<SqlTemplate> statements = plan.statements();
         if (matching != null && matching.analysis().readsOwnTable()) {
             // MySQL cannot EXPLAIN a DELETE that has a subquery on the same table, so explain a SELECT instead.
-            String select = plan.selectKeys("(" + matching.where() + ") AND " + matching.alias() + Template.CHUNK);
+            String select =
+                    plan.selectKeysSql("(" + matching.where() + ") AND " + matching.alias() + SqlTemplate.CHUNK);
             statements = List.of(statements.get(0).of(select));
         }
         List<String> found = new ArrayList<>();
-        for (Template statement : statements) {
-            if (statement.is(0, "SET")) {
+        for (SqlTemplate statement : statements) {
+            if (statement.isTokenAt(0, "SET")) {
                 continue;
             }
-            try (PreparedStatement query = key.prepare(connection, dialect.explain(), statement, chunk)) {
-                dialect.warnings(query.executeQuery())
+            try (PreparedStatement query = key.prepareForChunk(connection, dialect.explainPrefix(), statement, chunk)) {
+                dialect.slowPlanSteps(query.executeQuery())
                         .forEach(step -> found.add("for each chunk, the database plans this: " + step));
             }
         }
@@ -173,9 +178,9 @@ final class DryRun {
     }
 
     /** Returns a few rows that the job would change, each formatted as {@code column = value} pairs. */
-    private List<String> examples(Connection connection) throws SQLException {
+    private List<String> readExampleRows(Connection connection) throws SQLException {
         List<String> examples = new ArrayList<>();
-        ChangePlan.Matching matching = plan.matching();
+        ChangePlan.MatchingChange matching = plan.matching();
         if (matching == null) {
             return examples;
         }

@@ -2,7 +2,7 @@ package dev.freno.client.change;
 
 import dev.freno.client.change.checkpoint.Checkpoint;
 import dev.freno.client.change.checkpoint.CheckpointStore;
-import dev.freno.client.change.checkpoint.CheckpointStore.Saved;
+import dev.freno.client.change.checkpoint.CheckpointStore.SavedCheckpoint;
 import dev.freno.client.change.checkpoint.KeyList;
 import dev.freno.client.change.checkpoint.Position;
 import dev.freno.client.change.chunk.KeyListChunker;
@@ -30,19 +30,19 @@ final class ResumeCheck {
      * @param typedNanos when the user started the command; see {@link ChangeJob.Options}
      * @throws IllegalStateException if resuming would skip rows, and starting over would change rows twice
      */
-    static @Nullable Checkpoint of(
+    static @Nullable Checkpoint checkpointToResume(
             Connection connection,
             Dialect dialect,
             ChangePlan plan,
             @Nullable ReloadDetector detector,
             CheckpointStore store,
-            @Nullable Saved saved,
+            @Nullable SavedCheckpoint saved,
             @Nullable Long typedNanos)
             throws SQLException {
         if (saved == null) {
             return null;
         }
-        Checkpoint checkpoint = withCounts(saved.checkpoint(), plan);
+        Checkpoint checkpoint = withTableCounts(saved.checkpoint(), plan);
         String problem;
         switch (checkpoint.state()) {
             case LISTING -> {
@@ -54,17 +54,17 @@ final class ResumeCheck {
             case REPORTED -> {
                 // A command that was started before the job's end was reported is a concurrent run of that job, and
                 // must not start a new job.
-                return typedNanos != null && isTypedAfterReport(connection, dialect, checkpoint, typedNanos)
+                return typedNanos != null && wasStartedAfterReport(connection, dialect, checkpoint, typedNanos)
                         ? null
                         : checkpoint;
             }
             case EXPIRED -> problem = "its key list has been removed, because no run touched it for a week";
-            default -> problem = problem(connection, dialect, plan, detector, store, checkpoint);
+            default -> problem = findResumeProblem(connection, dialect, plan, detector, store, checkpoint);
         }
         if (problem.isEmpty()) {
             // Release 1.1 used no key list, even for a condition that reads what the job changes. Such a delete starts
             // over, with a key list.
-            boolean needsList = !plan.reason().isEmpty() && plan.isDelete() && checkpoint.list() == null;
+            boolean needsList = !plan.keyListReason().isEmpty() && plan.isDelete() && checkpoint.list() == null;
             return needsList ? null : checkpoint;
         }
         // An idempotent job can start over. So can a delete whose key list has expired, such as a nightly purge, which
@@ -72,12 +72,12 @@ final class ResumeCheck {
         if (plan.isIdempotent() || (plan.isDelete() && checkpoint.state() == Checkpoint.State.EXPIRED)) {
             return null;
         }
-        String at = checkpoint.position().at();
+        String at = checkpoint.position().doneTo();
         String rest = at == null || checkpoint.list() != null
                 ? ""
                 : ". To change only the other rows, add to the condition that (" + keyColumns(checkpoint, plan)
-                        + ") is above (" + Key.decoded(at) + ")";
-        throw new IllegalStateException("the job that was stopped on " + saved.since() + " cannot resume: " + problem
+                        + ") is above (" + Key.decode(at) + ")";
+        throw new IllegalStateException("the job that was stopped on " + saved.savedAt() + " cannot resume: " + problem
                 + ". Nothing was changed now. To start at the first row, give the job another name with --name" + rest);
     }
 
@@ -86,10 +86,10 @@ final class ResumeCheck {
      * client may differ, so ages are compared instead of timestamps. Network latency makes the command seem older than
      * it is, so the server's clock is read several times.
      */
-    private static boolean isTypedAfterReport(
+    private static boolean wasStartedAfterReport(
             Connection connection, Dialect dialect, Checkpoint checkpoint, long typedNanos) throws SQLException {
         for (int i = 0; i < CLOCK_READINGS; i++) {
-            long nowMicros = Long.parseLong(Sql.text(connection, "SELECT " + dialect.micros()));
+            long nowMicros = Long.parseLong(Sql.queryString(connection, "SELECT " + dialect.nowMicrosExpression()));
             long commandAge = System.nanoTime() - typedNanos;
             if (TimeUnit.MICROSECONDS.toNanos(nowMicros - checkpoint.reportedMicros()) > commandAge) {
                 return true;
@@ -98,7 +98,7 @@ final class ResumeCheck {
         return false;
     }
 
-    private static String problem(
+    private static String findResumeProblem(
             Connection connection,
             Dialect dialect,
             ChangePlan plan,
@@ -115,7 +115,7 @@ final class ResumeCheck {
         }
         // Checkpoints of release 1.2 contain no sample of rows, only the table's OID and relfilenode.
         String identity = checkpoint.sample().identity();
-        String now = dialect.identity(connection, plan.key().table());
+        String now = dialect.tableStorageId(connection, plan.key().table());
         if (checkpoint.keyColumns().isEmpty() && !identity.isEmpty() && !now.isEmpty() && !identity.equals(now)) {
             return table + " was emptied or rewritten since then";
         }
@@ -125,7 +125,7 @@ final class ResumeCheck {
                 && detector.hasLostListedRows(
                         connection,
                         checkpoint.sample(),
-                        KeyListChunker.nextKeys(connection, store, list, checkpoint.position()))) {
+                        KeyListChunker.readNextKeys(connection, store, list, checkpoint.position()))) {
             return "most of the rows that it had listed are gone from " + table
                     + ", which seems to have been emptied and loaded again";
         }
@@ -138,7 +138,7 @@ final class ResumeCheck {
      * Returns whether a stopped job has a key list but has changed no row yet. Such a list can be days old, and can
      * safely be replaced by a fresh list.
      */
-    static boolean hasUnusedList(Checkpoint checkpoint) {
+    static boolean hasUnusedKeyList(Checkpoint checkpoint) {
         return checkpoint.state() == Checkpoint.State.RUNNING
                 && checkpoint.list() != null
                 && hasChangedNothing(checkpoint);
@@ -156,12 +156,12 @@ final class ResumeCheck {
      * Returns the plan with the key that the checkpoint's position refers to. A resumed job must keep using that key,
      * even if the table has gained a better key since.
      */
-    static ChangePlan withEarlierKey(Connection connection, ChangePlan plan, @Nullable Saved saved)
+    static ChangePlan withCheckpointKey(Connection connection, ChangePlan plan, @Nullable SavedCheckpoint saved)
             throws SQLException {
         if (saved == null || saved.checkpoint().state() != Checkpoint.State.RUNNING) {
             return plan;
         }
-        TableKey key = plan.key().orEarlier(connection, keyColumns(saved.checkpoint(), plan));
+        TableKey key = plan.key().findByDescription(connection, keyColumns(saved.checkpoint(), plan));
         return new ChangePlan(key, plan.statements(), plan.tables(), plan.matching());
     }
 
@@ -170,10 +170,10 @@ final class ResumeCheck {
     }
 
     /** Adds per-table row counts to a checkpoint of release 1.1 or 1.2, which counted only the first statement. */
-    private static Checkpoint withCounts(Checkpoint checkpoint, ChangePlan plan) {
+    private static Checkpoint withTableCounts(Checkpoint checkpoint, ChangePlan plan) {
         Position position = checkpoint.position();
         return position.tables().isEmpty()
-                ? checkpoint.withTables(List.of(plan.zeroCounts().get(0).withRows(position.changed())))
+                ? checkpoint.withTableCounts(List.of(plan.zeroCounts().get(0).withRows(position.changed())))
                 : checkpoint;
     }
 }

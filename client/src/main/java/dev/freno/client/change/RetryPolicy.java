@@ -10,7 +10,7 @@ public final class RetryPolicy {
      * The maximum number of consecutive failures of a chunk. The pauses between the retries add up to almost a minute,
      * which leaves time for a failover.
      */
-    private static final int MOST_FAILURES = 10;
+    private static final int MAX_FAILURES = 10;
 
     private static final long FIRST_PAUSE_MILLIS = 100;
     private static final long LONGEST_PAUSE_MILLIS = 10_000;
@@ -21,7 +21,7 @@ public final class RetryPolicy {
     private long warnedNanos = System.nanoTime() - WARNING_NANOS;
 
     /** Resets the count of consecutive failures after a successful chunk. */
-    public void succeeded() {
+    public void recordSuccess() {
         failures = 0;
     }
 
@@ -31,9 +31,9 @@ public final class RetryPolicy {
      * @param warning prints a warning before the pause; run at most every 30 seconds for lock conflicts
      * @throws SQLException the cause of the failure, if the failure is final or the retries are used up
      */
-    public void failed(SqlFailure failure, Runnable warning) throws SQLException, InterruptedException {
+    public void waitBeforeRetry(SqlFailure failure, Runnable warning) throws SQLException, InterruptedException {
         boolean isBusy = failure.kind() == SqlFailure.Kind.BUSY;
-        if (failure.kind() == SqlFailure.Kind.FINAL || (!isBusy && ++failures > MOST_FAILURES)) {
+        if (failure.kind() == SqlFailure.Kind.FINAL || (!isBusy && ++failures > MAX_FAILURES)) {
             throw failure.cause();
         }
         if (!isBusy || System.nanoTime() - warnedNanos >= WARNING_NANOS) {

@@ -1,18 +1,18 @@
 package dev.freno.client.change;
 
 import dev.freno.client.change.sql.SqlFailure;
-import dev.freno.client.change.sql.TableCount;
+import dev.freno.client.change.sql.TableRowCount;
 import java.time.Duration;
 import java.util.List;
 
 /**
- * The result of one step of a bulk job, as returned by {@link ChangeJob#next}.
+ * The result of one step of a bulk job, as returned by {@link ChangeJob#runNextStep}.
  *
  * <p>Immutable.
  */
 public sealed interface Step {
     /** What happens if the user stops the job and then runs the same command again. */
-    enum AfterStop {
+    enum RestartBehavior {
         /** The restarted job resumes from its checkpoint. */
         RESUMES,
         /** The job has no checkpoint. A restart begins at the first row, but changes no row a second time. */
@@ -27,23 +27,23 @@ public sealed interface Step {
     /**
      * The result of the first step: the job is planned, and is ready to start or resume.
      *
-     * @param place the key up to which earlier runs have processed all rows, for messages; empty if there is none
-     * @param since when the previous run last wrote its checkpoint; empty if there is nothing to resume
+     * @param lastKey the key up to which earlier runs have processed all rows, for messages; empty if there is none
+     * @param savedAt when the previous run last wrote its checkpoint; empty if there is nothing to resume
      * @param seen the number of rows that earlier runs have examined
      * @param changed the number of rows that the job's first statement has changed in earlier runs
-     * @param isListed whether the job works from a list of keys that is collected before the first chunk
+     * @param hasKeyList whether the job works from a list of keys that is collected before the first chunk
      * @param isDone whether an earlier run has finished the job
      * @param tables the row counts of earlier runs, with an entry for each table that the job changes
      */
     record Ready(
-            String place,
-            String since,
+            String lastKey,
+            String savedAt,
             long seen,
             long changed,
-            boolean isListed,
+            boolean hasKeyList,
             boolean isDone,
-            List<TableCount> tables,
-            AfterStop afterStop)
+            List<TableRowCount> tables,
+            RestartBehavior restartBehavior)
             implements Step {}
 
     /**
@@ -52,7 +52,7 @@ public sealed interface Step {
      * @param rows the number of matching rows that this run has to process
      * @param reason why the job needs a key list, for messages; empty if an index has found the rows
      */
-    record Noted(long rows, String reason) implements Step {}
+    record RowsFound(long rows, String reason) implements Step {}
 
     /**
      * The step has written a part of the job's key list to {@code freno_jobs}, or removed an obsolete row from there.
@@ -64,23 +64,23 @@ public sealed interface Step {
      *
      * @param chunks the number of completed chunks
      * @param seen the number of rows in those chunks
-     * @param about the estimated total number of rows to examine; 0 if unknown
+     * @param estimatedRows the estimated total number of rows to examine; 0 if unknown
      * @param changed the number of rows that the job's first statement has changed
-     * @param place the key up to which all rows are processed, for messages
+     * @param lastKey the key up to which all rows are processed, for messages
      * @param time the duration of this step
      * @param isLast whether the job is finished
      * @param tables the number of changed rows in each table
      * @param kept the number of rows that were skipped although they may match; see {@link ChangeJob#keptRowsStatement}
      */
-    record Done(
+    record ChunkDone(
             long chunks,
             long seen,
-            long about,
+            long estimatedRows,
             long changed,
-            String place,
+            String lastKey,
             Duration time,
             boolean isLast,
-            List<TableCount> tables,
+            List<TableRowCount> tables,
             long kept)
             implements Step {}
 

@@ -123,10 +123,10 @@ public final class ChunkedJob {
         RetryPolicy retries = new RetryPolicy();
         Consumer<Progress> reports = listener == null ? new LoggedProgress() : listener;
         Duration chunk = Duration.ZERO;
-        try (ChangeJob run = newRun(job, statements)) {
-            for (Step step = run.next(); ; step = run.next()) {
+        try (ChangeJob run = createChangeJob(job, statements)) {
+            for (Step step = run.runNextStep(); ; step = run.runNextStep()) {
                 if (step instanceof Step.Failed failed) {
-                    retries.failed(
+                    retries.waitBeforeRetry(
                             failed.failure(),
                             () -> LOG.log(
                                     Level.WARNING,
@@ -142,13 +142,13 @@ public final class ChunkedJob {
                             new Progress(job, 0, 0, 0, 0, "", Duration.ofNanos(System.nanoTime() - began), true);
                     reports.accept(nothing);
                     return nothing;
-                } else if (step instanceof Step.Done done) {
-                    retries.succeeded();
+                } else if (step instanceof Step.ChunkDone done) {
+                    retries.recordSuccess();
                     chunk = done.time();
-                    Progress progress = progress(job, done, Duration.ofNanos(System.nanoTime() - began));
+                    Progress progress = toProgress(job, done, Duration.ofNanos(System.nanoTime() - began));
                     reports.accept(progress);
                     if (done.isLast() && done.kept() > 0) {
-                        throw keptRows(job, done.kept(), run.keptRowsStatement());
+                        throw skippedRowsException(job, done.kept(), run.keptRowsStatement());
                     }
                     if (done.isLast()) {
                         return progress;
@@ -169,13 +169,13 @@ public final class ChunkedJob {
      */
     public Trial tryOut(String... statements) throws SQLException, InterruptedException {
         throttler.awaitPermission(Duration.ZERO);
-        try (ChangeJob run = newRun(table, statements)) {
-            ChangeJob.Trial trial = run.tryOut();
+        try (ChangeJob run = createChangeJob(table, statements)) {
+            ChangeJob.DryRunResult trial = run.dryRun();
             return new Trial(trial.rows(), trial.changed(), trial.time(), trial.warnings());
         }
     }
 
-    private ChangeJob newRun(String job, String... statements) {
+    private ChangeJob createChangeJob(String job, String... statements) {
         if (statements.length == 0) {
             throw new IllegalArgumentException("a job needs a statement");
         }
@@ -186,7 +186,7 @@ public final class ChunkedJob {
                 notice -> LOG.log(Level.WARNING, "{0}: {1}", job, notice));
     }
 
-    private static IllegalStateException keptRows(String job, long rows, String statement) {
+    private static IllegalStateException skippedRowsException(String job, long rows, String statement) {
         String reason = statement.isEmpty()
                 ? "a trigger or row level security keeps them"
                 : "they no longer match, and others have written to the tables that the condition reads."
@@ -194,9 +194,16 @@ public final class ChunkedJob {
         return new IllegalStateException(job + " is finished, but has left out " + rows + " of its rows: " + reason);
     }
 
-    private static Progress progress(String job, Step.Done done, Duration time) {
+    private static Progress toProgress(String job, Step.ChunkDone done, Duration time) {
         return new Progress(
-                job, done.chunks(), done.seen(), done.about(), done.changed(), done.place(), time, done.isLast());
+                job,
+                done.chunks(),
+                done.seen(),
+                done.estimatedRows(),
+                done.changed(),
+                done.lastKey(),
+                time,
+                done.isLast());
     }
 
     /** The default progress listener, which logs the job's progress every 30 seconds and at the end. */

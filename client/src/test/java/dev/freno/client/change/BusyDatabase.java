@@ -1,10 +1,10 @@
 package dev.freno.client.change;
 
 import dev.freno.client.change.plan.Task;
-import dev.freno.client.change.sql.Sessions;
+import dev.freno.client.change.sql.SessionSource;
 import dev.freno.client.change.sql.Sql;
+import dev.freno.lab.DatabaseAccount;
 import dev.freno.lab.DatabaseServer;
-import dev.freno.lab.LabUser;
 import dev.freno.lab.PostgresServer;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.TestInstance;
 /** A schema named {@code busy} in which a test runs a job step by step, and acts as the application between steps. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class BusyDatabase {
-    static final LabUser JOB = new LabUser("busy_job", "secret");
+    static final DatabaseAccount JOB = new DatabaseAccount("busy_job", "secret");
     static final int CHUNK_ROWS = 100;
 
     /** What the jobs of the current test have reported. */
@@ -56,7 +56,7 @@ abstract class BusyDatabase {
         notices.clear();
         resetSchema();
         application = connect();
-        sql(
+        executeSql(
                 "CREATE TABLE numbers (n INT PRIMARY KEY)",
                 IntStream.rangeClosed(1, 1_000)
                         .mapToObj(n -> "(" + n + ")")
@@ -74,11 +74,11 @@ abstract class BusyDatabase {
         return inSchema(server().connect());
     }
 
-    Sessions as(LabUser user) {
+    SessionSource sessionsAs(DatabaseAccount user) {
         return () -> inSchema(server().connect(user, "&allowPublicKeyRetrieval=true"));
     }
 
-    void sql(String... statements) throws SQLException {
+    void executeSql(String... statements) throws SQLException {
         try (Statement statement = application.createStatement()) {
             for (String sql : statements) {
                 statement.execute(sql);
@@ -87,8 +87,8 @@ abstract class BusyDatabase {
     }
 
     /** Counts the rows of, for example, {@code orders WHERE paid}. */
-    long count(String rows) throws SQLException {
-        return Long.parseLong(Sql.text(application, "SELECT COUNT(*) FROM " + rows));
+    long countRows(String rows) throws SQLException {
+        return Long.parseLong(Sql.queryString(application, "SELECT COUNT(*) FROM " + rows));
     }
 
     /** A run of the command by an administrator. Runs of the same task are runs of one job. */
@@ -96,7 +96,7 @@ abstract class BusyDatabase {
         return run(task, this::connect);
     }
 
-    ChangeJob run(Task task, Sessions sessions) {
+    ChangeJob run(Task task, SessionSource sessions) {
         ChangeJob.Options options =
                 new ChangeJob.Options("job " + task.hashCode(), System.nanoTime(), Duration.ofMillis(50), CHUNK_ROWS);
         ChangeJob job = new ChangeJob(task, options, sessions, notices::add);
@@ -105,24 +105,24 @@ abstract class BusyDatabase {
     }
 
     /** Returns when the job has committed one chunk. */
-    static Step.Done firstChunk(ChangeJob job) throws SQLException {
+    static Step.ChunkDone runFirstChunk(ChangeJob job) throws SQLException {
         while (true) {
-            Step step = job.next();
+            Step step = job.runNextStep();
             if (step instanceof Step.Failed failed) {
                 throw failed.failure().cause();
             }
-            if (step instanceof Step.Done done && (done.chunks() > 0 || done.isLast())) {
+            if (step instanceof Step.ChunkDone done && (done.chunks() > 0 || done.isLast())) {
                 return done;
             }
         }
     }
 
-    static Step.Done finish(ChangeJob job) throws SQLException {
-        Step.Done done = firstChunk(job);
+    static Step.ChunkDone runToEnd(ChangeJob job) throws SQLException {
+        Step.ChunkDone done = runFirstChunk(job);
         while (!done.isLast()) {
-            done = firstChunk(job);
+            done = runFirstChunk(job);
         }
-        job.report();
+        job.markReported();
         return done;
     }
 }

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import dev.freno.client.Wait;
 import dev.freno.client.change.plan.Task;
 import dev.freno.client.change.sql.Sql;
-import dev.freno.client.change.sql.TableCount;
-import dev.freno.client.change.sql.TableCount.Action;
+import dev.freno.client.change.sql.TableRowCount;
+import dev.freno.client.change.sql.TableRowCount.Action;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -23,7 +23,7 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
     }
 
     void createCartsAndOrders() throws SQLException {
-        sql(
+        executeSql(
                 "CREATE TABLE carts (id INT PRIMARY KEY)",
                 "CREATE TABLE orders (id INT PRIMARY KEY, cart_id INT,"
                         + " FOREIGN KEY (cart_id) REFERENCES carts (id) ON DELETE CASCADE)",
@@ -35,39 +35,41 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
     void delete_whenARowIsInUseAgain_keepsTheRow() throws SQLException {
         createCartsAndOrders();
         ChangeJob job = run(new Task.Delete("carts", "id NOT IN (SELECT cart_id FROM orders)", null));
-        firstChunk(job);
-        sql("INSERT INTO orders SELECT id, id FROM carts ORDER BY id DESC LIMIT 10");
+        runFirstChunk(job);
+        executeSql("INSERT INTO orders SELECT id, id FROM carts ORDER BY id DESC LIMIT 10");
 
-        finish(job);
+        runToEnd(job);
 
-        assertThat(count("orders")).isEqualTo(10);
-        assertThat(count("carts")).isEqualTo(10);
+        assertThat(countRows("orders")).isEqualTo(10);
+        assertThat(countRows("carts")).isEqualTo(10);
     }
 
     /** The SET statements were dropped, and the whole column became NULL. */
     @Test
     void statements_whenASetWouldBeDropped_areRefused() throws SQLException {
-        sql("CREATE TABLE notes (id INT PRIMARY KEY, body VARCHAR(9))", "INSERT INTO notes VALUES (1, 'old')");
+        executeSql("CREATE TABLE notes (id INT PRIMARY KEY, body VARCHAR(9))", "INSERT INTO notes VALUES (1, 'old')");
         String set = isPostgres() ? "SET search_path = other" : "SET @body = 'new'";
         Task task = new Task.Statements(null, List.of(set + "; UPDATE notes SET body = NULL WHERE {chunk}"));
 
-        assertThatIllegalArgumentException().isThrownBy(() -> finish(run(task))).withMessageContaining(set);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> runToEnd(run(task)))
+                .withMessageContaining(set);
 
-        assertThat(count("notes WHERE body = 'old'")).isOne();
+        assertThat(countRows("notes WHERE body = 'old'")).isOne();
     }
 
     /** The cascade deleted the orders of the moved carts, and no table had a copy. */
     @Test
     void move_whenChildrenWouldBeDeleted_isRefused() throws SQLException {
         createCartsAndOrders();
-        sql("CREATE TABLE old_carts (id INT)", "INSERT INTO orders VALUES (1, 900)");
+        executeSql("CREATE TABLE old_carts (id INT)", "INSERT INTO orders VALUES (1, 900)");
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> finish(run(new Task.Delete("carts", "id > 500", "old_carts"))))
+                .isThrownBy(() -> runToEnd(run(new Task.Delete("carts", "id > 500", "old_carts"))))
                 .withMessageContaining("freno change --delete-from");
 
-        assertThat(count("carts")).isEqualTo(1_000);
-        assertThat(finish(run(new Task.Delete("carts", "id <= 500", "old_carts")))
+        assertThat(countRows("carts")).isEqualTo(1_000);
+        assertThat(runToEnd(run(new Task.Delete("carts", "id <= 500", "old_carts")))
                         .changed())
                 .isEqualTo(500);
     }
@@ -77,13 +79,13 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
     void delete_whileAChildIsBeingInserted_keepsTheRow() throws Exception {
         createCartsAndOrders();
         ChangeJob job = run(new Task.Delete("carts", "id NOT IN (SELECT cart_id FROM orders)", null));
-        CompletableFuture<Step.Done> done = new CompletableFuture<>();
+        CompletableFuture<Step.ChunkDone> done = new CompletableFuture<>();
         try (Connection shop = connect()) {
             shop.setAutoCommit(false);
             Sql.execute(shop, "INSERT INTO orders VALUES (1, 950)");
             new Thread(() -> {
                         try {
-                            done.complete(finish(job));
+                            done.complete(runToEnd(job));
                         } catch (SQLException | RuntimeException failed) {
                             done.completeExceptionally(failed);
                         }
@@ -94,11 +96,11 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
         }
 
         assertThat(done.get().changed()).isEqualTo(999);
-        assertThat(count("orders")).isOne();
+        assertThat(countRows("orders")).isOne();
     }
 
     private void createLogins() throws SQLException {
-        sql(
+        executeSql(
                 "CREATE TABLE logins (id INT PRIMARY KEY, who INT, note INT)",
                 "INSERT INTO logins SELECT n, CASE WHEN n <= 900 THEN n % 3 ELSE n END, 0 FROM numbers");
     }
@@ -110,68 +112,68 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
     void delete_whenTheJobMakesItsOwnConditionFalse_deletesWhatThePlainStatementWould() throws SQLException {
         createLogins();
         Task task = new Task.Delete("logins", OF_FREQUENT_USERS, null);
-        firstChunk(run(task));
-        sql("UPDATE logins SET note = 1");
+        runFirstChunk(run(task));
+        executeSql("UPDATE logins SET note = 1");
 
-        Step.Done done = finish(run(task));
+        Step.ChunkDone done = runToEnd(run(task));
 
         assertThat(done.changed()).isEqualTo(900);
         assertThat(done.kept()).isZero();
-        assertThat(count("freno_jobs")).as("the key list is gone").isOne();
+        assertThat(countRows("freno_jobs")).as("the key list is gone").isOne();
     }
 
     /** Somebody deleted the copy that was to stay, and the job deleted the last one. */
     @Test
     void delete_whenOthersMakeItsConditionFalse_keepsTheRowsAndShowsHowToDeleteThem() throws SQLException {
-        sql(
+        executeSql(
                 "CREATE TABLE mails (id VARCHAR(20) PRIMARY KEY, n INT, address INT)",
                 "INSERT INTO mails SELECT CONCAT('it''s ', n + 1000), n, n % 500 FROM numbers");
         ChangeJob job = run(new Task.Delete(
                 "mails",
                 "EXISTS (SELECT 1 FROM mails newer WHERE newer.address = mails.address AND newer.n > mails.n)",
                 null));
-        firstChunk(job);
-        long before = count("mails");
-        sql("DELETE FROM mails WHERE n > 500");
+        runFirstChunk(job);
+        long before = countRows("mails");
+        executeSql("DELETE FROM mails WHERE n > 500");
 
-        Step.Done done = finish(job);
+        Step.ChunkDone done = runToEnd(job);
 
-        assertThat(done.kept()).isEqualTo(before - 500).isEqualTo(count("mails"));
-        sql(job.keptRowsStatement());
-        assertThat(count("mails")).isZero();
+        assertThat(done.kept()).isEqualTo(before - 500).isEqualTo(countRows("mails"));
+        executeSql(job.keptRowsStatement());
+        assertThat(countRows("mails")).isZero();
     }
 
     @Test
     void delete_whenOthersChangeAListedRowSoThatItCannotMatch_keepsItWithoutAnError() throws SQLException {
         createLogins();
         ChangeJob job = run(new Task.Delete("logins", "note = 0 AND id < (SELECT AVG(id) FROM logins)", null));
-        firstChunk(job);
-        long before = count("logins");
-        sql("UPDATE logins SET note = 1");
+        runFirstChunk(job);
+        long before = countRows("logins");
+        executeSql("UPDATE logins SET note = 1");
 
-        assertThat(finish(job).kept()).isZero();
-        assertThat(count("logins")).isEqualTo(before);
+        assertThat(runToEnd(job).kept()).isZero();
+        assertThat(countRows("logins")).isEqualTo(before);
     }
 
     /** SET NULL gave a reply the job's own row version, so the job deleted it although its flag had been cleared. */
     @Test
     void delete_ofRowsThatReferToEachOther_keepsThoseThatStoppedMatching() throws SQLException {
-        sql(
+        executeSql(
                 "CREATE TABLE posts (id INT PRIMARY KEY, parent INT, spam INT,"
                         + " FOREIGN KEY (parent) REFERENCES posts (id) ON DELETE SET NULL)",
                 "INSERT INTO posts SELECT n, CASE WHEN n > 500 THEN n - 500 END, 1 FROM numbers ORDER BY n");
         ChangeJob job = run(new Task.Delete("posts", "spam = 1", null));
-        firstChunk(job);
-        sql("UPDATE posts SET spam = 0 WHERE id > 900");
+        runFirstChunk(job);
+        executeSql("UPDATE posts SET spam = 0 WHERE id > 900");
 
-        finish(job);
+        runToEnd(job);
 
-        assertThat(count("posts")).isEqualTo(100);
+        assertThat(countRows("posts")).isEqualTo(100);
     }
 
     /** 1,000 of 20,000 rows match, and an index finds them. Some have no value in its second column. */
     private void createEvents() throws SQLException {
-        sql(
+        executeSql(
                 "CREATE TABLE events (id INT PRIMARY KEY, day INT, kind INT, times INT)",
                 "INSERT INTO events SELECT a.n * 1000 + b.n, CASE WHEN a.n = 7 THEN b.n % 4 ELSE b.n + 10 END,"
                         + " CASE WHEN b.n % 3 > 0 THEN b.n % 5 END, 0 FROM numbers a, numbers b WHERE a.n <= 20",
@@ -183,59 +185,59 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
     void delete_alongAnIndex_findsRowsThatMoveBehindItsCursor() throws SQLException {
         createEvents();
         ChangeJob job = run(new Task.Delete("events", "day < 4", null));
-        firstChunk(job);
-        sql("UPDATE events SET day = -1 WHERE day = 3 AND id % 10 = 1");
+        runFirstChunk(job);
+        executeSql("UPDATE events SET day = -1 WHERE day = 3 AND id % 10 = 1");
 
-        Step.Done done = finish(job);
+        Step.ChunkDone done = runToEnd(job);
 
         assertThat(done.changed()).isEqualTo(1_000);
         assertThat(done.seen()).as("it has read no other rows").isEqualTo(1_000);
-        assertThat(count("events")).isEqualTo(19_000);
+        assertThat(countRows("events")).isEqualTo(19_000);
     }
 
     @Test
     void update_ofTheColumnThatFindsItsRows_changesEachRowOnce() throws SQLException {
         createEvents();
         Task task = new Task.Update("events", "day = day + 1, times = times + 1", "day < 8");
-        firstChunk(run(task));
+        runFirstChunk(run(task));
 
-        Step.Done done = finish(run(task));
+        Step.ChunkDone done = runToEnd(run(task));
 
         assertThat(done.seen()).isEqualTo(1_000);
-        assertThat(count("events WHERE times = 1")).isEqualTo(1_000);
-        assertThat(count("events WHERE times > 1")).isZero();
+        assertThat(countRows("events WHERE times = 1")).isEqualTo(1_000);
+        assertThat(countRows("events WHERE times > 1")).isZero();
     }
 
     /** Rows that were done got a later place in the order of the key, and were changed again. */
     @Test
     void update_whenOthersChangeTheStateInTheKey_changesNoRowTwice() throws SQLException {
-        sql(
+        executeSql(
                 "CREATE TABLE tasks (state VARCHAR(9), id INT, times INT, PRIMARY KEY (state, id))",
                 "INSERT INTO tasks SELECT CASE WHEN n < 900 THEN 'new' ELSE 'sent' END, n, 0 FROM numbers");
         ChangeJob job = run(new Task.Update("tasks", "times = times + 1", "true"));
-        firstChunk(job);
-        sql("UPDATE tasks SET state = 'open' WHERE times = 1");
+        runFirstChunk(job);
+        executeSql("UPDATE tasks SET state = 'open' WHERE times = 1");
 
-        finish(job);
+        runToEnd(job);
 
-        assertThat(count("tasks WHERE times = 1")).isEqualTo(1_000);
+        assertThat(countRows("tasks WHERE times = 1")).isEqualTo(1_000);
     }
 
     /** The manual's own example reported 0 rows after it had deleted 432 orders. */
     @Test
     void statements_onSeveralTables_haveACountForEach() throws SQLException {
         createCartsAndOrders();
-        sql("INSERT INTO orders VALUES (1, 1)");
+        executeSql("INSERT INTO orders VALUES (1, 1)");
         Task task = new Task.Statements(
                 null,
                 List.of(
                         "DELETE FROM orders WHERE cart_id IN (SELECT id FROM carts WHERE id < 50 AND {chunk})",
                         "DELETE FROM carts WHERE id < 50 AND {chunk}"));
-        List<TableCount> counts =
-                List.of(new TableCount("orders", Action.DELETED, 1), new TableCount("carts", Action.DELETED, 49));
+        List<TableRowCount> counts =
+                List.of(new TableRowCount("orders", Action.DELETED, 1), new TableRowCount("carts", Action.DELETED, 49));
 
-        assertThat(run(task).tryOut().tables()).isEqualTo(counts);
-        assertThat(finish(run(task)).tables()).isEqualTo(counts);
+        assertThat(run(task).dryRun().tables()).isEqualTo(counts);
+        assertThat(runToEnd(run(task)).tables()).isEqualTo(counts);
     }
 
     /** The count began later than the job, included rows behind its end, and made a correct backfill an error. */
@@ -243,56 +245,58 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
     void startCount_whileRowsAreInserted_countsWhatTheJobWillChange() throws SQLException {
         createCounters();
         ChangeJob job = run(INCREMENT);
-        long changed = firstChunk(job).changed();
-        sql("INSERT INTO counters SELECT n + 1000, 0 FROM numbers");
-        MatchCount count = job.startCount();
+        long changed = runFirstChunk(job).changed();
+        executeSql("INSERT INTO counters SELECT n + 1000, 0 FROM numbers");
+        MatchingRowCounter count = job.startRowCount();
 
-        assertThat(finish(job).changed()).isEqualTo(changed + count.rows()).isEqualTo(1_000);
+        assertThat(runToEnd(job).changed())
+                .isEqualTo(changed + count.countRows())
+                .isEqualTo(1_000);
     }
 
     @Test
     void move_whenAChildIsAddedWhileItRuns_stopsAndLosesNothing() throws SQLException {
         createCartsAndOrders();
-        sql("CREATE TABLE old_carts (id INT)");
+        executeSql("CREATE TABLE old_carts (id INT)");
         ChangeJob job = run(new Task.Delete("carts", "true", "old_carts"));
-        firstChunk(job);
-        sql("INSERT INTO orders VALUES (1, 900)");
+        runFirstChunk(job);
+        executeSql("INSERT INTO orders VALUES (1, 900)");
 
-        assertThatIllegalStateException().isThrownBy(() -> finish(job)).withMessageContaining("without a copy");
+        assertThatIllegalStateException().isThrownBy(() -> runToEnd(job)).withMessageContaining("without a copy");
 
-        assertThat(count("orders")).isOne();
-        assertThat(count("carts") + count("old_carts")).isEqualTo(1_000);
+        assertThat(countRows("orders")).isOne();
+        assertThat(countRows("carts") + countRows("old_carts")).isEqualTo(1_000);
     }
 
     /** The two statements selected different rows, so some were in neither table, and some in both. */
     @Test
     void move_ofRandomRows_copiesExactlyThoseThatItDeletes() throws SQLException {
         createCounters();
-        sql("CREATE TABLE old_counters (id INT, n INT)");
+        executeSql("CREATE TABLE old_counters (id INT, n INT)");
 
-        Step.Done done = finish(
+        Step.ChunkDone done = runToEnd(
                 run(new Task.Delete("counters", (isPostgres() ? "random()" : "rand()") + " < 0.5", "old_counters")));
 
-        assertThat(done.changed()).isBetween(350L, 650L).isEqualTo(1_000 - count("counters"));
-        assertThat(count("(SELECT id FROM counters UNION SELECT id FROM old_counters) all_ids"))
+        assertThat(done.changed()).isBetween(350L, 650L).isEqualTo(1_000 - countRows("counters"));
+        assertThat(countRows("(SELECT id FROM counters UNION SELECT id FROM old_counters) all_ids"))
                 .isEqualTo(1_000);
     }
 
     /** The generated column arrived as NULL, and 1.2345 as 1.23. */
     @Test
     void move_copiesGeneratedValues_andRefusesToRound() throws SQLException {
-        sql(
+        executeSql(
                 "CREATE TABLE prices (id INT PRIMARY KEY, net DECIMAL(9, 4), twice INT GENERATED ALWAYS AS (id * 2) STORED)",
                 "CREATE TABLE rounded (id INT, net DECIMAL(9, 2))",
                 "CREATE TABLE old_prices (id INT, NET DECIMAL(9, 4), twice INT)",
                 "INSERT INTO prices (id, net) VALUES (4, 1.2345)");
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> finish(run(new Task.Delete("prices", "true", "rounded"))))
+                .isThrownBy(() -> runToEnd(run(new Task.Delete("prices", "true", "rounded"))))
                 .withMessageContaining("net of rounded would round");
-        finish(run(new Task.Delete("prices", "true", "old_prices")));
+        runToEnd(run(new Task.Delete("prices", "true", "old_prices")));
 
-        assertThat(count("old_prices WHERE twice = 8 AND net = 1.2345")).isOne();
+        assertThat(countRows("old_prices WHERE twice = 8 AND net = 1.2345")).isOne();
     }
 
     /** Only the cascades of the reading statement itself were compared with its condition. */
@@ -305,15 +309,17 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
         Task right =
                 new Task.Statements(null, List.of(first.formatted("id NOT IN (SELECT cart_id FROM orders)"), second));
 
-        assertThatIllegalArgumentException().isThrownBy(run(wrong)::next).withMessageContaining("the foreign key");
-        assertThat(run(right).next()).isInstanceOf(Step.Ready.class);
+        assertThatIllegalArgumentException()
+                .isThrownBy(run(wrong)::runNextStep)
+                .withMessageContaining("the foreign key");
+        assertThat(run(right).runNextStep()).isInstanceOf(Step.Ready.class);
     }
 
     /** Functions were only examined in an {@code UPDATE}, so the count fell with each chunk, and rows were left. */
     @Test
     void statements_whoseFunctionReadsWhatTheyDelete_areRefused() throws SQLException {
         createCounters();
-        sql(
+        executeSql(
                 isPostgres()
                         ? "CREATE FUNCTION how_many() RETURNS BIGINT STABLE LANGUAGE sql AS 'SELECT COUNT(*) FROM counters'"
                         : "CREATE FUNCTION how_many() RETURNS INT READS SQL DATA RETURN (SELECT COUNT(*) FROM counters)");
@@ -323,6 +329,8 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
                         "DELETE FROM numbers WHERE n IN (SELECT id FROM counters WHERE how_many() > 500 AND {chunk})",
                         "DELETE FROM counters WHERE {chunk}"));
 
-        assertThatIllegalArgumentException().isThrownBy(run(task)::next).withMessageContaining("order of the rows");
+        assertThatIllegalArgumentException()
+                .isThrownBy(run(task)::runNextStep)
+                .withMessageContaining("order of the rows");
     }
 }

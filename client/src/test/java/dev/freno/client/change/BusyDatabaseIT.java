@@ -8,7 +8,7 @@ import dev.freno.client.change.plan.Task;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.MySqlServer;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.SharedTestCluster;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -27,7 +27,7 @@ class BusyDatabaseIT extends BusyDatabaseContract {
     void start(TestInfo test) {
         server = test.getTags().contains("mysql")
                 ? MySqlServer.start(Path.of(System.getProperty("mysql.root", "/")), 1)
-                : SharedLab.cluster().primary();
+                : SharedTestCluster.cluster().primary();
     }
 
     @AfterAll
@@ -62,7 +62,7 @@ class BusyDatabaseIT extends BusyDatabaseContract {
     @Test
     void move_withRightsOnSingleTables_isRefusedUntilTheAccountSeesAllTables() throws SQLException {
         createCartsAndOrders();
-        sql(
+        executeSql(
                 "CREATE TABLE old_carts (id INT)",
                 "INSERT INTO orders VALUES (1, 900)",
                 "GRANT ALL ON carts TO busy_job",
@@ -71,33 +71,33 @@ class BusyDatabaseIT extends BusyDatabaseContract {
         String grant = "GRANT SELECT ON `busy`.* TO 'busy_job'@'%'";
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> finish(run(move, as(JOB))))
+                .isThrownBy(() -> runToEnd(run(move, sessionsAs(JOB))))
                 .withMessageEndingWith(grant);
-        sql(grant);
+        executeSql(grant);
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> finish(run(move, as(JOB))))
+                .isThrownBy(() -> runToEnd(run(move, sessionsAs(JOB))))
                 .withMessageContaining("would delete rows of orders without a copy");
     }
 
     @Test
     void move_whenAHiddenTriggerDeletesRows_losesNone() throws SQLException {
         createCounters();
-        sql(
+        executeSql(
                 "CREATE TABLE old_counters LIKE counters",
                 "CREATE TRIGGER forget AFTER DELETE ON counters FOR EACH ROW DELETE FROM numbers WHERE n = OLD.id",
                 "GRANT SELECT, INSERT, DELETE ON busy.* TO busy_job");
 
         assertThatRuntimeException()
-                .isThrownBy(() -> finish(run(new Task.Delete("counters", "true", "old_counters"), as(JOB))))
+                .isThrownBy(() -> runToEnd(run(new Task.Delete("counters", "true", "old_counters"), sessionsAs(JOB))))
                 .withMessageContaining("deletes further rows");
 
-        assertThat(count("numbers")).isEqualTo(1_000);
+        assertThat(countRows("numbers")).isEqualTo(1_000);
     }
 
     /** Texts were cut to the width of the archive, and the originals were deleted. */
     @Test
     void move_withoutStrictMode_cutsNoText() throws SQLException {
-        sql(
+        executeSql(
                 "CREATE TABLE notes (id INT PRIMARY KEY, body VARCHAR(20))",
                 "CREATE TABLE old_notes (id INT, body VARCHAR(3))",
                 "INSERT INTO notes VALUES (1, 'a long text')");
@@ -107,36 +107,37 @@ class BusyDatabaseIT extends BusyDatabaseContract {
             return lenient;
         });
 
-        assertThatRuntimeException().isThrownBy(() -> finish(job)).withMessageContaining("a copy would differ");
+        assertThatRuntimeException().isThrownBy(() -> runToEnd(job)).withMessageContaining("a copy would differ");
 
-        assertThat(count("notes")).isOne();
+        assertThat(countRows("notes")).isOne();
     }
 
     /** The missing right was retried for a minute, as if it were a lost connection. */
     @Test
     void statements_onAViewThatTheAccountMayNotExplain_nameTheGrant() throws SQLException {
         createCounters();
-        sql("CREATE VIEW few AS SELECT n FROM numbers WHERE n < 9", "GRANT SELECT, DELETE ON busy.* TO busy_job");
+        executeSql(
+                "CREATE VIEW few AS SELECT n FROM numbers WHERE n < 9", "GRANT SELECT, DELETE ON busy.* TO busy_job");
         Task task =
                 new Task.Statements(null, List.of("DELETE FROM counters WHERE id IN (SELECT n FROM few) AND {chunk}"));
 
         String grant = "GRANT SHOW VIEW ON `busy`.* TO 'busy_job'@'%'";
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> finish(run(task, as(JOB))))
+                .isThrownBy(() -> runToEnd(run(task, sessionsAs(JOB))))
                 .withMessageEndingWith(grant);
-        sql(grant);
-        assertThat(finish(run(task, as(JOB))).changed()).isEqualTo(8);
+        executeSql(grant);
+        assertThat(runToEnd(run(task, sessionsAs(JOB))).changed()).isEqualTo(8);
     }
 
     /** Rows were kept although nobody else wrote, because the account may not read the body of the function. */
     @Test
     void delete_byAHiddenFunctionOnItsOwnTable_deletesWhatThePlainStatementWould() throws SQLException {
         createCounters();
-        sql(
+        executeSql(
                 "CREATE FUNCTION how_many() RETURNS INT READS SQL DATA RETURN (SELECT COUNT(*) FROM counters)",
                 "GRANT SELECT, DELETE, EXECUTE ON busy.* TO busy_job");
 
-        assertThat(finish(run(new Task.Delete("counters", "id <= 250 AND how_many() > 950", null), as(JOB)))
+        assertThat(runToEnd(run(new Task.Delete("counters", "id <= 250 AND how_many() > 950", null), sessionsAs(JOB)))
                         .changed())
                 .isEqualTo(250);
     }
@@ -144,25 +145,25 @@ class BusyDatabaseIT extends BusyDatabaseContract {
     /** By default, freno looks for MariaDB's foreign keys only in the database of the job's table. */
     @Test
     void childrenFirst_whenTheChildIsInAnotherDatabase_deletesItsRows() throws SQLException {
-        sql(
+        executeSql(
                 "CREATE DATABASE busy_other",
                 "CREATE TABLE busy_other.uses (n INT, FOREIGN KEY (n) REFERENCES busy.numbers (n))",
                 "INSERT INTO busy_other.uses VALUES (1), (1), (2)");
         ChangeJob.Options options = new ChangeJob.Options(null, null, Duration.ofMillis(50), 0, true);
         try (ChangeJob job =
                 new ChangeJob(new Task.Delete("numbers", "n = 1", null), options, this::connect, notices::add)) {
-            finish(job);
+            runToEnd(job);
 
-            assertThat(count("busy_other.uses")).isOne();
+            assertThat(countRows("busy_other.uses")).isOne();
         } finally {
-            sql("DROP DATABASE busy_other");
+            executeSql("DROP DATABASE busy_other");
         }
     }
 
     /** InnoDB allows such a foreign key. The job deleted the prices of a product that stayed. */
     @Test
     void childrenFirst_whenAForeignKeyRefersToColumnsThatAreNotUnique_refuses() throws SQLException {
-        sql(
+        executeSql(
                 "/*!80400 SET restrict_fk_on_non_standard_key = OFF */",
                 "CREATE TABLE products (id INT PRIMARY KEY, sku INT, KEY (sku))",
                 "CREATE TABLE prices (sku INT, FOREIGN KEY (sku) REFERENCES products (sku))",
@@ -170,16 +171,16 @@ class BusyDatabaseIT extends BusyDatabaseContract {
                 "INSERT INTO prices VALUES (7)");
 
         try (ChangeJob job = childrenFirst("products", "id = 1")) {
-            assertThatIllegalArgumentException().isThrownBy(() -> finish(job)).withMessageContaining("not unique");
+            assertThatIllegalArgumentException().isThrownBy(() -> runToEnd(job)).withMessageContaining("not unique");
         }
 
-        assertThat(count("prices")).isOne();
+        assertThat(countRows("prices")).isOne();
     }
 
     /** In a {@code NOT NULL} column, {@code IS NULL} is true for a zero date, so those rows were copied twice. */
     @Test
     void keyless_whenTheIndexHasZeroDates_copiesEachRowOnce() throws SQLException {
-        sql(
+        executeSql(
                 "SET sql_mode = ''",
                 "CREATE TABLE samples (taken DATETIME NOT NULL, KEY (taken))",
                 "CREATE TABLE old_samples (taken DATETIME)",
@@ -187,12 +188,12 @@ class BusyDatabaseIT extends BusyDatabaseContract {
         Task task =
                 new Task.Statements("samples", List.of("INSERT INTO old_samples SELECT * FROM samples WHERE {chunk}"));
 
-        finish(run(task, () -> {
+        runToEnd(run(task, () -> {
             Connection lenient = connect();
             Sql.execute(lenient, "SET sql_mode = ''");
             return lenient;
         }));
 
-        assertThat(count("old_samples")).isEqualTo(2);
+        assertThat(countRows("old_samples")).isEqualTo(2);
     }
 }

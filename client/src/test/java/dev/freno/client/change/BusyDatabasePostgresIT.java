@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.freno.client.change.plan.Task;
-import dev.freno.client.change.sql.Sessions;
+import dev.freno.client.change.sql.SessionSource;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.lab.DatabaseServer;
-import dev.freno.lab.LabConfig;
 import dev.freno.lab.PostgresCluster;
+import dev.freno.lab.TestClusterConfig;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -24,7 +24,7 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
 
     @BeforeAll
     void start() {
-        lab = PostgresCluster.start(LabConfig.of(0));
+        lab = PostgresCluster.start(TestClusterConfig.ofReplicas(0));
         server().execute("CREATE ROLE busy_job LOGIN PASSWORD 'secret'");
     }
 
@@ -56,34 +56,34 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
     @Test
     void checkpointTable_thatAnotherRoleHasCreated_isUsable() throws SQLException {
         createCounters();
-        sql("ALTER TABLE counters OWNER TO busy_job");
-        firstChunk(run(INCREMENT));
+        executeSql("ALTER TABLE counters OWNER TO busy_job");
+        runFirstChunk(run(INCREMENT));
 
-        finish(run(INCREMENT, as(JOB)));
+        runToEnd(run(INCREMENT, sessionsAs(JOB)));
 
-        assertThat(count("counters WHERE n = 1")).isEqualTo(1_000);
+        assertThat(countRows("counters WHERE n = 1")).isEqualTo(1_000);
     }
 
     /** One tenant's run continued the job of another, whose next run then changed its first rows again. */
     @Test
     void update_ofTwoTenants_isTwoJobs() throws SQLException {
         createCounters();
-        sql(
+        executeSql(
                 "GRANT ALL ON counters TO busy_job",
                 "GRANT CREATE ON SCHEMA busy TO busy_job",
                 "ALTER TABLE counters ENABLE ROW LEVEL SECURITY",
                 "CREATE POLICY tenants ON counters USING (id % 2 = current_setting('app.tenant')::int)");
-        firstChunk(run(INCREMENT, asTenant(0)));
+        runFirstChunk(run(INCREMENT, asTenant(0)));
 
-        finish(run(INCREMENT, asTenant(1)));
-        finish(run(INCREMENT, asTenant(0)));
+        runToEnd(run(INCREMENT, asTenant(1)));
+        runToEnd(run(INCREMENT, asTenant(0)));
 
-        assertThat(count("counters WHERE n = 1")).isEqualTo(1_000);
+        assertThat(countRows("counters WHERE n = 1")).isEqualTo(1_000);
     }
 
-    private Sessions asTenant(int tenant) {
+    private SessionSource asTenant(int tenant) {
         return () -> {
-            Connection connection = as(JOB).open();
+            Connection connection = sessionsAs(JOB).open();
             Sql.execute(connection, "SET app.tenant = " + tenant);
             return connection;
         };
@@ -93,34 +93,34 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
     @Test
     void deleteAndMove_whenAPolicyKeepsTheRows_reportThat() throws SQLException {
         createCounters();
-        sql(
+        executeSql(
                 "CREATE TABLE old_counters (LIKE counters)",
                 "GRANT ALL ON counters, old_counters TO busy_job",
                 "ALTER TABLE counters ENABLE ROW LEVEL SECURITY",
                 "CREATE POLICY reading ON counters FOR SELECT USING (true)");
 
         assertThatIllegalStateException()
-                .isThrownBy(() -> finish(run(new Task.Delete("counters", "true", "old_counters"), as(JOB))))
+                .isThrownBy(() -> runToEnd(run(new Task.Delete("counters", "true", "old_counters"), sessionsAs(JOB))))
                 .withMessageContaining("100 rows of counters were copied, but 0 deleted");
-        assertThat(finish(run(new Task.Delete("counters", "id <= 7", null), as(JOB)))
+        assertThat(runToEnd(run(new Task.Delete("counters", "id <= 7", null), sessionsAs(JOB)))
                         .kept())
                 .isEqualTo(7);
 
-        assertThat(count("old_counters")).isZero();
+        assertThat(countRows("old_counters")).isZero();
     }
 
     /** Only the trigger's own body was searched for the name of the table. */
     @Test
     void move_whenAFunctionOfATriggerDeletesRows_isRefused() throws SQLException {
         createCounters();
-        sql(
+        executeSql(
                 "CREATE TABLE old_counters (LIKE counters)",
                 "CREATE FUNCTION drop_next(n INT) RETURNS void LANGUAGE sql AS 'DELETE FROM counters WHERE id = $1 + 500'",
                 "CREATE FUNCTION gone() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM drop_next(OLD.id); RETURN NULL; END'",
                 "CREATE TRIGGER gone AFTER DELETE ON counters FOR EACH ROW EXECUTE FUNCTION gone()");
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> finish(run(new Task.Delete("counters", "true", "old_counters"))))
+                .isThrownBy(() -> runToEnd(run(new Task.Delete("counters", "true", "old_counters"))))
                 .withMessageContaining("the trigger gone");
     }
 
@@ -128,23 +128,23 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
     @Test
     void delete_withASubqueryAndACountingTrigger_needsNoKeyListAndNoSnapshot() throws SQLException {
         createCounters();
-        sql(
+        executeSql(
                 "CREATE TABLE totals (level TEXT)",
                 "CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN"
                         + " INSERT INTO totals VALUES (current_setting('transaction_isolation')); RETURN NULL; END $$",
                 "CREATE TRIGGER note AFTER DELETE ON counters FOR EACH ROW EXECUTE FUNCTION note()");
         ChangeJob job = run(new Task.Delete("counters", "id IN (SELECT n FROM numbers)", null));
 
-        firstChunk(job);
+        runFirstChunk(job);
 
-        assertThat(count("freno_jobs")).isOne();
-        assertThat(count("totals WHERE level = 'read committed'")).isEqualTo(CHUNK_ROWS);
+        assertThat(countRows("freno_jobs")).isOne();
+        assertThat(countRows("totals WHERE level = 'read committed'")).isEqualTo(CHUNK_ROWS);
     }
 
     /** Each partition has a row with the same ctid, and only one of them may be in a chunk. */
     @Test
     void keyless_whenTheTableIsPartitioned_movesEachRowOnceInSmallTransactions() throws SQLException {
-        sql(
+        executeSql(
                 "CREATE TABLE samples (part INT, n INT) PARTITION BY LIST (part)",
                 "CREATE TABLE samples_0 PARTITION OF samples FOR VALUES IN (0)",
                 "CREATE TABLE samples_1 PARTITION OF samples DEFAULT",
@@ -154,32 +154,33 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
         ChangeJob job = run(new Task.Delete("samples", "n % 3 > 0", "old_samples"));
 
         long moved = 0;
-        for (boolean isLast = false; !isLast; moved = count("old_samples")) {
-            isLast = firstChunk(job).isLast();
-            assertThat(count("old_samples") - moved).isLessThanOrEqualTo(CHUNK_ROWS);
+        for (boolean isLast = false; !isLast; moved = countRows("old_samples")) {
+            isLast = runFirstChunk(job).isLast();
+            assertThat(countRows("old_samples") - moved).isLessThanOrEqualTo(CHUNK_ROWS);
         }
 
-        assertThat(count("samples")).isEqualTo(333).isEqualTo(count("samples WHERE n % 3 = 0"));
-        assertThat(moved).isEqualTo(667).isEqualTo(count("(SELECT DISTINCT n FROM old_samples) rows"));
+        assertThat(countRows("samples")).isEqualTo(333).isEqualTo(countRows("samples WHERE n % 3 = 0"));
+        assertThat(moved).isEqualTo(667).isEqualTo(countRows("(SELECT DISTINCT n FROM old_samples) rows"));
     }
 
     @Test
     void keyless_whenATriggerKeepsRows_endsAndReportsThem() throws SQLException {
-        sql(
+        executeSql(
                 "CREATE TABLE samples AS SELECT n FROM numbers WHERE n <= 200",
                 "CREATE FUNCTION keep() RETURNS trigger LANGUAGE plpgsql"
                         + " AS 'BEGIN IF OLD.n <= 3 THEN RETURN NULL; END IF; RETURN OLD; END'",
                 "CREATE TRIGGER keep BEFORE DELETE ON samples FOR EACH ROW EXECUTE FUNCTION keep()");
 
-        assertThat(finish(run(new Task.Delete("samples", "true", null))).kept()).isEqualTo(3);
+        assertThat(runToEnd(run(new Task.Delete("samples", "true", null))).kept())
+                .isEqualTo(3);
 
-        assertThat(count("samples")).isEqualTo(3);
+        assertThat(countRows("samples")).isEqualTo(3);
     }
 
     /** Only the triggers of the partitioned table were examined, so the kept tenant lost most of its orders. */
     @Test
     void childrenFirst_whenATriggerOfAPartitionKeepsRows_refuses() throws SQLException {
-        sql(
+        executeSql(
                 "CREATE TABLE tenants (id INT PRIMARY KEY) PARTITION BY LIST (id)",
                 "CREATE TABLE all_tenants PARTITION OF tenants DEFAULT",
                 "CREATE TABLE orders (tenant INT REFERENCES tenants ON DELETE CASCADE)",
@@ -189,16 +190,16 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
                 "INSERT INTO orders SELECT 1 FROM numbers");
 
         try (ChangeJob job = childrenFirst("tenants", "true")) {
-            assertThatIllegalArgumentException().isThrownBy(() -> finish(job)).withMessageContaining("trigger keep");
+            assertThatIllegalArgumentException().isThrownBy(() -> runToEnd(job)).withMessageContaining("trigger keep");
         }
 
-        assertThat(count("orders")).isEqualTo(1_000);
+        assertThat(countRows("orders")).isEqualTo(1_000);
     }
 
     /** The counter was only named in a function that the trigger calls, and the tenant kept half of its orders. */
     @Test
     void childrenFirst_whenAFunctionOfATriggerUpdatesATestedCounter_refuses() throws SQLException {
-        sql(
+        executeSql(
                 "CREATE TABLE tenants (id INT PRIMARY KEY, placed INT)",
                 "CREATE TABLE orders (tenant INT REFERENCES tenants ON DELETE CASCADE)",
                 "CREATE FUNCTION count_down(INT) RETURNS void LANGUAGE sql"
@@ -210,33 +211,33 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
                 "INSERT INTO orders SELECT 1 FROM numbers");
 
         try (ChangeJob job = childrenFirst("tenants", "placed > 500")) {
-            assertThatIllegalArgumentException().isThrownBy(() -> finish(job)).withMessageContaining("half deleted");
+            assertThatIllegalArgumentException().isThrownBy(() -> runToEnd(job)).withMessageContaining("half deleted");
         }
 
-        assertThat(count("orders")).isEqualTo(1_000);
+        assertThat(countRows("orders")).isEqualTo(1_000);
     }
 
     /** A primary key does not cover inheriting tables. Rows were changed because a row with their key matched. */
     @Test
     void keyList_whenAnInheritingTableRepeatsAKey_changesNoRowThatDoesNotMatch() throws SQLException {
         createCounters();
-        sql("CREATE TABLE more_counters () INHERITS (counters)", "INSERT INTO more_counters VALUES (1, 7)");
+        executeSql("CREATE TABLE more_counters () INHERITS (counters)", "INSERT INTO more_counters VALUES (1, 7)");
         String belowAverage = "n < (SELECT AVG(n) FROM counters) AND id < 9";
 
         for (Task task : List.of(
                 new Task.Delete("counters", belowAverage, null), new Task.Update("counters", "n = -1", belowAverage))) {
             assertThatIllegalStateException()
-                    .isThrownBy(() -> finish(run(task)))
+                    .isThrownBy(() -> runToEnd(run(task)))
                     .withMessageContaining("same key");
         }
 
-        assertThat(count("more_counters WHERE n = 7")).isOne();
+        assertThat(countRows("more_counters WHERE n = 7")).isOne();
     }
 
     /** Two rows with one key were listed for different chunks, and both chunks updated both rows. */
     @Test
     void update_alongAnIndexWhenAnInheritingTableRepeatsAKey_changesEachRowOnce() throws SQLException {
-        sql(
+        executeSql(
                 "CREATE TABLE counters (id INT PRIMARY KEY, n INT, day INT)",
                 "CREATE TABLE more_counters () INHERITS (counters)",
                 "INSERT INTO counters SELECT n, 0, n FROM numbers",
@@ -250,26 +251,28 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
             return connection;
         });
 
-        for (Step step = job.next(); !(step instanceof Step.Done done && done.isLast()); step = job.next()) {
+        for (Step step = job.runNextStep();
+                !(step instanceof Step.ChunkDone done && done.isLast());
+                step = job.runNextStep()) {
             if (step instanceof Step.Failed failed && failed.failure().kind() != SqlFailure.Kind.BUSY) {
                 throw failed.failure().cause();
             }
         }
 
-        assertThat(count("counters WHERE n = 1")).isEqualTo(151);
+        assertThat(countRows("counters WHERE n = 1")).isEqualTo(151);
     }
 
     /** The rows of the inheriting table were deleted, and their copies lacked its own column. */
     @Test
     void move_whenAnInheritingTableHasMoreColumns_isRefused() throws SQLException {
-        sql(
+        executeSql(
                 "CREATE TABLE events (day INT)",
                 "CREATE TABLE old_events (day INT)",
                 "CREATE TABLE payments (amount INT) INHERITS (events)",
                 "INSERT INTO payments VALUES (1, 50)");
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> finish(run(new Task.Delete("events", "true", "old_events"))))
+                .isThrownBy(() -> runToEnd(run(new Task.Delete("events", "true", "old_events"))))
                 .withMessageContaining("payments.amount");
     }
 }

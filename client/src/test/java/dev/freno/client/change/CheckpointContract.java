@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import dev.freno.client.change.chunk.KeySearch;
+import dev.freno.client.change.chunk.MatchingKeys;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.Task;
-import dev.freno.client.change.sql.Sessions;
-import dev.freno.client.change.sql.Transactions;
+import dev.freno.client.change.sql.SessionSource;
+import dev.freno.client.change.sql.TransactionRunner;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
@@ -25,24 +25,25 @@ abstract class CheckpointContract extends BusyDatabase {
             "id IN (SELECT id FROM (SELECT id FROM counters ORDER BY id LIMIT 300) oldest)";
 
     void createCounters() throws SQLException {
-        sql("CREATE TABLE counters (id INT PRIMARY KEY, n INT)", "INSERT INTO counters SELECT n, 0 FROM numbers");
+        executeSql(
+                "CREATE TABLE counters (id INT PRIMARY KEY, n INT)", "INSERT INTO counters SELECT n, 0 FROM numbers");
     }
 
     /** The last line said that the same command continues. That command changed the first rows a second time. */
     @Test
     void update_withoutTheRightToCreateACheckpoint_isRefusedUnlessItIsSafeToRepeat() throws SQLException {
         createCounters();
-        sql("GRANT SELECT, UPDATE ON counters TO busy_job");
+        executeSql("GRANT SELECT, UPDATE ON counters TO busy_job");
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> finish(run(INCREMENT, as(JOB))))
+                .isThrownBy(() -> runToEnd(run(INCREMENT, sessionsAs(JOB))))
                 .withMessageContainingAll("CREATE TABLE IF NOT EXISTS freno_jobs", "GRANT");
-        assertThat(count("counters WHERE n = 0")).isEqualTo(1_000);
+        assertThat(countRows("counters WHERE n = 0")).isEqualTo(1_000);
 
-        assertThat(finish(run(new Task.Update("counters", "n = n + 1", "n = 0"), as(JOB)))
+        assertThat(runToEnd(run(new Task.Update("counters", "n = n + 1", "n = 0"), sessionsAs(JOB)))
                         .changed())
                 .isEqualTo(1_000);
-        assertThat(finish(run(new Task.Update("counters", "n = id", "true"), as(JOB)))
+        assertThat(runToEnd(run(new Task.Update("counters", "n = id", "true"), sessionsAs(JOB)))
                         .changed())
                 .isEqualTo(1_000);
     }
@@ -50,7 +51,7 @@ abstract class CheckpointContract extends BusyDatabase {
     /** The job committed the chunks whose rows stopped matching, and was refused at the first row that did not. */
     @Test
     void update_withoutACheckpointAfterWhichOnlyLateRowsStillMatch_isRefusedBeforeAnyChange() throws SQLException {
-        sql(
+        executeSql(
                 "CREATE TABLE counters (id INT PRIMARY KEY, n INT, state VARCHAR(9))",
                 "INSERT INTO counters SELECT n, 1000 - n, 'old' FROM numbers",
                 "GRANT SELECT, UPDATE ON counters TO busy_job");
@@ -59,26 +60,28 @@ abstract class CheckpointContract extends BusyDatabase {
                 new Task.Update("counters", "n = n + 500", "n < 1000"),
                 new Task.Update("counters", "n = n + 500, state = 'old'", "n < 1000 AND state = 'old'"))) {
             assertThatIllegalArgumentException()
-                    .isThrownBy(() -> finish(run(task, as(JOB))))
+                    .isThrownBy(() -> runToEnd(run(task, sessionsAs(JOB))))
                     .withMessageContaining("GRANT");
-            assertThat(count("counters WHERE n = 1000 - id")).isEqualTo(1_000);
+            assertThat(countRows("counters WHERE n = 1000 - id")).isEqualTo(1_000);
         }
 
-        finish(run(new Task.Update("counters", "n = n + 500, state = 'new'", "n < 1000 AND state = 'old'"), as(JOB)));
-        assertThat(count("counters WHERE n = 1500 - id")).isEqualTo(1_000);
+        runToEnd(run(
+                new Task.Update("counters", "n = n + 500, state = 'new'", "n < 1000 AND state = 'old'"),
+                sessionsAs(JOB)));
+        assertThat(countRows("counters WHERE n = 1500 - id")).isEqualTo(1_000);
     }
 
     /** The job refused to resume, and the new name that it advised changed the first rows twice. */
     @Test
     void resume_afterTheTableWasRewritten_continues() throws SQLException {
         createCounters();
-        firstChunk(run(INCREMENT));
-        sql("CREATE INDEX by_n ON counters (n)", "ALTER TABLE counters ADD note INT");
-        sql(isPostgres() ? "VACUUM FULL counters" : "OPTIMIZE TABLE counters");
+        runFirstChunk(run(INCREMENT));
+        executeSql("CREATE INDEX by_n ON counters (n)", "ALTER TABLE counters ADD note INT");
+        executeSql(isPostgres() ? "VACUUM FULL counters" : "OPTIMIZE TABLE counters");
 
-        finish(run(INCREMENT));
+        runToEnd(run(INCREMENT));
 
-        assertThat(count("counters WHERE n = 1")).isEqualTo(1_000);
+        assertThat(countRows("counters WHERE n = 1")).isEqualTo(1_000);
         assertThat(notices).containsOnlyOnce("Created the table freno_jobs, in which jobs keep their checkpoints.");
     }
 
@@ -86,11 +89,11 @@ abstract class CheckpointContract extends BusyDatabase {
     @Test
     void resume_afterTruncateAndANewLoad_isRefused() throws SQLException {
         createCounters();
-        firstChunk(run(INCREMENT));
-        sql("TRUNCATE counters", "INSERT INTO counters SELECT n, 0 FROM numbers");
+        runFirstChunk(run(INCREMENT));
+        executeSql("TRUNCATE counters", "INSERT INTO counters SELECT n, 0 FROM numbers");
 
         assertThatIllegalStateException()
-                .isThrownBy(() -> finish(run(INCREMENT)))
+                .isThrownBy(() -> runToEnd(run(INCREMENT)))
                 .withMessageContainingAll("emptied and loaded again", "another name", "is above (100)");
     }
 
@@ -98,23 +101,25 @@ abstract class CheckpointContract extends BusyDatabase {
     @Test
     void next_whicheverCommitFails_changesEachRowOnce() throws SQLException {
         createCounters();
-        sql("DELETE FROM counters WHERE id > 150");
+        executeSql("DELETE FROM counters WHERE id > 150");
         for (int failing = 1; failing <= 8; failing++) {
             ChangeJob job = run(INCREMENT, failingAtCommit((failing + 1) / 2, failing % 2 == 0));
             int failures = 0;
-            for (Step step = job.next(); !(step instanceof Step.Done done && done.isLast()); step = job.next()) {
+            for (Step step = job.runNextStep();
+                    !(step instanceof Step.ChunkDone done && done.isLast());
+                    step = job.runNextStep()) {
                 failures += step instanceof Step.Failed ? 1 : 0;
                 assertThat(failures).isLessThan(2);
             }
-            job.report();
+            job.markReported();
 
             assertThat(failures).isOne();
-            assertThat(count("counters WHERE n = " + failing)).isEqualTo(150);
+            assertThat(countRows("counters WHERE n = " + failing)).isEqualTo(150);
         }
     }
 
     /** Loses the connection at one commit, before or after the server has done it. */
-    private Sessions failingAtCommit(int number, boolean isCommitted) {
+    private SessionSource failingAtCommit(int number, boolean isCommitted) {
         AtomicInteger commits = new AtomicInteger();
         return () -> {
             Connection connection = connect();
@@ -144,15 +149,15 @@ abstract class CheckpointContract extends BusyDatabase {
         createCounters();
         Task task = new Task.Delete("counters", FIRST_300, null);
         ChangeJob second = run(task);
-        finish(run(task));
+        runToEnd(run(task));
 
-        assertThat(second.next())
+        assertThat(second.runNextStep())
                 .isInstanceOfSatisfying(
                         Step.Ready.class, ready -> assertThat(ready.isDone()).isTrue());
-        assertThat(finish(run(task)).changed())
+        assertThat(runToEnd(run(task)).changed())
                 .as("a command that is typed afterwards")
                 .isEqualTo(300);
-        assertThat(count("counters")).isEqualTo(400);
+        assertThat(countRows("counters")).isEqualTo(400);
     }
 
     /** A date from the shell in the condition left another key list each night. */
@@ -160,17 +165,17 @@ abstract class CheckpointContract extends BusyDatabase {
     void keyList_ofAnAbandonedJob_isRemovedByAnotherJob() throws SQLException {
         createCounters();
         Task abandoned = new Task.Update("counters", "n = n + 1", FIRST_300);
-        firstChunk(run(abandoned));
+        runFirstChunk(run(abandoned));
         Task purge = new Task.Delete("counters", "id > 900", null);
-        finish(run(purge));
-        assertThat(count("freno_jobs WHERE name LIKE '% keys %'")).isOne();
-        sql("UPDATE freno_jobs SET updated_at = updated_at - INTERVAL '8' DAY");
+        runToEnd(run(purge));
+        assertThat(countRows("freno_jobs WHERE name LIKE '% keys %'")).isOne();
+        executeSql("UPDATE freno_jobs SET updated_at = updated_at - INTERVAL '8' DAY");
 
-        finish(run(purge));
+        runToEnd(run(purge));
 
-        assertThat(count("freno_jobs WHERE name LIKE '% keys %'")).isZero();
+        assertThat(countRows("freno_jobs WHERE name LIKE '% keys %'")).isZero();
         assertThatIllegalStateException()
-                .isThrownBy(() -> finish(run(abandoned)))
+                .isThrownBy(() -> runToEnd(run(abandoned)))
                 .withMessageContaining("for a week");
     }
 
@@ -178,18 +183,18 @@ abstract class CheckpointContract extends BusyDatabase {
     @Test
     void keyList_thatDoesNotFitIntoMemory_isRefusedWithAdviceThatNeedsNoList() throws SQLException {
         createCounters();
-        Transactions transactions = new Transactions(this::connect);
+        TransactionRunner transactions = new TransactionRunner(this::connect);
         transactions.connect();
         try {
             ChangePlan plan = ChangePlan.of(
                     transactions.connection(), transactions.dialect(), new Task.Delete("counters", FIRST_300, null));
             Task advised = new Task.Delete("counters", "id IN (SELECT n FROM numbers)", null);
             assertThat(ChangePlan.of(transactions.connection(), transactions.dialect(), advised)
-                            .reason())
+                            .keyListReason())
                     .isEmpty();
 
             assertThatIllegalArgumentException()
-                    .isThrownBy(() -> KeySearch.run(transactions, plan, plan.matching(), 500))
+                    .isThrownBy(() -> MatchingKeys.read(transactions, plan, plan.matching(), 500))
                     .withMessageContainingAll("too many for a key list", "into a table of their own");
         } finally {
             transactions.disconnect();
@@ -201,10 +206,10 @@ abstract class CheckpointContract extends BusyDatabase {
     void resume_ofADeleteWithAKeyListAfterANewLoad_isRefused() throws SQLException {
         createCounters();
         Task task = new Task.Delete("counters", FIRST_300, null);
-        firstChunk(run(task));
-        sql("TRUNCATE counters", "INSERT INTO counters SELECT n, 0 FROM numbers");
+        runFirstChunk(run(task));
+        executeSql("TRUNCATE counters", "INSERT INTO counters SELECT n, 0 FROM numbers");
 
-        assertThatIllegalStateException().isThrownBy(() -> finish(run(task))).withMessageContaining("loaded again");
+        assertThatIllegalStateException().isThrownBy(() -> runToEnd(run(task))).withMessageContaining("loaded again");
     }
 
     @Test
@@ -215,12 +220,12 @@ abstract class CheckpointContract extends BusyDatabase {
                 List.of(
                         "DELETE FROM numbers WHERE n IN (SELECT id FROM counters WHERE {chunk})",
                         "DELETE FROM counters WHERE {chunk}"));
-        firstChunk(run(task));
-        sql("INSERT INTO counters VALUES (1, 0)");
+        runFirstChunk(run(task));
+        executeSql("INSERT INTO counters VALUES (1, 0)");
 
-        finish(run(task));
+        runToEnd(run(task));
 
-        assertThat(count("counters")).isZero();
+        assertThat(countRows("counters")).isZero();
     }
 
     /** The second run removed the keys that its own last message needed, and then looked for them forever. */
@@ -230,11 +235,11 @@ abstract class CheckpointContract extends BusyDatabase {
         Task task = new Task.Delete("counters", FIRST_300, null);
         ChangeJob first = run(task);
         ChangeJob second = run(task);
-        firstChunk(first);
-        sql("INSERT INTO counters SELECT -n, 0 FROM numbers");
-        assertThat(finish(first).kept()).isEqualTo(200);
+        runFirstChunk(first);
+        executeSql("INSERT INTO counters SELECT -n, 0 FROM numbers");
+        assertThat(runToEnd(first).kept()).isEqualTo(200);
 
-        assertThat(finish(second).kept()).isEqualTo(200);
+        assertThat(runToEnd(second).kept()).isEqualTo(200);
         assertThat(second.keptRowsStatement()).contains("101", "300");
     }
 
@@ -242,12 +247,12 @@ abstract class CheckpointContract extends BusyDatabase {
     @Test
     void resume_ofACopyAfterALoadWithOtherValues_isRefused() throws SQLException {
         createCounters();
-        sql("CREATE TABLE copies (id INT, n INT)");
+        executeSql("CREATE TABLE copies (id INT, n INT)");
         Task task = new Task.Statements("counters", List.of("INSERT INTO copies SELECT * FROM counters WHERE {chunk}"));
-        firstChunk(run(task));
-        sql("TRUNCATE counters", "INSERT INTO counters SELECT n, 7 FROM numbers");
+        runFirstChunk(run(task));
+        executeSql("TRUNCATE counters", "INSERT INTO counters SELECT n, 7 FROM numbers");
 
-        assertThatIllegalStateException().isThrownBy(() -> finish(run(task))).withMessageContaining("loaded again");
+        assertThatIllegalStateException().isThrownBy(() -> runToEnd(run(task))).withMessageContaining("loaded again");
     }
 
     /** The deleted rows of the sample were still gone, so the old list was resumed, and found nothing. */
@@ -255,9 +260,9 @@ abstract class CheckpointContract extends BusyDatabase {
     void resume_ofADeleteWithAKeyListAfterALoadWithOtherKeys_isRefused() throws SQLException {
         createCounters();
         Task task = new Task.Delete("counters", FIRST_300, null);
-        firstChunk(run(task));
-        sql("TRUNCATE counters", "INSERT INTO counters SELECT n + 1000, 0 FROM numbers");
+        runFirstChunk(run(task));
+        executeSql("TRUNCATE counters", "INSERT INTO counters SELECT n + 1000, 0 FROM numbers");
 
-        assertThatIllegalStateException().isThrownBy(() -> finish(run(task))).withMessageContaining("loaded again");
+        assertThatIllegalStateException().isThrownBy(() -> runToEnd(run(task))).withMessageContaining("loaded again");
     }
 }

@@ -1,13 +1,13 @@
 package dev.freno.client.change;
 
-import static dev.freno.client.change.BusyDatabase.finish;
-import static dev.freno.client.change.BusyDatabase.firstChunk;
+import static dev.freno.client.change.BusyDatabase.runFirstChunk;
+import static dev.freno.client.change.BusyDatabase.runToEnd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.freno.client.change.plan.Task;
-import dev.freno.client.change.sql.Sessions;
-import dev.freno.client.change.sql.TableCount;
+import dev.freno.client.change.sql.SessionSource;
+import dev.freno.client.change.sql.TableRowCount;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -25,7 +25,7 @@ interface ChildRowsContract {
      */
     private void createTenants(String onDelete) throws SQLException {
         database()
-                .sql(
+                .executeSql(
                         "CREATE TABLE tenants (id INT PRIMARY KEY, closed BOOLEAN)",
                         "CREATE TABLE orders (tenant INT NOT NULL, code VARCHAR(9) NOT NULL, UNIQUE (tenant, code),"
                                 + " FOREIGN KEY (tenant) REFERENCES tenants (id) " + onDelete + ")",
@@ -41,7 +41,7 @@ interface ChildRowsContract {
                         "INSERT INTO notes SELECT id, id FROM tenants");
     }
 
-    private ChangeJob childrenFirst(String table, String where, Sessions sessions) {
+    private ChangeJob childrenFirst(String table, String where, SessionSource sessions) {
         Task task = new Task.Delete(table, where, null);
         ChangeJob.Options options = new ChangeJob.Options(
                 "job " + task.hashCode(), System.nanoTime(), Duration.ofMillis(50), BusyDatabase.CHUNK_ROWS, true);
@@ -54,16 +54,16 @@ interface ChildRowsContract {
 
     private long familyRows() throws SQLException {
         return database()
-                .count("(SELECT 1 FROM tenants UNION ALL SELECT 1 FROM orders"
+                .countRows("(SELECT 1 FROM tenants UNION ALL SELECT 1 FROM orders"
                         + " UNION ALL SELECT 1 FROM items) family");
     }
 
     private void assertOnlyOpenTenantsAreLeft() throws SQLException {
         BusyDatabase db = database();
-        assertThat(db.count("tenants")).isEqualTo(10).isEqualTo(db.count("tenants WHERE NOT closed"));
-        assertThat(db.count("orders")).isEqualTo(30);
-        assertThat(db.count("items")).isEqualTo(30);
-        assertThat(db.count("notes WHERE tenant IS NULL")).isEqualTo(10);
+        assertThat(db.countRows("tenants")).isEqualTo(10).isEqualTo(db.countRows("tenants WHERE NOT closed"));
+        assertThat(db.countRows("orders")).isEqualTo(30);
+        assertThat(db.countRows("items")).isEqualTo(30);
+        assertThat(db.countRows("notes WHERE tenant IS NULL")).isEqualTo(10);
     }
 
     /** "1 rows deleted" was one transaction with all children of the row, and nothing had mentioned them. */
@@ -71,7 +71,7 @@ interface ChildRowsContract {
     default void children_whenCascadesReachOtherTables_areNamedBeforeTheFirstChunk() throws SQLException {
         createTenants("ON DELETE CASCADE");
 
-        database().run(new Task.Delete("tenants", "closed", null)).next();
+        database().run(new Task.Delete("tenants", "closed", null)).runNextStep();
 
         assertThat(database().notices)
                 .contains(
@@ -80,7 +80,7 @@ interface ChildRowsContract {
                 .anyMatch(line -> line.startsWith("notes: 10 rows will be updated"))
                 .anyMatch(line -> line.startsWith("Warning: deleting one row of tenants can change 1,400 other rows")
                         && line.contains("--children-first"));
-        assertThat(database().count("tenants")).isEqualTo(20);
+        assertThat(database().countRows("tenants")).isEqualTo(20);
     }
 
     /** The job is stopped and resumed after every few chunks. */
@@ -88,16 +88,16 @@ interface ChildRowsContract {
     @ValueSource(strings = {"", "ON DELETE CASCADE"})
     default void childrenFirst_whenAFamilyIsLarge_splitsOnlyThatFamily(String onDelete) throws SQLException {
         createTenants(onDelete);
-        Step.Done done = null;
+        Step.ChunkDone done = null;
 
         while (done == null || !done.isLast()) {
             try (ChangeJob job = childrenFirst("tenants", "closed")) {
                 for (int chunk = 0; chunk < 9 && (done == null || !done.isLast()); chunk++) {
                     long before = familyRows();
-                    done = firstChunk(job);
+                    done = runFirstChunk(job);
                     assertThat(before - familyRows()).isLessThanOrEqualTo(BusyDatabase.CHUNK_ROWS);
-                    assertThat(database().count("items WHERE tenant > 1"))
-                            .isEqualTo(3 * database().count("tenants WHERE id > 1"));
+                    assertThat(database().countRows("items WHERE tenant > 1"))
+                            .isEqualTo(3 * database().countRows("tenants WHERE id > 1"));
                 }
             }
         }
@@ -105,9 +105,9 @@ interface ChildRowsContract {
         assertOnlyOpenTenantsAreLeft();
         assertThat(done.tables())
                 .containsExactly(
-                        new TableCount("tenants", TableCount.Action.DELETED, 10),
-                        new TableCount("orders", TableCount.Action.DELETED, 427),
-                        new TableCount("items", TableCount.Action.DELETED, 1_026));
+                        new TableRowCount("tenants", TableRowCount.Action.DELETED, 10),
+                        new TableRowCount("orders", TableRowCount.Action.DELETED, 427),
+                        new TableRowCount("items", TableRowCount.Action.DELETED, 1_026));
     }
 
     @Test
@@ -115,15 +115,15 @@ interface ChildRowsContract {
         BusyDatabase db = database();
         createTenants("");
         try (ChangeJob job = childrenFirst("tenants", "closed")) {
-            firstChunk(job);
-            db.sql("UPDATE tenants SET closed = FALSE WHERE id IN (1, 10)");
-            long items = db.count("items WHERE tenant = 1");
+            runFirstChunk(job);
+            db.executeSql("UPDATE tenants SET closed = FALSE WHERE id IN (1, 10)");
+            long items = db.countRows("items WHERE tenant = 1");
 
-            finish(job);
+            runToEnd(job);
 
-            assertThat(db.count("items WHERE tenant = 1")).isEqualTo(items).isGreaterThan(800);
-            assertThat(db.count("items WHERE tenant = 10")).isEqualTo(3);
-            assertThat(db.count("tenants")).isEqualTo(12);
+            assertThat(db.countRows("items WHERE tenant = 1")).isEqualTo(items).isGreaterThan(800);
+            assertThat(db.countRows("items WHERE tenant = 10")).isEqualTo(3);
+            assertThat(db.countRows("tenants")).isEqualTo(12);
         }
     }
 
@@ -132,11 +132,11 @@ interface ChildRowsContract {
     default void childrenFirst_whenTheAccountMayNotUpdate_deletesAll() throws SQLException {
         createTenants("");
         for (String table : List.of("tenants", "orders", "items")) {
-            database().sql("GRANT SELECT, DELETE ON " + table + " TO busy_job");
+            database().executeSql("GRANT SELECT, DELETE ON " + table + " TO busy_job");
         }
 
-        try (ChangeJob job = childrenFirst("tenants", "closed", database().as(BusyDatabase.JOB))) {
-            finish(job);
+        try (ChangeJob job = childrenFirst("tenants", "closed", database().sessionsAs(BusyDatabase.JOB))) {
+            runToEnd(job);
         }
 
         assertOnlyOpenTenantsAreLeft();
@@ -146,7 +146,7 @@ interface ChildRowsContract {
     @Test
     default void childrenFirst_whenKeysAreNullableAndPathsMeet_deletesEachRowOnce() throws SQLException {
         BusyDatabase db = database();
-        db.sql(
+        db.executeSql(
                 "CREATE TABLE makers (id BIGINT PRIMARY KEY)",
                 "CREATE TABLE parts (serial INT UNIQUE, maker BIGINT, seller BIGINT,"
                         + " FOREIGN KEY (maker) REFERENCES makers (id), FOREIGN KEY (seller) REFERENCES makers (id))",
@@ -158,24 +158,24 @@ interface ChildRowsContract {
                 "INSERT INTO repairs SELECT serial FROM parts WHERE serial IS NOT NULL");
 
         try (ChangeJob job = childrenFirst("makers", "id < 3")) {
-            assertThat(finish(job).tables()).extracting(TableCount::rows).containsExactly(2L, 620L, 310L);
+            assertThat(runToEnd(job).tables()).extracting(TableRowCount::rows).containsExactly(2L, 620L, 310L);
         }
 
-        assertThat(db.count("parts")).isEqualTo(380);
-        assertThat(db.count("repairs")).isEqualTo(190);
+        assertThat(db.countRows("parts")).isEqualTo(380);
+        assertThat(db.countRows("repairs")).isEqualTo(190);
     }
 
     @Test
     default void childrenFirst_whenTheConditionDemandsThatChildrenAreMissing_deletesAll() throws SQLException {
         createTenants("");
-        database().sql("INSERT INTO orders SELECT id, 'recent' FROM tenants WHERE NOT closed");
+        database().executeSql("INSERT INTO orders SELECT id, 'recent' FROM tenants WHERE NOT closed");
 
         try (ChangeJob job = childrenFirst(
                 "tenants", "NOT EXISTS (SELECT 1 FROM orders o WHERE o.tenant = tenants.id AND o.code = 'recent')")) {
-            finish(job);
+            runToEnd(job);
         }
 
-        database().sql("DELETE FROM orders WHERE code = 'recent'");
+        database().executeSql("DELETE FROM orders WHERE code = 'recent'");
         assertOnlyOpenTenantsAreLeft();
     }
 
@@ -194,7 +194,7 @@ interface ChildRowsContract {
             try (ChangeJob job = childrenFirst("tenants", where)) {
                 assertThatIllegalArgumentException()
                         .as(where)
-                        .isThrownBy(() -> finish(job))
+                        .isThrownBy(() -> runToEnd(job))
                         .withMessageContaining("half deleted");
             }
         }
@@ -209,7 +209,7 @@ interface ChildRowsContract {
 
         try (ChangeJob job =
                 childrenFirst("tenants", "id < (SELECT a FROM (SELECT AVG(id) AS a FROM tenants) average)")) {
-            assertThat(finish(job).kept()).isZero();
+            assertThat(runToEnd(job).kept()).isZero();
         }
 
         assertOnlyOpenTenantsAreLeft();
@@ -218,14 +218,14 @@ interface ChildRowsContract {
     @Test
     default void childrenFirst_whenForeignKeysFormACycle_refuses() throws SQLException {
         database()
-                .sql(
+                .executeSql(
                         "CREATE TABLE teams (id INT PRIMARY KEY, captain INT)",
                         "CREATE TABLE players (id INT PRIMARY KEY, team INT, FOREIGN KEY (team) REFERENCES teams (id))",
                         "ALTER TABLE teams ADD FOREIGN KEY (captain) REFERENCES players (id)");
 
         try (ChangeJob job = childrenFirst("teams", "true")) {
             assertThatIllegalArgumentException()
-                    .isThrownBy(job::next)
+                    .isThrownBy(job::runNextStep)
                     .withMessageContaining("cycle (teams → players → teams)");
         }
     }
@@ -247,7 +247,7 @@ interface ChildRowsContract {
         long rows = familyRows();
 
         try (ChangeJob job = childrenFirst("tenants", "id = 1")) {
-            assertThatIllegalArgumentException().isThrownBy(() -> finish(job)).withMessageContaining("trigger guard");
+            assertThatIllegalArgumentException().isThrownBy(() -> runToEnd(job)).withMessageContaining("trigger guard");
         }
 
         assertThat(familyRows()).isEqualTo(rows);
@@ -259,7 +259,7 @@ interface ChildRowsContract {
         createDeleteTrigger("tenants", "DELETE FROM orders WHERE tenant = OLD.id");
 
         try (ChangeJob job = childrenFirst("tenants", "closed")) {
-            finish(job);
+            runToEnd(job);
         }
 
         assertOnlyOpenTenantsAreLeft();
@@ -269,12 +269,12 @@ interface ChildRowsContract {
         String trigger = "CREATE TRIGGER guard BEFORE DELETE ON " + table + " FOR EACH ROW ";
         if (database().isPostgres()) {
             database()
-                    .sql(
+                    .executeSql(
                             "CREATE FUNCTION guard() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN "
                                     + body.replace("{fail}", "RAISE 'on hold'") + "; RETURN OLD; END $$",
                             trigger + "EXECUTE FUNCTION guard()");
         } else {
-            database().sql(trigger + "BEGIN " + body.replace("{fail}", "SIGNAL SQLSTATE '45000'") + "; END");
+            database().executeSql(trigger + "BEGIN " + body.replace("{fail}", "SIGNAL SQLSTATE '45000'") + "; END");
         }
     }
 
@@ -282,13 +282,13 @@ interface ChildRowsContract {
     @Test
     default void children_whenATableCascadesToItself_areReportedAsNotAllCounted() throws SQLException {
         BusyDatabase db = database();
-        db.sql(
+        db.executeSql(
                 "CREATE TABLE posts (id INT PRIMARY KEY, parent INT,"
                         + " FOREIGN KEY (parent) REFERENCES posts (id) ON DELETE CASCADE)",
                 "INSERT INTO posts VALUES (1, NULL), (2, 1), (3, 1)",
                 "INSERT INTO posts SELECT n, 2 FROM numbers WHERE n > 3");
 
-        db.run(new Task.Delete("posts", "id = 1", null)).next();
+        db.run(new Task.Delete("posts", "id = 1", null)).runNextStep();
 
         assertThat(db.notices)
                 .anyMatch(line -> line.startsWith("posts: at least 2 rows will be deleted"))

@@ -1,7 +1,7 @@
 package dev.freno.client.change;
 
-import static dev.freno.client.change.BusyDatabase.finish;
-import static dev.freno.client.change.BusyDatabase.firstChunk;
+import static dev.freno.client.change.BusyDatabase.runFirstChunk;
+import static dev.freno.client.change.BusyDatabase.runToEnd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -20,32 +20,32 @@ interface KeylessTableContract {
     @Test
     default void keyless_whenAUniqueKeyIsNotNull_updatesEachRowOnceAlongThatKey() throws SQLException {
         BusyDatabase db = database();
-        db.sql(
+        db.executeSql(
                 "CREATE TABLE links (a INT, b INT NOT NULL, c VARCHAR(9) NOT NULL, hits INT,"
                         + " UNIQUE (a), UNIQUE (b, c))",
                 "INSERT INTO links SELECT NULLIF(n % 2, 0) * n, n % 7, CONCAT('c', n), 0 FROM numbers");
         Task task = new Task.Update("links", "hits = hits + 1", "true");
 
         try (ChangeJob stopped = db.run(task)) {
-            assertThat(firstChunk(stopped).isLast()).isFalse();
+            assertThat(runFirstChunk(stopped).isLast()).isFalse();
         }
-        db.sql("ALTER TABLE links ADD PRIMARY KEY (c)");
-        finish(db.run(task));
+        db.executeSql("ALTER TABLE links ADD PRIMARY KEY (c)");
+        runToEnd(db.run(task));
 
-        assertThat(db.count("links WHERE hits = 1")).isEqualTo(1_000);
+        assertThat(db.countRows("links WHERE hits = 1")).isEqualTo(1_000);
     }
 
     /** Creates 2,000 rows, of which the 1,500 with a clock below 751 are old. Each row exists twice. */
     private void createSamples(String index) throws SQLException {
         String rows = "INSERT INTO samples SELECT NULLIF(n % 5, 0), n, 'same', NULLIF(n % 3, 0) FROM numbers";
         database()
-                .sql(
+                .executeSql(
                         "CREATE TABLE samples (item INT, clock INT NOT NULL, kind VARCHAR(9) NOT NULL, level INT)",
                         "CREATE TABLE old_samples (item INT, clock INT, kind VARCHAR(9), level INT)",
                         rows,
                         rows);
         if (!index.isEmpty()) {
-            database().sql("CREATE INDEX along ON samples (" + index + ")");
+            database().executeSql("CREATE INDEX along ON samples (" + index + ")");
         }
     }
 
@@ -53,12 +53,12 @@ interface KeylessTableContract {
     private long largestTransaction(Task task) throws SQLException {
         BusyDatabase db = database();
         long largest = 0;
-        long left = db.count("samples");
+        long left = db.countRows("samples");
         while (true) {
             try (ChangeJob job = db.run(task)) {
                 for (int chunk = 0; chunk < 9; chunk++) {
-                    boolean isLast = firstChunk(job).isLast();
-                    long now = db.count("samples");
+                    boolean isLast = runFirstChunk(job).isLast();
+                    long now = db.countRows("samples");
                     largest = Math.max(largest, left - now);
                     left = now;
                     if (isLast) {
@@ -78,9 +78,9 @@ interface KeylessTableContract {
         long largest = largestTransaction(new Task.Delete("samples", "clock + 0 <= 750", "old_samples"));
 
         assertThat(largest).isBetween(1L, 100L);
-        assertThat(db.count("samples")).isEqualTo(500).isEqualTo(db.count("samples WHERE clock > 750"));
-        assertThat(db.count("old_samples")).isEqualTo(1_500);
-        assertThat(db.count("(SELECT 1 FROM old_samples GROUP BY clock HAVING COUNT(*) = 2) pairs"))
+        assertThat(db.countRows("samples")).isEqualTo(500).isEqualTo(db.countRows("samples WHERE clock > 750"));
+        assertThat(db.countRows("old_samples")).isEqualTo(1_500);
+        assertThat(db.countRows("(SELECT 1 FROM old_samples GROUP BY clock HAVING COUNT(*) = 2) pairs"))
                 .isEqualTo(750);
     }
 
@@ -93,13 +93,13 @@ interface KeylessTableContract {
         long largest = largestTransaction(new Task.Delete("samples", "clock <= 750", null));
 
         assertThat(largest).isBetween(1L, 100L);
-        assertThat(db.count("samples")).isEqualTo(500).isEqualTo(db.count("samples WHERE clock > 750"));
+        assertThat(db.countRows("samples")).isEqualTo(500).isEqualTo(db.countRows("samples WHERE clock > 750"));
     }
 
     @Test
     default void keyless_whenAllRowsAreEqual_movesThemInSmallTransactions() throws SQLException {
         BusyDatabase db = database();
-        db.sql(
+        db.executeSql(
                 "CREATE TABLE samples (kind VARCHAR(9))",
                 "CREATE TABLE old_samples (kind VARCHAR(9))",
                 "CREATE INDEX along ON samples (kind)",
@@ -108,9 +108,9 @@ interface KeylessTableContract {
         assertThat(largestTransaction(new Task.Delete("samples", "true", "old_samples")))
                 .isBetween(1L, 100L);
 
-        assertThat(db.count("samples")).isZero();
-        assertThat(db.count("old_samples WHERE ASCII(kind) = 65")).isEqualTo(500);
-        assertThat(db.count("old_samples WHERE ASCII(kind) = 97")).isEqualTo(500);
+        assertThat(db.countRows("samples")).isZero();
+        assertThat(db.countRows("old_samples WHERE ASCII(kind) = 65")).isEqualTo(500);
+        assertThat(db.countRows("old_samples WHERE ASCII(kind) = 97")).isEqualTo(500);
     }
 
     /** On PostgreSQL, the new version of an updated row lies behind the last page that the job knows of. */
@@ -119,17 +119,17 @@ interface KeylessTableContract {
         BusyDatabase db = database();
         createSamples("clock");
         ChangeJob job = db.run(new Task.Delete("samples", "level IS NOT NULL", null));
-        firstChunk(job);
-        firstChunk(job);
+        runFirstChunk(job);
+        runFirstChunk(job);
 
-        db.sql(
+        db.executeSql(
                 "UPDATE samples SET clock = -clock WHERE clock > 700",
                 "UPDATE samples SET level = NULL WHERE clock = 500");
-        Step.Done last = finish(job);
+        Step.ChunkDone last = runToEnd(job);
 
-        assertThat(db.count("samples WHERE level IS NOT NULL")).isZero();
-        assertThat(db.count("samples")).isEqualTo(2 * 333 + 2);
-        assertThat(last.changed()).isEqualTo(2_000 - db.count("samples"));
+        assertThat(db.countRows("samples WHERE level IS NOT NULL")).isZero();
+        assertThat(db.countRows("samples")).isEqualTo(2 * 333 + 2);
+        assertThat(last.changed()).isEqualTo(2_000 - db.countRows("samples"));
     }
 
     @Test
@@ -139,14 +139,14 @@ interface KeylessTableContract {
         Task task =
                 new Task.Statements("samples", List.of("INSERT INTO old_samples SELECT * FROM samples WHERE {chunk}"));
         try (ChangeJob stopped = db.run(task)) {
-            assertThat(firstChunk(stopped).isLast()).isFalse();
+            assertThat(runFirstChunk(stopped).isLast()).isFalse();
         }
 
-        db.sql("CREATE INDEX a_better_one ON samples (clock, kind, item)");
-        finish(db.run(task));
+        db.executeSql("CREATE INDEX a_better_one ON samples (clock, kind, item)");
+        runToEnd(db.run(task));
 
-        assertThat(db.count("old_samples")).isEqualTo(2_000);
-        assertThat(db.count("(SELECT 1 FROM old_samples GROUP BY clock HAVING COUNT(*) = 2) pairs"))
+        assertThat(db.countRows("old_samples")).isEqualTo(2_000);
+        assertThat(db.countRows("(SELECT 1 FROM old_samples GROUP BY clock HAVING COUNT(*) = 2) pairs"))
                 .isEqualTo(1_000);
         assertThat(db.notices).anyMatch(notice -> notice.contains("goes along the index on (item, level)"));
     }
@@ -158,17 +158,17 @@ interface KeylessTableContract {
         String copy = "INSERT INTO old_samples SELECT * FROM samples WHERE {chunk}";
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> finish(db.run(new Task.Update("samples", "level = level + 1", "true"))))
+                .isThrownBy(() -> runToEnd(db.run(new Task.Update("samples", "level = level + 1", "true"))))
                 .withMessageContaining("which rows it has updated");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> finish(db.run(new Task.Delete(
+                .isThrownBy(() -> runToEnd(db.run(new Task.Delete(
                         "samples", "clock < (SELECT a FROM (SELECT AVG(clock) AS a FROM samples) s)", null))))
                 .withMessageContaining("reads other rows of samples");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> finish(db.run(new Task.Statements("samples", List.of(copy)))))
+                .isThrownBy(() -> runToEnd(db.run(new Task.Statements("samples", List.of(copy)))))
                 .withMessageContaining("more than 1,000 rows have the same value");
-        assertThat(db.count("samples WHERE level IS NULL OR level < 3")).isEqualTo(2_000);
-        assertThat(db.count("old_samples")).isZero();
+        assertThat(db.countRows("samples WHERE level IS NULL OR level < 3")).isEqualTo(2_000);
+        assertThat(db.countRows("old_samples")).isZero();
     }
 
     /** A new row took the place of a row that had moved. The count was right, so the job ended without that row. */
@@ -176,16 +176,16 @@ interface KeylessTableContract {
     default void keyless_whenAnotherRowReplacesAListedRow_deletesBoth() throws SQLException {
         BusyDatabase db = database();
         createSamples("clock");
-        db.sql(db.isPostgres() ? "ANALYZE samples" : "ANALYZE TABLE samples");
+        db.executeSql(db.isPostgres() ? "ANALYZE samples" : "ANALYZE TABLE samples");
         ChangeJob job = db.run(new Task.Delete("samples", "clock <= 3", null));
-        job.next();
-        job.next();
+        job.runNextStep();
+        job.runNextStep();
 
-        db.sql(
+        db.executeSql(
                 "UPDATE samples SET clock = 0 WHERE clock = 1",
                 "INSERT INTO samples VALUES (1, 1, 'new', 1), (1, 1, 'new', 1)");
-        finish(job);
+        runToEnd(job);
 
-        assertThat(db.count("samples WHERE clock <= 3")).isZero();
+        assertThat(db.countRows("samples WHERE clock <= 3")).isZero();
     }
 }

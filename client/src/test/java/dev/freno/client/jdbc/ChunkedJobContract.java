@@ -40,16 +40,16 @@ abstract class ChunkedJobContract {
     abstract Connection connect() throws SQLException;
 
     /** Makes the table {@code t} with keys from 0, three apart, and {@code times}, which is 0. */
-    abstract void fill(int rows) throws SQLException;
+    abstract void fillTable(int rows) throws SQLException;
 
     /** Ends a connection to the schema, if there is one; one that updates {@code t} if that is asked for. */
-    abstract boolean kill(boolean working) throws SQLException;
+    abstract boolean killConnection(boolean working) throws SQLException;
 
     /** A statement that has a session wait next to nothing for a lock. */
-    abstract String impatient();
+    abstract String shortLockTimeoutStatement();
 
     /** How many transactions are open there. */
-    abstract long transactions() throws SQLException;
+    abstract long countOpenTransactions() throws SQLException;
 
     @BeforeAll
     void startFreno() {
@@ -58,7 +58,7 @@ abstract class ChunkedJobContract {
 
     @BeforeEach
     void clear() throws SQLException {
-        freno.says(FakeFreno.OK);
+        freno.respondWith(FakeFreno.OK);
         execute("DROP TABLE IF EXISTS chunked.t, chunked.old, chunked.freno_jobs");
     }
 
@@ -103,7 +103,7 @@ abstract class ChunkedJobContract {
 
     @Test
     void run_whenAborted_goesOnWhereItWas() throws Exception {
-        fill(5000);
+        fillTable(5000);
         for (int abort = 1; abort <= 3; abort++) {
             int chunks = 3 * abort;
             assertThatIllegalStateException()
@@ -128,19 +128,19 @@ abstract class ChunkedJobContract {
 
     @Test
     void run_whileConnectionsAreKilled_changesEachRowOnce() throws Exception {
-        fill(10_000);
+        fillTable(10_000);
         CompletableFuture<Progress> done;
         try (Connection other = connect();
                 Statement lock = other.createStatement()) {
             other.setAutoCommit(false);
             lock.execute("SELECT * FROM t WHERE id = 15000 FOR UPDATE");
-            done = running(job().withName("killed"));
-            Wait.until("a chunk that is killed at work", () -> kills(true));
+            done = runInBackground(job().withName("killed"));
+            Wait.until("a chunk that is killed at work", () -> tryToKillConnection(true));
             other.rollback();
         }
         for (int kills = 1; kills < 5 && !done.isDone(); ) {
             TimeUnit.MILLISECONDS.sleep(30);
-            kills += kills(false) ? 1 : 0;
+            kills += tryToKillConnection(false) ? 1 : 0;
         }
 
         assertThat(done.get().finished()).isTrue();
@@ -148,9 +148,9 @@ abstract class ChunkedJobContract {
     }
 
     /** Whether there was such a connection; it may end by itself before it is killed. */
-    private boolean kills(boolean working) {
+    private boolean tryToKillConnection(boolean working) {
         try {
-            return kill(working);
+            return killConnection(working);
         } catch (SQLException gone) {
             return false;
         }
@@ -158,9 +158,9 @@ abstract class ChunkedJobContract {
 
     @Test
     void run_twiceAtATime_changesEachRowOnce() throws Exception {
-        fill(5000);
-        CompletableFuture<Progress> one = running(job().withName("shared"));
-        CompletableFuture<Progress> other = running(job().withName("shared"));
+        fillTable(5000);
+        CompletableFuture<Progress> one = runInBackground(job().withName("shared"));
+        CompletableFuture<Progress> other = runInBackground(job().withName("shared"));
 
         assertThat(one.get().finished()).isTrue();
         assertThat(other.get().finished()).isTrue();
@@ -178,11 +178,11 @@ abstract class ChunkedJobContract {
         assertThat(done.chunks()).isGreaterThan(1);
     }
 
-    private static CompletableFuture<Progress> running(ChunkedJob job) {
-        return running(job, ONCE_MORE);
+    private static CompletableFuture<Progress> runInBackground(ChunkedJob job) {
+        return runInBackground(job, ONCE_MORE);
     }
 
-    static CompletableFuture<Progress> running(ChunkedJob job, String... statements) {
+    static CompletableFuture<Progress> runInBackground(ChunkedJob job, String... statements) {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
@@ -196,7 +196,7 @@ abstract class ChunkedJobContract {
 
     /** Makes the table {@code t} with three times as many rows, and no gap between their keys. */
     private void fillGaps(int rows) throws SQLException {
-        fill(rows);
+        fillTable(rows);
         execute("INSERT INTO chunked.t (id) SELECT id + 1 FROM chunked.t UNION ALL SELECT id + 2 FROM chunked.t");
     }
 
@@ -218,13 +218,13 @@ abstract class ChunkedJobContract {
     /** A job gave up after a minute in which another session kept a row. */
     @Test
     void run_whileARowIsLocked_waitsForItHoweverOftenThatFails() throws Exception {
-        fill(1000);
+        fillTable(1000);
         AtomicInteger tries = new AtomicInteger();
         ConnectionSource impatient = () -> {
             tries.incrementAndGet();
             Connection connection = connect();
             try (Statement statement = connection.createStatement()) {
-                statement.execute(impatient());
+                statement.execute(shortLockTimeoutStatement());
             }
             return connection;
         };
@@ -233,7 +233,7 @@ abstract class ChunkedJobContract {
                 Statement lock = other.createStatement()) {
             other.setAutoCommit(false);
             lock.execute("SELECT * FROM t WHERE id = 1500 FOR UPDATE");
-            done = running(ChunkedJob.on("t", impatient, throttler()).withName("locked"));
+            done = runInBackground(ChunkedJob.on("t", impatient, throttler()).withName("locked"));
             Wait.until("more failures than a job may have", () -> tries.get() > 12);
             other.rollback();
         }
@@ -244,7 +244,7 @@ abstract class ChunkedJobContract {
 
     @Test
     void tryOut_changesNothingAndCounts() throws Exception {
-        fill(3000);
+        fillTable(3000);
 
         Trial trial = job().tryOut("DELETE FROM t WHERE id >= 3000 AND {chunk}");
 
@@ -270,7 +270,7 @@ abstract class ChunkedJobContract {
 
     @Test
     void run_ofTwoStatements_movesRows() throws Exception {
-        fill(3000);
+        fillTable(3000);
         execute("CREATE TABLE chunked.old AS SELECT * FROM chunked.t WHERE id < 0");
 
         Progress done = job().run(
@@ -287,7 +287,7 @@ abstract class ChunkedJobContract {
     /** In a join with a table that has a column of the same name, the key was ambiguous, and could not be named. */
     @Test
     void run_ofAJoin_takesTheAliasOfTheTable() throws Exception {
-        fill(2_000);
+        fillTable(2_000);
         execute("CREATE TABLE chunked.old AS SELECT id FROM chunked.t WHERE id < 0");
         String copy = "INSERT INTO old SELECT a.id FROM t a JOIN t b ON b.id = a.id WHERE ";
         assertThatExceptionOfType(SQLException.class)
@@ -300,7 +300,7 @@ abstract class ChunkedJobContract {
     /** On MySQL and MariaDB, a row that became old enough between the two statements was deleted without a copy. */
     @Test
     void run_ofTwoStatements_givesThemTheSameTime() throws Exception {
-        fill(500);
+        fillTable(500);
         execute("ALTER TABLE chunked.t ADD one TIMESTAMP(6) NULL, ADD other TIMESTAMP(6) NULL");
 
         job().run(
@@ -316,27 +316,27 @@ abstract class ChunkedJobContract {
 
     @Test
     void run_whileTheStoreIsBehind_waitsWithoutATransaction() throws Exception {
-        fill(1000);
-        freno.says(FakeFreno.BEHIND);
+        fillTable(1000);
+        freno.respondWith(FakeFreno.BEHIND);
         ConnectionSource pool = () -> {
             Connection connection = connect();
             connection.setAutoCommit(false);
             return connection;
         };
         CompletableFuture<Progress> done =
-                running(ChunkedJob.on("t", pool, throttler()).withName("held"));
-        Wait.until("a question that waits", () -> freno.waiting() > 0);
+                runInBackground(ChunkedJob.on("t", pool, throttler()).withName("held"));
+        Wait.until("a question that waits", () -> freno.longPollCount() > 0);
 
-        assertThat(transactions()).isZero();
+        assertThat(countOpenTransactions()).isZero();
         assertThat(queryLong("SELECT MAX(times) FROM chunked.t")).isZero();
 
-        freno.says(FakeFreno.OK);
+        freno.respondWith(FakeFreno.OK);
         assertThat(done.get().finished()).isTrue();
     }
 
     @Test
     void run_whenTheStatementIsWrong_failsAtOnceAndChangesNothing() throws SQLException {
-        fill(10);
+        fillTable(10);
         AtomicInteger tries = new AtomicInteger();
         ConnectionSource counted = () -> {
             tries.incrementAndGet();
@@ -356,7 +356,7 @@ abstract class ChunkedJobContract {
     /** It changed the whole table in one transaction, as often as there are chunks. */
     @Test
     void run_ofAStatementThatLeavesItsChunk_changesNothing() throws SQLException {
-        fill(5000);
+        fillTable(5000);
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> job().run("UPDATE t SET times = times + 1 WHERE id >= 0 OR times = 0 AND {chunk}"))
@@ -386,7 +386,7 @@ abstract class ChunkedJobContract {
 
     @Test
     void run_underTheNameOfOtherWork_isRefused() throws Exception {
-        fill(10);
+        fillTable(10);
         job().withName("x").run(ONCE_MORE);
 
         assertThatIllegalStateException()
@@ -396,7 +396,7 @@ abstract class ChunkedJobContract {
 
     @Test
     void run_ofAnEmptyTable_isDone() throws Exception {
-        fill(1);
+        fillTable(1);
         execute("DELETE FROM chunked.t");
 
         assertThat(job().withName("x").run(ONCE_MORE).finished()).isTrue();
@@ -405,7 +405,7 @@ abstract class ChunkedJobContract {
     /** The job deleted the last copy of a row after somebody had deleted the copy that was to stay. */
     @Test
     void run_whenItCannotTellWhetherRowsStillMatch_keepsThemAndFails() throws Exception {
-        fill(600);
+        fillTable(600);
         ChunkedJob job = job().withListener(progress -> {
             try {
                 execute("DELETE FROM chunked.t WHERE id >= 900");

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.freno.client.Wait;
 import dev.freno.lab.FaultProxy;
 import dev.freno.lab.MySqlServer;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.SharedTestCluster;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -48,7 +48,7 @@ class ChunkedJobIT extends ChunkedJobContract {
             server = mysql::connect;
             end = mysql;
         } else {
-            server = SharedLab.cluster().primary()::connect;
+            server = SharedTestCluster.cluster().primary()::connect;
             end = () -> {};
         }
         execute("CREATE DATABASE IF NOT EXISTS chunked");
@@ -83,12 +83,12 @@ class ChunkedJobIT extends ChunkedJobContract {
     }
 
     @Override
-    void fill(int rows) throws SQLException {
+    void fillTable(int rows) throws SQLException {
         fill("id INT", "id", "seq * 3", rows);
     }
 
     @Override
-    boolean kill(boolean working) throws SQLException {
+    boolean killConnection(boolean working) throws SQLException {
         execute("KILL "
                 + queryLong("SELECT COALESCE(MAX(id), 0) FROM information_schema.processlist WHERE db = 'chunked' AND "
                         + (working ? "info LIKE 'UPDATE t %'" : "TRUE")));
@@ -96,7 +96,7 @@ class ChunkedJobIT extends ChunkedJobContract {
     }
 
     @Override
-    String impatient() {
+    String shortLockTimeoutStatement() {
         return "SET innodb_lock_wait_timeout = 0";
     }
 
@@ -106,7 +106,7 @@ class ChunkedJobIT extends ChunkedJobContract {
     }
 
     @Override
-    long transactions() throws SQLException {
+    long countOpenTransactions() throws SQLException {
         return queryLong("SELECT COUNT(*) FROM information_schema.innodb_trx t"
                 + " JOIN information_schema.processlist p ON p.id = t.trx_mysql_thread_id WHERE p.db = 'chunked'");
     }
@@ -114,7 +114,7 @@ class ChunkedJobIT extends ChunkedJobContract {
     /** It left its copies there. */
     @Test
     void tryOut_ofACopyToATableThatCannotRollBack_isRefused() throws Exception {
-        fill(10);
+        fillTable(10);
         execute("CREATE TABLE chunked.old (id INT) ENGINE=MyISAM");
 
         assertThatThrownBy(() -> job().tryOut("INSERT INTO old SELECT id FROM t WHERE {chunk}"))
@@ -129,7 +129,7 @@ class ChunkedJobIT extends ChunkedJobContract {
     /** The job went on with ever smaller chunks, and took the last bytes of the disk. */
     @Test
     void run_whenThereIsNoMoreRoom_stopsAtOnce() throws Exception {
-        fill(5000);
+        fillTable(5000);
         try (Connection connection = connect();
                 Statement statement = connection.createStatement()) {
             statement.execute("SET max_heap_table_size = 16384");
@@ -154,11 +154,11 @@ class ChunkedJobIT extends ChunkedJobContract {
     /** Chunks shrank to single rows, because no chunk was as quick as the way there. */
     @Test
     void run_farFromTheDatabase_hasLargeChunks() throws Exception {
-        fill(5000);
+        fillTable(5000);
         execute("CREATE USER far@'%' IDENTIFIED BY 'far'");
         execute("GRANT ALL ON chunked.* TO far@'%'");
-        try (FaultProxy link = FaultProxy.to((int) queryLong("SELECT @@port"))) {
-            link.back().delay(Duration.ofMillis(30));
+        try (FaultProxy link = FaultProxy.startForPort((int) queryLong("SELECT @@port"))) {
+            link.serverToClient().setLatency(Duration.ofMillis(30));
             String url = "jdbc:mariadb://127.0.0.1:" + link.port()
                     + "/chunked?user=far&password=far&allowPublicKeyRetrieval=true";
             Progress done = ChunkedJob.on("t", () -> DriverManager.getConnection(url), throttler())
@@ -210,7 +210,7 @@ class ChunkedJobIT extends ChunkedJobContract {
                 "per%cent_, chunked.`per%cent_`",
             })
     void run_onATableWhoseNameNeedsQuotes_changesEachRowOnce(String name, String quoted) throws Exception {
-        fill(500);
+        fillTable(500);
         assertWorksOn(name, quoted);
     }
 
@@ -238,7 +238,7 @@ class ChunkedJobIT extends ChunkedJobContract {
     /** A list of many keys did not fit into the table of positions. */
     @Test
     void run_ofALongStatement_savesItsPosition() throws Exception {
-        fill(100);
+        fillTable(100);
         String ids = "0" + ", 3".repeat(30_000);
         assertThat(job().withName("long")
                         .run("UPDATE t SET times = times + 1 WHERE id IN (" + ids + ") AND {chunk}")
@@ -249,14 +249,14 @@ class ChunkedJobIT extends ChunkedJobContract {
     /** Others may add rows to a chunk while its statement waits for a lock. These are no reason to stop. */
     @Test
     void run_whileManyRowsAreAddedToAChunk_changesEachRowOnce() throws Exception {
-        fill(10);
+        fillTable(10);
         execute("UPDATE chunked.t SET id = 100000 WHERE id = 27");
         CompletableFuture<Progress> done;
         try (Connection other = connect();
                 Statement insert = other.createStatement()) {
             other.setAutoCommit(false);
             insert.execute("INSERT INTO t (id) SELECT seq + 1000 FROM (" + NUMBERS + ") numbers WHERE seq < 5000");
-            done = running(job(), ONCE_MORE);
+            done = runInBackground(job(), ONCE_MORE);
             Wait.until("a chunk that waits for a lock", this::isLocked);
             other.commit();
         }
@@ -322,7 +322,7 @@ class ChunkedJobIT extends ChunkedJobContract {
      */
     @Test
     void run_whileRowsComeBetweenItsStatements_losesNone() throws Exception {
-        fill(300);
+        fillTable(300);
         execute("CREATE TABLE chunked.old LIKE chunked.t");
         execute("CREATE TRIGGER chunked.pause AFTER INSERT ON chunked.old FOR EACH ROW"
                 + " BEGIN IF NEW.id = 297 THEN DO GET_LOCK('between', 60), RELEASE_LOCK('between'); END IF; END");
@@ -335,7 +335,7 @@ class ChunkedJobIT extends ChunkedJobContract {
         CompletableFuture<Void> app;
         try (Connection holder = open()) {
             holder.createStatement().execute("SELECT GET_LOCK('between', 0)");
-            done = running(
+            done = runInBackground(
                     ChunkedJob.on("t", readCommitted, throttler()).withChunkTime(Duration.ofSeconds(5)),
                     "INSERT INTO old SELECT * FROM t WHERE {chunk}",
                     "DELETE FROM t WHERE {chunk}");
@@ -365,7 +365,7 @@ class ChunkedJobIT extends ChunkedJobContract {
     /** A trial changed the whole table, and rolled that back. */
     @Test
     void tryOut_ofPipesThatMeanOr_isRefused() throws SQLException {
-        fill(10);
+        fillTable(10);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> job().tryOut("DELETE FROM t WHERE times = 0 || id = 3 AND {chunk}"))
                 .withMessageContaining("outside of the chunk");
@@ -374,7 +374,7 @@ class ChunkedJobIT extends ChunkedJobContract {
     /** A pool gives the connection to others, whose time would stand still. */
     @Test
     void run_ofTwoStatements_leavesNoTimeOnTheConnection() throws Exception {
-        fill(10);
+        fillTable(10);
         try (Connection connection = connect();
                 Statement statement = connection.createStatement()) {
             Connection pooled = intercepted((proxy, method, arguments) ->

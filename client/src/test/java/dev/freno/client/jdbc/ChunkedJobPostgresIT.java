@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.freno.client.Wait;
-import dev.freno.lab.LabConfig;
 import dev.freno.lab.PostgresCluster;
+import dev.freno.lab.TestClusterConfig;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -25,7 +25,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
 
     @BeforeAll
     void start() throws SQLException {
-        lab = PostgresCluster.start(LabConfig.of(0));
+        lab = PostgresCluster.start(TestClusterConfig.ofReplicas(0));
         execute("CREATE SCHEMA chunked");
         execute("CREATE TYPE chunked.size AS ENUM ('small', 'medium', 'big')");
     }
@@ -58,12 +58,12 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
     }
 
     @Override
-    void fill(int rows) throws SQLException {
+    void fillTable(int rows) throws SQLException {
         fill("id INT", "id", "n * 3", rows);
     }
 
     @Override
-    boolean kill(boolean working) throws SQLException {
+    boolean killConnection(boolean working) throws SQLException {
         String what = working ? "UPDATE t %' AND state = 'active'" : "% t %'";
         return queryLong("SELECT COUNT(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE pid <> pg_backend_pid()"
                         + " AND query LIKE '" + what)
@@ -71,7 +71,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
     }
 
     @Override
-    String impatient() {
+    String shortLockTimeoutStatement() {
         return "SET lock_timeout = 1";
     }
 
@@ -81,7 +81,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
     }
 
     @Override
-    long transactions() throws SQLException {
+    long countOpenTransactions() throws SQLException {
         return queryLong(
                 "SELECT COUNT(*) FROM pg_stat_activity WHERE pid <> pg_backend_pid() AND xact_start IS NOT NULL"
                         + " AND backend_type = 'client backend'");
@@ -90,7 +90,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
     /** Rows were changed twice: their keys were noted again after the search for them had failed halfway. */
     @Test
     void run_whenTheSearchFailsHalfway_changesEachRowOnce() throws Exception {
-        fill(20_000);
+        fillTable(20_000);
         execute("CREATE SEQUENCE chunked.calls");
         execute("CREATE FUNCTION chunked.is_meant(id INT) RETURNS BOOLEAN LANGUAGE plpgsql AS $$ BEGIN"
                 + " IF nextval('chunked.calls') = 15000 THEN RAISE EXCEPTION 'busy' USING ERRCODE = '40001'; END IF;"
@@ -104,7 +104,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
      */
     @Test
     void run_ofTwoStatementsInOneText_givesThemTheSameRows() throws Exception {
-        fill(10);
+        fillTable(10);
         execute("CREATE TABLE chunked.old (level TEXT)");
 
         job().run("INSERT INTO old SELECT current_setting('transaction_isolation') FROM t WHERE {chunk};"
@@ -155,7 +155,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
                 "chunked.\"quo\"\"te\", chunked.\"quo\"\"te\"",
             })
     void run_onATableWhoseNameNeedsQuotes_changesEachRowOnce(String name, String quoted) throws Exception {
-        fill(500);
+        fillTable(500);
         assertWorksOn(name, quoted);
     }
 
@@ -180,7 +180,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
 
     @Test
     void run_ofOneStatement_movesRows() throws Exception {
-        fill(3000);
+        fillTable(3000);
         execute("CREATE TABLE chunked.old (LIKE chunked.t)");
 
         job().run(
@@ -194,7 +194,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
     /** The job created its table, and the subscribers stopped because they did not have it. */
     @Test
     void run_withANameAndAPublicationOfAllTables_doesNotCreateItsTable() throws Exception {
-        fill(10);
+        fillTable(10);
         execute("CREATE PUBLICATION everything FOR ALL TABLES");
         try {
             assertThatExceptionOfType(SQLException.class)
@@ -227,7 +227,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
     /** What an app writes while a chunk is between its two statements must not be deleted without a copy. */
     @Test
     void run_whileRowsComeBetweenItsStatements_losesNone() throws Exception {
-        fill(300);
+        fillTable(300);
         execute("CREATE TABLE chunked.old (LIKE chunked.t)");
         execute("CREATE FUNCTION chunked.pause() RETURNS trigger LANGUAGE plpgsql AS"
                 + " 'BEGIN PERFORM pg_advisory_xact_lock(7); RETURN NULL; END'");
@@ -235,7 +235,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
         CompletableFuture<Progress> done;
         try (Connection holder = open()) {
             holder.createStatement().execute("SELECT pg_advisory_lock(7)");
-            done = running(
+            done = runInBackground(
                     job().withChunkTime(Duration.ofSeconds(5)),
                     "INSERT INTO old SELECT * FROM t WHERE {chunk}",
                     "DELETE FROM t WHERE {chunk}");
@@ -293,7 +293,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
     /** An inherited table can have the same key again. The job gave up, and said that others had added rows. */
     @Test
     void run_whenManyRowsHaveTheSameKey_changesEachRowOnce() throws Exception {
-        fill(10);
+        fillTable(10);
         execute("CREATE TABLE chunked.old () INHERITS (chunked.t)");
         execute("INSERT INTO chunked.old (id) SELECT n % 5 FROM generate_series(1, 3000) n");
 
@@ -316,7 +316,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
     @ParameterizedTest
     @ValueSource(strings = {"?", "??"})
     void run_withAnOperatorThatIsAQuestionMark_works(String operator) throws Exception {
-        fill(10);
+        fillTable(10);
         assertThat(job().run("DELETE FROM t WHERE '{\"a\": 1}'::jsonb " + operator + " 'a' AND {chunk}")
                         .changed())
                 .isEqualTo(10);
@@ -325,7 +325,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
     /** Only its state tells a commit that the server has refused from one that it may have done. */
     @Test
     void run_whenTheCommitIsRefused_saysWhy() throws Exception {
-        fill(10);
+        fillTable(10);
         execute("CREATE TABLE chunked.old (id INT REFERENCES chunked.t DEFERRABLE INITIALLY DEFERRED)");
         execute("INSERT INTO chunked.old VALUES (3)");
 

@@ -20,16 +20,16 @@ class ThrottleMetricsTest {
             Freno freno = Freno.at(server.address())
                     .withTimeout(Duration.ofMinutes(1))
                     .withListener(new ThrottleMetrics(registry));
-            server.says(FakeFreno.BEHIND);
+            server.respondWith(FakeFreno.BEHIND);
             CompletableFuture<Void> permission =
                     freno.throttler("archiver", "mysql/main1").permission(Duration.ZERO);
-            Wait.until("a question that waits", () -> server.waiting() > 0);
-            server.says(FakeFreno.OK);
+            Wait.until("a question that waits", () -> server.longPollCount() > 0);
+            server.respondWith(FakeFreno.OK);
             assertThat(permission).succeedsWithin(Duration.ofMinutes(1));
 
-            server.says("nonsense");
+            server.respondWith("nonsense");
             freno.check("report", "mysql/main1");
-            server.says(FakeFreno.OK);
+            server.respondWith(FakeFreno.OK);
             Wait.until("an answer", () -> freno.isWritable("report", "mysql/main1"));
         }
 

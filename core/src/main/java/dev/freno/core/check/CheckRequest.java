@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * allowed.
  *
  * @param app the name of the app; a check with an empty name is always refused
- * @param foldedApp the app's name as normalized by {@link AppName#folded} for rule lookups, computed once per request
- * @param askedName the store name that the client sent. It differs from {@code storeName} if the fallback store
+ * @param foldedApp the app's name as normalized by {@link AppName#normalize} for rule lookups, computed once per request
+ * @param requestedStoreName the store name that the client sent. It differs from {@code storeName} if the fallback store
  *     answers; rules for either name apply
  * @param isRead whether this is a read check
  * @param threshold replaces the threshold of the store's first metric; finite and 0 or more. Null for a write check,
@@ -26,7 +26,7 @@ public record CheckRequest(
         String foldedApp,
         String storeType,
         String storeName,
-        String askedName,
+        String requestedStoreName,
         boolean isRead,
         @Nullable Double threshold,
         boolean allowsUnknownStore,
@@ -59,7 +59,7 @@ public record CheckRequest(
             Origin origin) {
         this(
                 app,
-                AppName.folded(app),
+                AppName.normalize(app),
                 storeType,
                 storeName,
                 storeName,
@@ -70,7 +70,7 @@ public record CheckRequest(
                 origin);
     }
 
-    public static CheckRequest write(String app, String storeType, String storeName) {
+    public static CheckRequest writeCheck(String app, String storeType, String storeName) {
         return new CheckRequest(app, storeType, storeName, null, false, false, Origin.CLIENT);
     }
 
@@ -96,13 +96,13 @@ public record CheckRequest(
      * Returns a copy of this check for the fallback store, which answers checks of store names that are not configured.
      * Rules for the store name that the client sent still apply.
      */
-    public CheckRequest answeredBy(String fallback) {
+    public CheckRequest forFallbackStore(String fallback) {
         return new CheckRequest(
                 app,
                 foldedApp,
                 storeType,
                 fallback,
-                askedName,
+                requestedStoreName,
                 isRead,
                 threshold,
                 allowsUnknownStore,
@@ -114,12 +114,12 @@ public record CheckRequest(
      * Returns the active throttle for this check: the app's own, or else that of a parent such as {@code batch} for
      * {@code batch:archive}, or else that of {@code all}. Returns null if there is none.
      */
-    public @Nullable Throttle throttle(Rules rules, long nowMillis) {
-        return rules.match(foldedApp, storeName, askedName, nowMillis);
+    public @Nullable Throttle findThrottle(Rules rules, long nowMillis) {
+        return rules.findThrottle(foldedApp, storeName, requestedStoreName, nowMillis);
     }
 
     /** Returns the active exemption for this check's app and store, or null if there is none. */
-    public @Nullable Exemption exemption(Rules rules, long nowMillis) {
-        return rules.exemption(foldedApp, storeName, askedName, nowMillis);
+    public @Nullable Exemption findExemption(Rules rules, long nowMillis) {
+        return rules.findExemption(foldedApp, storeName, requestedStoreName, nowMillis);
     }
 }

@@ -1,16 +1,16 @@
 package dev.freno.core.check;
 
 import dev.freno.core.check.CheckRequest.Origin;
-import dev.freno.core.reading.Aggregate;
 import dev.freno.core.reading.FailureKind;
+import dev.freno.core.reading.LagTrend;
+import dev.freno.core.reading.MetricAggregate;
 import dev.freno.core.reading.Reading.Failure;
-import dev.freno.core.reading.Trend;
 import dev.freno.core.rules.AppName;
 import dev.freno.core.rules.Exemption;
 import dev.freno.core.rules.Throttle;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.core.store.Measure;
 import dev.freno.core.store.MetricSpec;
+import dev.freno.core.store.QuantityKind;
 import dev.freno.core.store.StoreKey;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Decision {
     /** Up to this load (a metric's value divided by its threshold), jobs write at full speed. */
-    private static final double FULL_SPEED = 0.5;
+    private static final double FULL_SPEED_LOAD = 0.5;
 
     /** How long low-priority checks are refused after a store has refused a check of normal priority. */
     public static final long LOW_PRIORITY_MARK_NANOS = 1_000_000_000L;
@@ -36,23 +36,23 @@ public final class Decision {
     /**
      * Decides one check from the given snapshot of rules and metrics.
      *
-     * @param chance drawn from at most once, and only if a throttle rule has a ratio between 0 and 1
+     * @param random drawn from at most once, and only if a throttle rule has a ratio between 0 and 1
      */
-    public static Verdict decide(CheckRequest request, Evidence evidence, RandomGenerator chance) {
-        if (!evidence.leading()) {
+    public static Verdict decide(CheckRequest request, DecisionInputs inputs, RandomGenerator random) {
+        if (!inputs.leading()) {
             return new Verdict.NoLeader();
         }
-        if (!evidence.storeTypeKnown()) {
+        if (!inputs.storeTypeKnown()) {
             return new Verdict.UnknownStore(0, request.allowsUnknownStore(), false);
         }
         if (request.app().isEmpty()) {
             return new Verdict.NoApp();
         }
-        StoreState store = evidence.store();
+        StoreState store = inputs.store();
         if (store == null || store.spec().policy().required().isEmpty()) {
-            return decideAlone(request, evidence, chance);
+            return decideSingleStore(request, inputs, random);
         }
-        return decideWithRequiredStores(request, evidence, drawOnce(chance), new HashMap<>());
+        return decideWithRequiredStores(request, inputs, repeatFirstRandomNumber(random), new HashMap<>());
     }
 
     /**
@@ -60,14 +60,14 @@ public final class Decision {
      * checked store and again for each store that it requires. With a new random number each time, far more than half
      * of the checks would be refused.
      */
-    private static RandomGenerator drawOnce(RandomGenerator chance) {
+    private static RandomGenerator repeatFirstRandomNumber(RandomGenerator random) {
         return new RandomGenerator() {
             private double drawn = Double.NaN;
 
             @Override
             public double nextDouble() {
                 if (Double.isNaN(drawn)) {
-                    drawn = chance.nextDouble();
+                    drawn = random.nextDouble();
                 }
                 return drawn;
             }
@@ -80,15 +80,16 @@ public final class Decision {
     }
 
     /** Decides a check by the app's rules and the store's own metrics, ignoring the stores that it requires. */
-    private static Verdict decideAlone(CheckRequest request, Evidence evidence, RandomGenerator chance) {
-        Verdict refusal = request.origin() == Origin.INTERNAL ? null : refuseApp(request, evidence, chance);
+    private static Verdict decideSingleStore(CheckRequest request, DecisionInputs inputs, RandomGenerator random) {
+        Verdict refusal =
+                request.origin() == Origin.INTERNAL ? null : refuseByThrottleOrPriority(request, inputs, random);
         if (refusal != null) {
             return refusal;
         }
-        StoreState store = evidence.store();
+        StoreState store = inputs.store();
         return store == null
-                ? new Verdict.UnknownStore(ownThreshold(request), request.allowsUnknownStore())
-                : decideByMetrics(request, store, evidence);
+                ? new Verdict.UnknownStore(requestedThreshold(request), request.allowsUnknownStore())
+                : decideByMetrics(request, store, inputs);
     }
 
     /**
@@ -98,49 +99,52 @@ public final class Decision {
      *     once
      */
     private static Verdict decideWithRequiredStores(
-            CheckRequest request, Evidence evidence, RandomGenerator chance, Map<StoreKey, Verdict> decided) {
-        Verdict own = decideAlone(request, evidence, chance);
-        StoreState store = evidence.store();
-        Verdict.Measured measured = own instanceof Verdict.Exempt exempt
+            CheckRequest request, DecisionInputs inputs, RandomGenerator random, Map<StoreKey, Verdict> decided) {
+        Verdict ownVerdict = decideSingleStore(request, inputs, random);
+        StoreState store = inputs.store();
+        Verdict.ByMetrics measured = ownVerdict instanceof Verdict.Exempt exempt
                 ? exempt.refusal()
-                : own instanceof Verdict.Measured found ? found : null;
+                : ownVerdict instanceof Verdict.ByMetrics found ? found : null;
         if (measured == null
                 || store == null
                 || store.spec().policy().required().isEmpty()) {
-            return own;
+            return ownVerdict;
         }
-        List<Verdict.Dependency> required = new ArrayList<>();
-        Verdict.Dependency blocker = null;
+        List<Verdict.RequiredStoreVerdict> required = new ArrayList<>();
+        Verdict.RequiredStoreVerdict blocker = null;
         for (StoreKey key : store.spec().policy().required()) {
             Verdict verdict = decided.get(key);
             if (verdict == null) {
                 // Record a provisional refusal to prevent endless recursion: during a reload, an old and a new store
                 // can briefly require each other.
-                decided.put(key, unavailableVerdict());
-                Evidence.RequiredStore other = evidence.others().get(key);
+                decided.put(key, storeNotRunningVerdict());
+                DecisionInputs.RequiredStore other = inputs.requiredStores().get(key);
                 verdict = other == null
-                        ? unavailableVerdict()
+                        ? storeNotRunningVerdict()
                         : decideWithRequiredStores(
-                                request.forStore(key.name()), evidence.forStore(other), chance, decided);
+                                request.forStore(key.name()), inputs.forStore(other), random, decided);
                 decided.put(key, verdict);
             }
-            Verdict.Dependency dependency = new Verdict.Dependency(key, verdict);
+            Verdict.RequiredStoreVerdict dependency = new Verdict.RequiredStoreVerdict(key, verdict);
             required.add(dependency);
-            if (blocker == null && own.allows() && !verdict.allows()) {
+            if (blocker == null && ownVerdict.allows() && !verdict.allows()) {
                 blocker = dependency;
             }
         }
-        Verdict.Measured all = measured.withRequired(new Verdict.Required(List.copyOf(required), blocker));
-        return own instanceof Verdict.Exempt exempt && blocker == null ? new Verdict.Exempt(exempt.rule(), all) : all;
+        Verdict.ByMetrics all = measured.withRequiredStores(new Verdict.RequiredStores(List.copyOf(required), blocker));
+        return ownVerdict instanceof Verdict.Exempt exempt && blocker == null
+                ? new Verdict.Exempt(exempt.rule(), all)
+                : all;
     }
 
     /**
      * Returns the "not collected yet" refusal for a store that the checked store requires, but that is not running yet,
      * as happens briefly after a reload.
      */
-    private static Verdict unavailableVerdict() {
-        Finding none = new Finding(MetricSpec.DEFAULT_NAME, Reason.NOT_COLLECTED_YET, 0, 0, null, Finding.NO_AGE, null);
-        return new Verdict.Measured(none.reason(), none, List.of(none));
+    private static Verdict storeNotRunningVerdict() {
+        MetricFinding none = new MetricFinding(
+                MetricSpec.DEFAULT_NAME, CheckReason.NOT_COLLECTED_YET, 0, 0, null, MetricFinding.NO_AGE, null);
+        return new Verdict.ByMetrics(none.reason(), none, List.of(none));
     }
 
     /**
@@ -148,8 +152,11 @@ public final class Decision {
      * That happens when an app's write check of normal priority finds a threshold exceeded, or about to be exceeded,
      * even if the app is exempt.
      */
-    public static boolean marksLowPriority(CheckRequest request, Verdict verdict) {
-        return verdict.isBehind() && request.origin() == Origin.CLIENT && !request.isRead() && !request.lowPriority();
+    public static boolean blocksLowPriorityChecks(CheckRequest request, Verdict verdict) {
+        return verdict.exceedsThreshold()
+                && request.origin() == Origin.CLIENT
+                && !request.isRead()
+                && !request.lowPriority();
     }
 
     /**
@@ -159,8 +166,8 @@ public final class Decision {
      */
     public static boolean isWorthWaiting(Verdict verdict) {
         return switch (verdict) {
-            case Verdict.Measured measured -> {
-                Verdict.Dependency blocker = measured.blocker();
+            case Verdict.ByMetrics measured -> {
+                Verdict.RequiredStoreVerdict blocker = measured.blocker();
                 yield blocker == null ? !measured.allows() : isWorthWaiting(blocker.verdict());
             }
             case Verdict.Exempt exempt -> false;
@@ -172,13 +179,14 @@ public final class Decision {
         };
     }
 
-    private static @Nullable Verdict refuseApp(CheckRequest request, Evidence evidence, RandomGenerator chance) {
-        if (request.lowPriority() && evidence.lowPriorityMarked() && exemption(request, evidence) == null) {
-            return new Verdict.LowPriorityDenied(ownThreshold(request));
+    private static @Nullable Verdict refuseByThrottleOrPriority(
+            CheckRequest request, DecisionInputs inputs, RandomGenerator random) {
+        if (request.lowPriority() && inputs.lowPriorityMarked() && findExemption(request, inputs) == null) {
+            return new Verdict.LowPriorityDenied(requestedThreshold(request));
         }
-        Throttle rule = request.throttle(evidence.rules(), evidence.now().epochMillis());
-        return rule != null && refuses(rule.ratio(), chance)
-                ? new Verdict.AppDenied(rule, ownThreshold(request))
+        Throttle rule = request.findThrottle(inputs.rules(), inputs.now().epochMillis());
+        return rule != null && isRefusedByRatio(rule.ratio(), random)
+                ? new Verdict.AppDenied(rule, requestedThreshold(request))
                 : null;
     }
 
@@ -186,40 +194,48 @@ public final class Decision {
      * Returns the active exemption for an app's write check, or null. Read checks are never exempt, because an
      * exemption does not make stale data fresh.
      */
-    private static @Nullable Exemption exemption(CheckRequest request, Evidence evidence) {
+    private static @Nullable Exemption findExemption(CheckRequest request, DecisionInputs inputs) {
         return request.origin() == Origin.INTERNAL || request.isRead() || AppName.isInternal(request.foldedApp())
                 ? null
-                : request.exemption(evidence.rules(), evidence.now().epochMillis());
+                : request.findExemption(inputs.rules(), inputs.now().epochMillis());
     }
 
-    private static boolean refuses(double ratio, RandomGenerator chance) {
-        return ratio >= 1 || (ratio > 0 && chance.nextDouble() < ratio);
+    private static boolean isRefusedByRatio(double ratio, RandomGenerator random) {
+        return ratio >= 1 || (ratio > 0 && random.nextDouble() < ratio);
     }
 
-    private static double ownThreshold(CheckRequest request) {
+    private static double requestedThreshold(CheckRequest request) {
         Double threshold = request.threshold();
         return threshold == null ? 0 : threshold;
     }
 
-    private static Verdict decideByMetrics(CheckRequest request, StoreState store, Evidence evidence) {
-        List<Finding> findings = evaluate(request, store, evidence.now().nanos());
+    private static Verdict decideByMetrics(CheckRequest request, StoreState store, DecisionInputs inputs) {
+        List<MetricFinding> findings =
+                evaluateAgainstThreshold(request, store, inputs.now().nanos());
         List<MetricSpec> metrics = store.spec().metrics();
-        Finding found = decisive(findings, metrics, request.threshold() != null);
-        Finding decisive = found == null ? findings.getFirst().asWatchOnly() : found;
+        MetricFinding found = findDecisiveFinding(findings, metrics, request.threshold() != null);
+        MetricFinding decisive = found == null ? findings.getFirst().asWatchOnly() : found;
         InstanceKey readOnly = request.isRead() || found == null ? null : store.readOnlyPrimary();
-        if (readOnly != null && rank(Reason.READ_ONLY) < rank(decisive.reason())) {
-            decisive = new Finding(
-                    decisive.metric(), Reason.READ_ONLY, 0, decisive.threshold(), readOnly, Finding.NO_AGE, null);
+        if (readOnly != null && reasonPrecedence(CheckReason.READ_ONLY) < reasonPrecedence(decisive.reason())) {
+            decisive = new MetricFinding(
+                    decisive.metric(),
+                    CheckReason.READ_ONLY,
+                    0,
+                    decisive.threshold(),
+                    readOnly,
+                    MetricFinding.NO_AGE,
+                    null);
         }
-        boolean refusedElsewhere =
-                decisive.reason() == Reason.OK && !evidence.shareDomainHealthy() && request.origin() != Origin.INTERNAL;
-        Reason reason = refusedElsewhere ? Reason.SHARE_DOMAIN : decisive.reason();
-        Finding lag = findings.size() == 1 ? decisive : findLag(findings, metrics, decisive);
-        Verdict.Measured measured = new Verdict.Measured(reason, decisive, lag, findings, null);
+        boolean refusedElsewhere = decisive.reason() == CheckReason.OK
+                && !inputs.shareDomainHealthy()
+                && request.origin() != Origin.INTERNAL;
+        CheckReason reason = refusedElsewhere ? CheckReason.SHARE_DOMAIN : decisive.reason();
+        MetricFinding lag = findings.size() == 1 ? decisive : findLag(findings, metrics, decisive);
+        Verdict.ByMetrics measured = new Verdict.ByMetrics(reason, decisive, lag, findings, null);
         // An exempt app may also write during a store's recovery period, because the store then lags less than it does
         // above its threshold, where the app may write too.
-        Exemption rule = refusedElsewhere || measured.isBehind() || measured.reason() == Reason.RECOVERING
-                ? exemption(request, evidence)
+        Exemption rule = refusedElsewhere || measured.exceedsThreshold() || measured.reason() == CheckReason.RECOVERING
+                ? findExemption(request, inputs)
                 : null;
         return rule == null ? measured : new Verdict.Exempt(rule, measured);
     }
@@ -231,12 +247,14 @@ public final class Decision {
      *
      * @param fallback returned if the lag has no value, which is possible if the lag is a watch-only metric
      */
-    private static Finding findLag(List<Finding> findings, List<MetricSpec> metrics, Finding fallback) {
-        Finding lag = findings.getFirst();
+    private static MetricFinding findLag(
+            List<MetricFinding> findings, List<MetricSpec> metrics, MetricFinding fallback) {
+        MetricFinding lag = findings.getFirst();
         for (int i = findings.size() - 1; i >= 0; i--) {
             MetricSpec metric = metrics.get(i);
-            boolean isSeconds = metric.isAge() || metric.measure() == Measure.SECONDS;
-            if ((isSeconds && metric.ask().isOfHosts()) || metric.name().equals("lag")) {
+            boolean isSeconds = metric.isAgeOfLastWrite() || metric.measure() == QuantityKind.SECONDS;
+            if ((isSeconds && metric.probeTarget().isReadFromEachHost())
+                    || metric.name().equals("lag")) {
                 lag = findings.get(i);
             }
         }
@@ -250,36 +268,36 @@ public final class Decision {
 
     /** Returns whether a metric is the lag of PostgreSQL standbys as reported by their primary. */
     private static boolean isStandbyLag(MetricSpec metric) {
-        return metric.isAge() && metric.ask() == MetricSpec.Ask.FOLLOWERS;
+        return metric.isAgeOfLastWrite() && metric.probeTarget() == MetricSpec.ProbeTarget.FOLLOWERS;
     }
 
-    private static List<Finding> evaluate(CheckRequest request, StoreState store, long nowNanos) {
+    private static List<MetricFinding> evaluateAgainstThreshold(CheckRequest request, StoreState store, long nowNanos) {
         List<MetricSpec> metrics = store.spec().metrics();
-        Double own = request.threshold();
+        Double requestedThreshold = request.threshold();
         MetricSpec first = metrics.getFirst();
-        Aggregate aggregate = store.aggregates().getFirst();
-        Finding found = evaluate(
+        MetricAggregate aggregate = store.aggregates().getFirst();
+        MetricFinding found = evaluateAgainstThreshold(
                 first,
-                own == null ? first.threshold() : own,
+                requestedThreshold == null ? first.threshold() : requestedThreshold,
                 first.foresight() && !request.isRead(),
                 aggregate,
                 nowNanos);
         // After a store has refused writes, it keeps refusing them for its recovery period. Read checks pass during
         // that period, because reads add no lag.
-        if (store.recovering() && !request.isRead() && found.reason() == Reason.OK) {
-            found = found.withReason(Reason.RECOVERING);
+        if (store.recovering() && !request.isRead() && found.reason() == CheckReason.OK) {
+            found = found.withReason(CheckReason.RECOVERING);
         }
         if (metrics.size() == 1) {
             return List.of(found);
         }
-        List<Finding> findings = new ArrayList<>(metrics.size());
+        List<MetricFinding> findings = new ArrayList<>(metrics.size());
         findings.add(found);
         for (int i = 1; i < metrics.size(); i++) {
             MetricSpec metric = metrics.get(i);
             // The threshold sent with a read check also applies to the standby lag that a PostgreSQL primary reports.
-            findings.add(evaluate(
+            findings.add(evaluateAgainstThreshold(
                     metric,
-                    own != null && isStandbyLag(metric) ? own : metric.threshold(),
+                    requestedThreshold != null && isStandbyLag(metric) ? requestedThreshold : metric.threshold(),
                     metric.foresight(),
                     store.aggregates().get(i),
                     nowNanos));
@@ -287,104 +305,115 @@ public final class Decision {
         return List.copyOf(findings);
     }
 
-    private static Finding evaluate(
-            MetricSpec metric, double threshold, boolean foresight, Aggregate aggregate, long nowNanos) {
+    private static MetricFinding evaluateAgainstThreshold(
+            MetricSpec metric, double threshold, boolean foresight, MetricAggregate aggregate, long nowNanos) {
         return switch (aggregate) {
-            case Aggregate.Collected collected ->
+            case MetricAggregate.HighestValue collected ->
                 compareWithThreshold(metric, threshold, foresight, collected, nowNanos);
-            case Aggregate.Failed failed -> {
+            case MetricAggregate.Failed failed -> {
                 Failure failure = failed.failure();
-                Reason reason = failure.kind() == FailureKind.STALE ? Reason.STALE : Reason.PROBE_FAILED;
-                yield new Finding(
+                CheckReason reason = failure.kind() == FailureKind.STALE ? CheckReason.STALE : CheckReason.PROBE_FAILED;
+                yield new MetricFinding(
                         metric.name(),
                         reason,
                         0,
                         threshold,
                         failed.host(),
-                        age(failure.atNanos(), nowNanos),
+                        ageNanos(failure.atNanos(), nowNanos),
                         failure.kind());
             }
-            case Aggregate.NotCollected none -> findingWithoutValue(Reason.NOT_COLLECTED_YET, metric, threshold);
-            case Aggregate.NoHosts none -> findingWithoutValue(Reason.NO_HOSTS, metric, threshold);
+            case MetricAggregate.NotCollected none ->
+                findingWithoutValue(CheckReason.NOT_COLLECTED_YET, metric, threshold);
+            case MetricAggregate.NoHosts none -> findingWithoutValue(CheckReason.NO_HOSTS, metric, threshold);
         };
     }
 
-    private static Finding findingWithoutValue(Reason reason, MetricSpec metric, double threshold) {
-        return new Finding(metric.name(), reason, 0, threshold, null, Finding.NO_AGE, null);
+    private static MetricFinding findingWithoutValue(CheckReason reason, MetricSpec metric, double threshold) {
+        return new MetricFinding(metric.name(), reason, 0, threshold, null, MetricFinding.NO_AGE, null);
     }
 
     /**
      * Compares a metric's value with the threshold. A lag can have grown by the time since it was measured, so it also
      * counts as exceeded if the measured lag plus the age of the reading is above the threshold.
      */
-    private static Finding compareWithThreshold(
-            MetricSpec metric, double threshold, boolean foresight, Aggregate.Collected collected, long nowNanos) {
-        double load = load(collected, threshold);
-        Trend oldest = collected.oldest();
-        Trend rising = collected.rising();
-        Reason reason = Reason.OK;
+    private static MetricFinding compareWithThreshold(
+            MetricSpec metric,
+            double threshold,
+            boolean foresight,
+            MetricAggregate.HighestValue collected,
+            long nowNanos) {
+        double load = computeLoad(collected, threshold);
+        LagTrend oldest = collected.oldest();
+        LagTrend rising = collected.rising();
+        CheckReason reason = CheckReason.OK;
         double value = collected.value();
         InstanceKey host = collected.host();
         long atNanos = collected.atNanos();
         FailureKind failure = null;
         if (nowNanos > collected.staleAfterNanos()) {
-            reason = Reason.STALE;
+            reason = CheckReason.STALE;
             failure = FailureKind.STALE;
             value = 0;
             load = 0;
         } else if (value > threshold) {
-            reason = Reason.THRESHOLD_EXCEEDED;
-        } else if (oldest != null && oldest.atMost(nowNanos) > threshold) {
-            reason = Reason.THRESHOLD_EXCEEDED;
-            value = oldest.atMost(nowNanos);
+            reason = CheckReason.THRESHOLD_EXCEEDED;
+        } else if (oldest != null && oldest.maxPossibleLag(nowNanos) > threshold) {
+            reason = CheckReason.THRESHOLD_EXCEEDED;
+            value = oldest.maxPossibleLag(nowNanos);
             host = oldest.host();
             atNanos = oldest.latest().atNanos();
-            load = Math.max(load, Finding.load(value, threshold));
+            load = Math.max(load, MetricFinding.load(value, threshold));
         } else if (foresight && rising != null && load > 1) {
-            reason = Reason.THRESHOLD_AHEAD;
+            reason = CheckReason.THRESHOLD_AHEAD;
             value = rising.latest().value();
             host = rising.host();
             atNanos = rising.latest().atNanos();
         }
-        double pace = metric.watch() ? 0 : metric.measure().fillsUp() && load <= 1 ? Math.min(load, FULL_SPEED) : load;
-        return new Finding(metric.name(), reason, value, threshold, host, age(atNanos, nowNanos), failure, load, pace);
+        double pace = metric.watchOnly()
+                ? 0
+                : metric.measure().isSpaceUsage() && load <= 1 ? Math.min(load, FULL_SPEED_LOAD) : load;
+        return new MetricFinding(
+                metric.name(), reason, value, threshold, host, ageNanos(atNanos, nowNanos), failure, load, pace);
     }
 
     /**
      * Returns a metric's load: its highest value divided by the threshold. For a host with growing lag, the growth in
      * seconds per second is added to that host's load, and the higher of the two loads is returned.
      */
-    private static double load(Aggregate.Collected collected, double threshold) {
-        double load = Finding.load(collected.value(), threshold);
-        Trend rising = collected.rising();
+    private static double computeLoad(MetricAggregate.HighestValue collected, double threshold) {
+        double load = MetricFinding.load(collected.value(), threshold);
+        LagTrend rising = collected.rising();
         return rising == null
                 ? load
-                : Math.max(load, Finding.load(rising.latest().value(), threshold) + rising.growth());
+                : Math.max(load, MetricFinding.load(rising.latest().value(), threshold) + rising.growth());
     }
 
     /** Returns the age of a reading, or 0 if the reading was taken after the check began. */
-    private static long age(long atNanos, long nowNanos) {
+    private static long ageNanos(long atNanos, long nowNanos) {
         return Math.max(0, nowNanos - atNanos);
     }
 
     /**
-     * Selects the metric result that decides a check: the one whose reason comes first by {@link #rank}, and among
+     * Selects the metric result that decides a check: the one whose reason comes first by {@link #reasonPrecedence}, and among
      * equals the one with the highest load. Among failures, a server that is down is preferred, because a dead primary
      * makes the metrics of its replicas fail too.
      *
      * <p>Watch-only metrics, which never refuse writes, are left out, except for the first metric if the check brings
      * its own threshold. Returns null if no metric remains.
      */
-    private static @Nullable Finding decisive(List<Finding> findings, List<MetricSpec> metrics, boolean hasThreshold) {
-        Finding decisive = null;
+    private static @Nullable MetricFinding findDecisiveFinding(
+            List<MetricFinding> findings, List<MetricSpec> metrics, boolean hasThreshold) {
+        MetricFinding decisive = null;
         boolean isDown = false;
         for (int i = 0; i < findings.size(); i++) {
-            Finding other = findings.get(i);
-            if (metrics.get(i).watch() && !(hasThreshold && i == 0)) {
+            MetricFinding other = findings.get(i);
+            if (metrics.get(i).watchOnly() && !(hasThreshold && i == 0)) {
                 continue;
             }
-            int order = decisive == null ? -1 : Integer.compare(rank(other.reason()), rank(decisive.reason()));
-            boolean isOtherDown = isDown(other, metrics.get(i));
+            int order = decisive == null
+                    ? -1
+                    : Integer.compare(reasonPrecedence(other.reason()), reasonPrecedence(decisive.reason()));
+            boolean isOtherDown = isHostDown(other, metrics.get(i));
             if (decisive == null
                     || order < 0
                     || (order == 0 && (other.load() > decisive.load() || (isOtherDown && !isDown)))) {
@@ -399,16 +428,17 @@ public final class Decision {
      * Returns whether a failed probe shows that the host is down. A failed connect always does. A timeout does only for
      * the primary, because the lag probe of a replica also times out if just its primary is unreachable.
      */
-    private static boolean isDown(Finding finding, MetricSpec metric) {
+    private static boolean isHostDown(MetricFinding finding, MetricSpec metric) {
         return finding.failure() == FailureKind.CONNECT
-                || (finding.failure() == FailureKind.TIMEOUT && metric.ask().isPrimary());
+                || (finding.failure() == FailureKind.TIMEOUT
+                        && metric.probeTarget().isReadFromPrimary());
     }
 
     /**
      * Returns the precedence of a reason in the HTTP contract, lowest first: a missing value is reported before an
      * exceeded threshold.
      */
-    private static int rank(Reason reason) {
+    private static int reasonPrecedence(CheckReason reason) {
         return switch (reason) {
             case NOT_COLLECTED_YET -> 0;
             case NO_HOSTS -> 1;

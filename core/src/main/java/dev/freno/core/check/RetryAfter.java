@@ -20,9 +20,9 @@ public final class RetryAfter {
      * @param refusedNanos how long the store has been refusing by its own thresholds; 0 if it is not refusing
      * @param nowMillis the wall-clock time, which is compared with the expiry of a throttle
      */
-    public static int seconds(Verdict refusal, long refusedNanos, long nowMillis) {
+    public static int delaySeconds(Verdict refusal, long refusedNanos, long nowMillis) {
         return switch (refusal) {
-            case Verdict.Measured measured -> clampSeconds(refusedNanos / NANOS_PER_SECOND);
+            case Verdict.ByMetrics measured -> clampSeconds(refusedNanos / NANOS_PER_SECOND);
             case Verdict.LowPriorityDenied denied -> clampSeconds(refusedNanos / NANOS_PER_SECOND);
             case Verdict.AppDenied denied when denied.rule().ratio() < 1 -> 1;
             case Verdict.AppDenied denied ->

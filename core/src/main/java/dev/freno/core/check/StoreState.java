@@ -1,6 +1,6 @@
 package dev.freno.core.check;
 
-import dev.freno.core.reading.Aggregate;
+import dev.freno.core.reading.MetricAggregate;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreSpec;
@@ -16,15 +16,15 @@ import org.jspecify.annotations.Nullable;
  */
 public record StoreState(
         StoreSpec spec,
-        List<Aggregate> aggregates,
+        List<MetricAggregate> aggregates,
         @Nullable InstanceKey readOnlyPrimary,
         boolean recovering) {
-    public StoreState(StoreSpec spec, List<Aggregate> aggregates, @Nullable InstanceKey readOnlyPrimary) {
+    public StoreState(StoreSpec spec, List<MetricAggregate> aggregates, @Nullable InstanceKey readOnlyPrimary) {
         this(spec, aggregates, readOnlyPrimary, false);
     }
 
     /** Creates the state of a store whose primary is not known to be read-only. */
-    public StoreState(StoreSpec spec, List<Aggregate> aggregates) {
+    public StoreState(StoreSpec spec, List<MetricAggregate> aggregates) {
         this(spec, aggregates, null);
     }
 
@@ -40,15 +40,15 @@ public record StoreState(
      * Returns the earliest time at which a lag that is now within its threshold could have exceeded it, assuming that
      * the replica has applied nothing since its probe. Returns {@link Long#MAX_VALUE} if there is no such lag.
      */
-    public long unprovenAtNanos() {
+    public long mayExceedThresholdAtNanos() {
         long first = Long.MAX_VALUE;
         for (int i = 0; i < aggregates.size(); i++) {
             double threshold = spec.metrics().get(i).threshold();
-            if (!spec.metrics().get(i).watch()
-                    && aggregates.get(i) instanceof Aggregate.Collected found
-                    && found.oldest() != null
-                    && found.value() <= threshold) {
-                first = Math.min(first, found.oldest().withinUntilNanos(threshold) + 1);
+            if (!spec.metrics().get(i).watchOnly()
+                    && aggregates.get(i) instanceof MetricAggregate.HighestValue collected
+                    && collected.oldest() != null
+                    && collected.value() <= threshold) {
+                first = Math.min(first, collected.oldest().withinThresholdUntilNanos(threshold) + 1);
             }
         }
         return first;
@@ -61,24 +61,28 @@ public record StoreState(
      *
      * @param threshold replaces the threshold of the first metric; null for a write check
      */
-    public boolean isProven(@Nullable Double threshold, long nowNanos) {
+    public boolean isProvenWithinThresholds(@Nullable Double threshold, long nowNanos) {
         for (int i = 0; i < aggregates.size(); i++) {
             MetricSpec metric = spec.metrics().get(i);
-            Double own = i == 0 ? threshold : null;
-            boolean canRefuse = own != null || !metric.watch();
-            if (canRefuse && !isWithin(own == null ? metric.threshold() : own, aggregates.get(i), nowNanos)) {
+            Double requestedThreshold = i == 0 ? threshold : null;
+            boolean canRefuse = requestedThreshold != null || !metric.watchOnly();
+            if (canRefuse
+                    && !isWithinThreshold(
+                            requestedThreshold == null ? metric.threshold() : requestedThreshold,
+                            aggregates.get(i),
+                            nowNanos)) {
                 return false;
             }
         }
         return true;
     }
 
-    private static boolean isWithin(double threshold, Aggregate aggregate, long nowNanos) {
-        return aggregate instanceof Aggregate.Collected found
-                && nowNanos <= found.staleAfterNanos()
-                && !found.mayJump()
-                && found.oldest() != null
-                && found.oldest().atMost(nowNanos) <= threshold;
+    private static boolean isWithinThreshold(double threshold, MetricAggregate aggregate, long nowNanos) {
+        return aggregate instanceof MetricAggregate.HighestValue collected
+                && nowNanos <= collected.staleAfterNanos()
+                && !collected.mayJump()
+                && collected.oldest() != null
+                && collected.oldest().maxPossibleLag(nowNanos) <= threshold;
     }
 
     public StoreState withRecovering(boolean latest) {
@@ -89,6 +93,8 @@ public record StoreState(
     public static StoreState notCollected(StoreSpec spec) {
         return new StoreState(
                 spec,
-                spec.metrics().stream().map(metric -> Aggregate.NOT_COLLECTED).toList());
+                spec.metrics().stream()
+                        .map(metric -> MetricAggregate.NOT_COLLECTED)
+                        .toList());
     }
 }

@@ -8,25 +8,25 @@ import org.jspecify.annotations.Nullable;
 
 /** The decision on a check: whether the app may write, and why. */
 public sealed interface Verdict {
-    Reason reason();
+    CheckReason reason();
 
     /** Returns whether the app may go ahead. Callers must use this method instead of interpreting the reason. */
     default boolean allows() {
-        return reason() == Reason.OK;
+        return reason() == CheckReason.OK;
     }
 
     /** Returns whether the store exceeds a threshold or is about to, even if the app is exempt. */
-    default boolean isBehind() {
+    default boolean exceedsThreshold() {
         return false;
     }
 
     /** Returns the verdicts of the stores that the checked store requires, in the configured order. */
-    default List<Dependency> dependencies() {
+    default List<RequiredStoreVerdict> dependencies() {
         return List.of();
     }
 
     /** The verdict of one store that the checked store requires. */
-    record Dependency(StoreKey store, Verdict verdict) {}
+    record RequiredStoreVerdict(StoreKey store, Verdict verdict) {}
 
     /**
      * The verdicts of all stores that the checked store requires.
@@ -34,7 +34,8 @@ public sealed interface Verdict {
      * @param blocker the first required store that refuses; null if none refuses, or if the checked store itself
      *     refuses
      */
-    record Required(List<Dependency> stores, @Nullable Dependency blocker) {}
+    record RequiredStores(
+            List<RequiredStoreVerdict> stores, @Nullable RequiredStoreVerdict blocker) {}
 
     /**
      * A verdict that is based on the store's metrics.
@@ -47,41 +48,43 @@ public sealed interface Verdict {
      * @param findings one finding for each metric of the store, in the configured order
      * @param required the verdicts of the required stores; null if the store requires none
      */
-    record Measured(
-            Reason reason,
-            Finding decisive,
-            Finding lag,
-            List<Finding> findings,
-            @Nullable Required required) implements Verdict {
+    record ByMetrics(
+            CheckReason reason,
+            MetricFinding decisive,
+            MetricFinding lag,
+            List<MetricFinding> findings,
+            @Nullable RequiredStores required)
+            implements Verdict {
         /** Creates a metric-based verdict for a store that depends on no other store. */
-        public Measured(Reason reason, Finding decisive, List<Finding> findings) {
+        public ByMetrics(CheckReason reason, MetricFinding decisive, List<MetricFinding> findings) {
             this(reason, decisive, decisive, findings, null);
         }
 
         /**
          * Returns a copy of this verdict that covers only the checked store, and not the other stores that it requires.
          */
-        public Measured withoutDependencies() {
-            return new Measured(reason, decisive, lag, findings, null);
+        public ByMetrics withoutDependencies() {
+            return new ByMetrics(reason, decisive, lag, findings, null);
         }
 
         /**
          * Returns a copy with the verdicts of the other stores that the checked store requires. If one of those stores
          * refuses the check, the copy has that store's reason.
          */
-        Measured withRequired(Required others) {
-            Dependency blocking = others.blocker();
-            return new Measured(
+        ByMetrics withRequiredStores(RequiredStores others) {
+            RequiredStoreVerdict blocking = others.blocker();
+            return new ByMetrics(
                     blocking == null ? reason : blocking.verdict().reason(), decisive, lag, findings, others);
         }
 
         @Override
-        public boolean isBehind() {
-            return decisive.reason() == Reason.THRESHOLD_EXCEEDED || decisive.reason() == Reason.THRESHOLD_AHEAD;
+        public boolean exceedsThreshold() {
+            return decisive.reason() == CheckReason.THRESHOLD_EXCEEDED
+                    || decisive.reason() == CheckReason.THRESHOLD_AHEAD;
         }
 
         @Override
-        public List<Dependency> dependencies() {
+        public List<RequiredStoreVerdict> dependencies() {
             return required == null ? List.of() : required.stores();
         }
 
@@ -89,9 +92,10 @@ public sealed interface Verdict {
          * Returns the store that caused the refusal, if the checked store requires other stores, directly or
          * indirectly, and one of them refuses. Otherwise returns null.
          */
-        public @Nullable Dependency blocker() {
-            Dependency first = required == null ? null : required.blocker();
-            Dependency next = first != null && first.verdict() instanceof Measured measured ? measured.blocker() : null;
+        public @Nullable RequiredStoreVerdict blocker() {
+            RequiredStoreVerdict first = required == null ? null : required.blocker();
+            RequiredStoreVerdict next =
+                    first != null && first.verdict() instanceof ByMetrics measured ? measured.blocker() : null;
             return next == null ? first : next;
         }
 
@@ -104,16 +108,16 @@ public sealed interface Verdict {
         }
 
         /**
-         * Returns the load that jobs pace themselves by: the highest {@link Finding#pace} among the metrics of this
+         * Returns the load that jobs pace themselves by: the highest {@link MetricFinding#pace} among the metrics of this
          * store and of the stores that it requires.
          */
         public double load() {
             double highest = 0;
-            for (Finding finding : findings) {
-                highest = Math.max(highest, Finding.shown(finding.pace()));
+            for (MetricFinding finding : findings) {
+                highest = Math.max(highest, MetricFinding.roundLoad(finding.pace()));
             }
-            for (Dependency other : dependencies()) {
-                highest = Math.max(highest, other.verdict() instanceof Measured measured ? measured.load() : 0);
+            for (RequiredStoreVerdict other : dependencies()) {
+                highest = Math.max(highest, other.verdict() instanceof ByMetrics measured ? measured.load() : 0);
             }
             return highest;
         }
@@ -125,10 +129,10 @@ public sealed interface Verdict {
      * @param rule the exemption
      * @param refusal the verdict that the app would get without the exemption
      */
-    record Exempt(Exemption rule, Measured refusal) implements Verdict {
+    record Exempt(Exemption rule, ByMetrics refusal) implements Verdict {
         @Override
-        public Reason reason() {
-            return Reason.EXEMPT;
+        public CheckReason reason() {
+            return CheckReason.EXEMPT;
         }
 
         @Override
@@ -137,12 +141,12 @@ public sealed interface Verdict {
         }
 
         @Override
-        public boolean isBehind() {
-            return refusal.isBehind();
+        public boolean exceedsThreshold() {
+            return refusal.exceedsThreshold();
         }
 
         @Override
-        public List<Dependency> dependencies() {
+        public List<RequiredStoreVerdict> dependencies() {
             return refusal.dependencies();
         }
     }
@@ -154,8 +158,8 @@ public sealed interface Verdict {
      */
     record AppDenied(Throttle rule, double threshold) implements Verdict {
         @Override
-        public Reason reason() {
-            return Reason.APP_DENIED;
+        public CheckReason reason() {
+            return CheckReason.APP_DENIED;
         }
     }
 
@@ -166,8 +170,8 @@ public sealed interface Verdict {
      */
     record LowPriorityDenied(double threshold) implements Verdict {
         @Override
-        public Reason reason() {
-            return Reason.LOW_PRIORITY;
+        public CheckReason reason() {
+            return CheckReason.LOW_PRIORITY;
         }
     }
 
@@ -175,39 +179,39 @@ public sealed interface Verdict {
      * The verdict for a store that is not configured, or whose type is not supported.
      *
      * @param threshold the threshold of a read check; 0 for a write check or an unsupported type
-     * @param excused whether the request asked to be allowed if the store does not exist
+     * @param allowedIfUnknown whether the request asked to be allowed if the store does not exist
      * @param typeKnown whether freno supports the store's type
      */
-    record UnknownStore(double threshold, boolean excused, boolean typeKnown) implements Verdict {
+    record UnknownStore(double threshold, boolean allowedIfUnknown, boolean typeKnown) implements Verdict {
         /** Creates the verdict for an unconfigured store of a supported type. */
-        public UnknownStore(double threshold, boolean excused) {
-            this(threshold, excused, true);
+        public UnknownStore(double threshold, boolean allowedIfUnknown) {
+            this(threshold, allowedIfUnknown, true);
         }
 
         @Override
-        public Reason reason() {
-            return Reason.NO_SUCH_STORE;
+        public CheckReason reason() {
+            return CheckReason.NO_SUCH_STORE;
         }
 
         @Override
         public boolean allows() {
-            return excused;
+            return allowedIfUnknown;
         }
     }
 
     /** The refusal of a check that names no app. */
     record NoApp() implements Verdict {
         @Override
-        public Reason reason() {
-            return Reason.NO_APP;
+        public CheckReason reason() {
+            return CheckReason.NO_APP;
         }
     }
 
     /** The refusal of a check because this node is not the leader, and cannot get an answer from a leader. */
     record NoLeader() implements Verdict {
         @Override
-        public Reason reason() {
-            return Reason.NO_LEADER;
+        public CheckReason reason() {
+            return CheckReason.NO_LEADER;
         }
     }
 }

@@ -1,6 +1,6 @@
 /**
  * Decides whether a check is allowed. {@link dev.freno.core.check.Decision} is the only class that decides: a pure
- * function from a {@link dev.freno.core.check.CheckRequest}, the {@link dev.freno.core.check.Evidence} and a random
+ * function from a {@link dev.freno.core.check.CheckRequest}, the {@link dev.freno.core.check.DecisionInputs} and a random
  * generator to a {@link dev.freno.core.check.Verdict}. It fails closed: a check is refused unless the store is known to
  * be healthy.
  *

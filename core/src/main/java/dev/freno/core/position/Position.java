@@ -1,6 +1,6 @@
 package dev.freno.core.position;
 
-import dev.freno.core.reading.Cause;
+import dev.freno.core.reading.KnownProblem;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Position {
     /** Returns whether this position contains every transaction of the other position. */
-    boolean covers(Position other);
+    boolean contains(Position other);
 
     /**
-     * Returns whether {@link #covers} is meaningful for these two positions. A lagging replica is comparable with its
+     * Returns whether {@link #contains} is meaningful for these two positions. A lagging replica is comparable with its
      * primary, but a server with an unrelated history is not.
      */
     default boolean isComparableWith(Position other) {
@@ -31,7 +31,7 @@ public interface Position {
      * Returns whether a replica at this position must receive any of the changes that its primary wrote between the two
      * given positions.
      */
-    default boolean needs(Position from, Position to) {
+    default boolean needsChangesBetween(Position from, Position to) {
         return !from.equals(to);
     }
 
@@ -39,12 +39,12 @@ public interface Position {
      * Returns only the transactions that originated on the server with this id, or the whole position if it does not
      * record origins.
      */
-    default Position writtenBy(String server) {
+    default Position transactionsWrittenBy(String server) {
         return this;
     }
 
     /** Returns whether this position may contain a transaction that originated on the server with this id. */
-    default boolean hasAnyOf(String server) {
+    default boolean hasTransactionsOf(String server) {
         return true;
     }
 
@@ -64,7 +64,7 @@ public interface Position {
      * @param origins the ids of the server at the other position, and of the servers whose transactions it has
      *     inherited
      */
-    default boolean continues(Position other, Set<String> origins) {
+    default boolean sharesHistoryWith(Position other, Set<String> origins) {
         return false;
     }
 
@@ -72,15 +72,15 @@ public interface Position {
      * Describes a gap in this position, such as a hole in a GTID set: transactions of the other position that are
      * missing here although later ones are present. Returns a clause for a message, or null if there is no gap.
      */
-    default @Nullable String gap(Position other) {
+    default @Nullable String describeGap(Position other) {
         return null;
     }
 
     /**
-     * Returns the diagnosed cause of a {@linkplain #gap gap} in this position's transactions, or null if no cause with
+     * Returns the diagnosed cause of a {@linkplain #describeGap gap} in this position's transactions, or null if no cause with
      * a remedy is known.
      */
-    default @Nullable Cause gapCause() {
+    default @Nullable KnownProblem gapCause() {
         return null;
     }
 
@@ -96,7 +96,7 @@ public interface Position {
      * {@linkplain #omitsTransactions skipped without logging them}, which the replica can never receive. Returns this
      * position unchanged if the replica still lacks something that the relay has logged.
      */
-    default Position withOmittedBy(Position relay) {
+    default Position withTransactionsOmittedBy(Position relay) {
         return this;
     }
 
@@ -104,7 +104,7 @@ public interface Position {
      * Returns whether two primaries number their transactions in the same sequence, as in one MariaDB GTID domain. The
      * position of a replica of both cannot be compared with either primary.
      */
-    default boolean isNumberedLike(Position other) {
+    default boolean sharesSequenceWith(Position other) {
         return false;
     }
 
@@ -112,7 +112,7 @@ public interface Position {
      * Returns whether this position is a counter internal to one cluster, such as Galera, so that it cannot be compared
      * with the position of an outside replica.
      */
-    default boolean isWithinCluster() {
+    default boolean isClusterInternal() {
         return false;
     }
 }

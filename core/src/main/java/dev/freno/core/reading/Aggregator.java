@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The result does not depend on the order of the hosts. Lowering one host's value can raise the result, because a
  * value below the ignore threshold is no longer dropped, but only up to that threshold. The cost is O(hosts), or
- * O(hosts · log hosts) if hosts may be ignored. Most new readings need only {@link #advance}, which is O(1).
+ * O(hosts · log hosts) if hosts may be ignored. Most new readings need only {@link #updateIncrementally}, which is O(1).
  */
 public final class Aggregator {
     /**
@@ -38,7 +38,7 @@ public final class Aggregator {
      */
     private static final long OVERDUE_NANOS = 100_000_000;
 
-    private static final Comparator<Candidate> WORST_FIRST = (one, other) -> one == other
+    private static final Comparator<HostValue> WORST_FIRST = (one, other) -> one == other
             ? 0
             : isWorse(
                             one.value().value(),
@@ -55,12 +55,12 @@ public final class Aggregator {
      * The values of all hosts that count for the metric. Filled only if {@code IgnoreHostsCount} is above 0, because
      * only then must the values be sorted to drop the highest.
      */
-    private final List<Candidate> values;
+    private final List<HostValue> values;
 
     private @Nullable Value worst;
     private @Nullable InstanceKey worstHost;
-    private @Nullable Trend oldest;
-    private @Nullable Trend rising;
+    private @Nullable LagTrend oldest;
+    private @Nullable LagTrend rising;
     private boolean mayJump;
     private @Nullable InstanceKey lowestFailed;
     private @Nullable Failure lowestFailure;
@@ -75,10 +75,10 @@ public final class Aggregator {
     private int droppedCount;
 
     private boolean anyJoining;
-    private long reviewAtNanos = Long.MAX_VALUE;
+    private long recomputeAtNanos = Long.MAX_VALUE;
     private long staleAfterNanos = Long.MAX_VALUE;
 
-    private record Candidate(HostReading reading, Value value) {}
+    private record HostValue(HostReading reading, Value value) {}
 
     private Aggregator(IgnoreRules ignore, long freshnessNanos, long nowNanos, int hosts) {
         this.ignore = ignore;
@@ -95,13 +95,13 @@ public final class Aggregator {
      * @param freshnessNanos the age above which a value is stale
      * @param nowNanos the current time, in monotonic nanoseconds
      */
-    public static Aggregation aggregate(
+    public static AggregationResult aggregate(
             Collection<HostReading> hosts, IgnoreRules ignore, long freshnessNanos, long nowNanos) {
         Aggregator aggregator = new Aggregator(ignore, freshnessNanos, nowNanos, hosts.size());
         for (HostReading host : hosts) {
             aggregator.addHost(host);
         }
-        return new Aggregation(aggregator.buildAggregate(), aggregator.reviewAtNanos);
+        return new AggregationResult(aggregator.buildAggregate(), aggregator.recomputeAtNanos);
     }
 
     /**
@@ -110,7 +110,7 @@ public final class Aggregator {
      *
      * @param threshold the metric's threshold
      */
-    public static Set<InstanceKey> ignored(
+    public static Set<InstanceKey> findIgnoredHosts(
             Collection<HostReading> hosts, IgnoreRules ignore, double threshold, long freshnessNanos, long nowNanos) {
         if (ignore.equals(IgnoreRules.NONE)) {
             return Set.of();
@@ -118,7 +118,7 @@ public final class Aggregator {
         Aggregator aggregator = new Aggregator(ignore, freshnessNanos, nowNanos, hosts.size());
         hosts.forEach(aggregator::addHost);
         Set<InstanceKey> ignored = new HashSet<>(aggregator.unreachable);
-        if (!(aggregator.buildAggregate() instanceof Aggregate.Failed)) {
+        if (!(aggregator.buildAggregate() instanceof MetricAggregate.Failed)) {
             ignored.addAll(aggregator.failed);
             aggregator.values.subList(0, aggregator.droppedCount).stream()
                     .filter(worst -> worst.value().value() > threshold)
@@ -136,16 +136,16 @@ public final class Aggregator {
      * quarter of that deadline before the expiry (or at {@code nextRecomputeNanos}, if that is later).
      *
      * <p>If the host with the worst lag trend improves, only a full recomputation can find the new worst host. Until
-     * then the old, worse trend is kept, and the aggregation is not {@linkplain Aggregation#exact exact}.
+     * then the old, worse trend is kept, and the aggregation is not {@linkplain AggregationResult#exact exact}.
      *
-     * @param present the previous aggregation of the same hosts
+     * @param previous the previous aggregation of the same hosts
      * @param before the host with its previous reading
      * @param after the host with its new reading
      * @param nextRecomputeNanos the earliest time for a full recomputation that is not urgent
      * @return null if a full recomputation is needed now
      */
-    public static @Nullable Aggregation advance(
-            Aggregation present,
+    public static @Nullable AggregationResult updateIncrementally(
+            AggregationResult previous,
             HostReading before,
             HostReading after,
             IgnoreRules ignore,
@@ -154,8 +154,8 @@ public final class Aggregator {
             long nowNanos) {
         Value old = countedValue(before, freshnessNanos, nowNanos);
         Value latest = countedValue(after, freshnessNanos, nowNanos);
-        if (!(present.aggregate() instanceof Aggregate.Collected outcome)
-                || nowNanos >= present.reviewAtNanos()
+        if (!(previous.aggregate() instanceof MetricAggregate.HighestValue highest)
+                || nowNanos >= previous.recomputeAtNanos()
                 || old == null
                 || latest == null
                 || latest.atNanos() < old.atNanos()
@@ -163,34 +163,34 @@ public final class Aggregator {
             return null;
         }
         InstanceKey host = after.host();
-        long early = Math.min(
-                present.reviewAtNanos(),
+        long recomputeAtNanos = Math.min(
+                previous.recomputeAtNanos(),
                 Math.min(
                         nowNanos + freshnessNanos / 8,
-                        Math.max(nextRecomputeNanos, outcome.staleAfterNanos() - freshnessNanos / 4)));
-        if (early <= nowNanos) {
+                        Math.max(nextRecomputeNanos, highest.staleAfterNanos() - freshnessNanos / 4)));
+        if (recomputeAtNanos <= nowNanos) {
             return null;
         }
-        if (isWorse(outcome.value(), outcome.host(), old.value(), host)
-                && isWorse(outcome.value(), outcome.host(), latest.value(), host)) {
-            return after.trend() == null && early == present.reviewAtNanos()
-                    ? present
-                    : withTrend(present, early, outcome, after.trend());
+        if (isWorse(highest.value(), highest.host(), old.value(), host)
+                && isWorse(highest.value(), highest.host(), latest.value(), host)) {
+            return after.trend() == null && recomputeAtNanos == previous.recomputeAtNanos()
+                    ? previous
+                    : withTrend(previous, recomputeAtNanos, highest, after.trend());
         }
-        if (ignore.hosts() > 0 || isWorse(outcome.value(), outcome.host(), latest.value(), host)) {
+        if (ignore.hosts() > 0 || isWorse(highest.value(), highest.host(), latest.value(), host)) {
             return null;
         }
         return withTrend(
-                present,
-                early,
-                new Aggregate.Collected(
+                previous,
+                recomputeAtNanos,
+                new MetricAggregate.HighestValue(
                         latest.value(),
                         host,
                         latest.atNanos(),
-                        outcome.staleAfterNanos(),
-                        outcome.oldest(),
-                        outcome.rising(),
-                        outcome.mayJump()),
+                        highest.staleAfterNanos(),
+                        highest.oldest(),
+                        highest.rising(),
+                        highest.mayJump()),
                 after.trend());
     }
 
@@ -198,37 +198,40 @@ public final class Aggregator {
      * Updates the two lag trends that a metric's aggregate keeps (highest possible lag, highest load) with the new
      * trend of one host.
      */
-    private static Aggregation withTrend(
-            Aggregation present, long reviewAtNanos, Aggregate.Collected outcome, @Nullable Trend latest) {
-        Trend oldest = outcome.oldest();
-        Trend rising = outcome.rising();
+    private static AggregationResult withTrend(
+            AggregationResult previous,
+            long recomputeAtNanos,
+            MetricAggregate.HighestValue highest,
+            @Nullable LagTrend latest) {
+        LagTrend oldest = highest.oldest();
+        LagTrend rising = highest.rising();
         if (latest == null || oldest == null) {
-            return new Aggregation(outcome, reviewAtNanos, present.exact());
+            return new AggregationResult(highest, recomputeAtNanos, previous.exact());
         }
-        boolean isOldest = latest.isOlderThan(oldest);
-        boolean isSteepest = latest.isGrowing() && (rising == null || latest.isSteeperThan(rising));
-        boolean exact = present.exact()
+        boolean isOldest = latest.mayLagMoreThan(oldest);
+        boolean isSteepest = latest.isGrowing() && (rising == null || latest.hasHigherLoadThan(rising));
+        boolean exact = previous.exact()
                 && (isOldest || !oldest.host().equals(latest.host()))
                 && (isSteepest || rising == null || !rising.host().equals(latest.host()));
         return isOldest || isSteepest
-                ? new Aggregation(
-                        new Aggregate.Collected(
-                                outcome.value(),
-                                outcome.host(),
-                                outcome.atNanos(),
-                                outcome.staleAfterNanos(),
+                ? new AggregationResult(
+                        new MetricAggregate.HighestValue(
+                                highest.value(),
+                                highest.host(),
+                                highest.atNanos(),
+                                highest.staleAfterNanos(),
                                 isOldest ? latest : oldest,
                                 isSteepest ? latest : rising,
-                                outcome.mayJump()),
-                        reviewAtNanos,
+                                highest.mayJump()),
+                        recomputeAtNanos,
                         exact)
-                : new Aggregation(outcome, reviewAtNanos, exact);
+                : new AggregationResult(highest, recomputeAtNanos, exact);
     }
 
     /** Returns the value that a host contributes to the aggregate, or null if the host is left out, failed or stale. */
     private static @Nullable Value countedValue(HostReading host, long freshnessNanos, long nowNanos) {
         return host.status() == HostStatus.COUNTED
-                        && nowNanos > host.uncountedUntilNanos(freshnessNanos)
+                        && nowNanos > host.excludedUntilNanos(freshnessNanos)
                         && host.reading() instanceof Value value
                         && nowNanos <= value.atNanos() + freshnessNanos
                 ? value
@@ -249,17 +252,17 @@ public final class Aggregator {
     }
 
     private void addUnlessJoining(HostReading host) {
-        long leftOutUntil = host.uncountedUntilNanos(freshnessNanos);
+        long leftOutUntil = host.excludedUntilNanos(freshnessNanos);
         if (nowNanos <= leftOutUntil) {
             anyJoining = true;
-            reviewAtNanos = Math.min(reviewAtNanos, leftOutUntil + 1);
+            recomputeAtNanos = Math.min(recomputeAtNanos, leftOutUntil + 1);
             staleAfterNanos = Math.min(staleAfterNanos, leftOutUntil + OVERDUE_NANOS);
         } else {
-            add(host);
+            addReading(host);
         }
     }
 
-    private void add(HostReading host) {
+    private void addReading(HostReading host) {
         switch (host.reading()) {
             case Value value -> addValue(host, value);
             case Failure failure -> addFailure(host.host(), failure);
@@ -275,27 +278,27 @@ public final class Aggregator {
             return;
         }
         if (ignore.hosts() > 0) {
-            values.add(new Candidate(host, value));
+            values.add(new HostValue(host, value));
         } else {
-            countValue(host, value);
+            includeInMaximum(host, value);
         }
         staleAfterNanos = Math.min(staleAfterNanos, lastGood);
-        reviewAtNanos = Math.min(reviewAtNanos, lastGood + 1);
+        recomputeAtNanos = Math.min(recomputeAtNanos, lastGood + 1);
     }
 
     /** Includes one host's value, which was not ignored, in the running maximum and in the worst lag trends. */
-    private void countValue(HostReading reading, Value value) {
+    private void includeInMaximum(HostReading reading, Value value) {
         InstanceKey host = reading.host();
         if (worst == null || worstHost == null || isWorse(value.value(), host, worst.value(), worstHost)) {
             worst = value;
             worstHost = host;
         }
-        Trend trend = reading.trend();
+        LagTrend trend = reading.trend();
         mayJump |= trend == null;
-        if (trend != null && (oldest == null || trend.isOlderThan(oldest))) {
+        if (trend != null && (oldest == null || trend.mayLagMoreThan(oldest))) {
             oldest = trend;
         }
-        if (trend != null && trend.isGrowing() && (rising == null || trend.isSteeperThan(rising))) {
+        if (trend != null && trend.isGrowing() && (rising == null || trend.hasHigherLoadThan(rising))) {
             rising = trend;
         }
     }
@@ -312,18 +315,18 @@ public final class Aggregator {
         }
     }
 
-    private Aggregate buildAggregate() {
+    private MetricAggregate buildAggregate() {
         if (failed.size() > ignore.hosts() && lowestFailed != null && lowestFailure != null) {
-            return new Aggregate.Failed(lowestFailed, lowestFailure);
+            return new MetricAggregate.Failed(lowestFailed, lowestFailure);
         }
-        countAfterIgnoring(ignore.hosts() - failed.size());
+        includeValuesNotIgnored(ignore.hosts() - failed.size());
         return worst == null || worstHost == null
-                ? anyJoining ? Aggregate.NOT_COLLECTED : Aggregate.NO_HOSTS
-                : new Aggregate.Collected(
+                ? anyJoining ? MetricAggregate.NOT_COLLECTED : MetricAggregate.NO_HOSTS
+                : new MetricAggregate.HighestValue(
                         worst.value(), worstHost, worst.atNanos(), staleAfterNanos, oldest, rising, mayJump);
     }
 
-    private void countAfterIgnoring(int allowance) {
+    private void includeValuesNotIgnored(int allowance) {
         if (allowance > 0) {
             values.sort(WORST_FIRST);
             while (droppedCount < allowance
@@ -332,10 +335,11 @@ public final class Aggregator {
                 droppedCount++;
             }
         }
-        values.subList(droppedCount, values.size()).forEach(counted -> countValue(counted.reading(), counted.value()));
+        values.subList(droppedCount, values.size())
+                .forEach(counted -> includeInMaximum(counted.reading(), counted.value()));
     }
 
-    private boolean mayIgnore(Candidate candidate) {
+    private boolean mayIgnore(HostValue candidate) {
         return ignore.threshold() <= 0 || candidate.value().value() > ignore.threshold();
     }
 }

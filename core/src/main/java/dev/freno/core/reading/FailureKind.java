@@ -38,12 +38,12 @@ public enum FailureKind {
     }
 
     /** Returns whether the server is reachable but refuses the login, so that retrying will not help by itself. */
-    public boolean isRefusal() {
+    public boolean isLoginRefused() {
         return this == AUTH || this == LOGIN_METHOD || this == BARRED;
     }
 
     /** Returns a short description for clients, which reveals no host and no account. */
-    public String text() {
+    public String description() {
         return text;
     }
 }

@@ -22,7 +22,7 @@ public record HostReading(
         long sinceNanos,
         @Nullable Reading reading,
         long graceUntilNanos,
-        @Nullable Trend trend) {
+        @Nullable LagTrend trend) {
     /** The value of {@code graceUntilNanos} for a host that has no grace period. It is earlier than any real time. */
     public static final long NO_GRACE = Long.MIN_VALUE;
 
@@ -44,8 +44,8 @@ public record HostReading(
                 sinceNanos,
                 latest,
                 within ? NO_GRACE : graceUntilNanos,
-                value != null && metric.isAge() && !value.mayJump()
-                        ? Trend.after(trend, host, value, metric.threshold())
+                value != null && metric.isAgeOfLastWrite() && !value.mayJump()
+                        ? LagTrend.startOrUpdate(trend, host, value, metric.threshold())
                         : null);
     }
 
@@ -64,14 +64,14 @@ public record HostReading(
      * @param freshnessNanos the metric's freshness deadline
      */
     public HostStatus status(long freshnessNanos, long nowNanos) {
-        return joining(freshnessNanos, nowNanos) == null ? status : HostStatus.JOINING;
+        return joiningReason(freshnessNanos, nowNanos) == null ? status : HostStatus.JOINING;
     }
 
     /** Returns why a new host is not yet counted for this metric, or null if the host is not joining. */
-    public @Nullable Joining joining(MetricSpec metric, long nowNanos) {
-        return status == HostStatus.JOINING && metric.ask().isPrimary()
-                ? Joining.PRIMARY
-                : joining(metric.freshnessNanos(), nowNanos);
+    public @Nullable JoiningReason joiningReason(MetricSpec metric, long nowNanos) {
+        return status == HostStatus.JOINING && metric.probeTarget().isReadFromPrimary()
+                ? JoiningReason.PRIMARY
+                : joiningReason(metric.freshnessNanos(), nowNanos);
     }
 
     /**
@@ -79,12 +79,12 @@ public record HostReading(
      *
      * @param freshnessNanos the metric's freshness deadline
      */
-    public @Nullable Joining joining(long freshnessNanos, long nowNanos) {
+    public @Nullable JoiningReason joiningReason(long freshnessNanos, long nowNanos) {
         return switch (status) {
-            case JOINING -> Joining.FIRST_HTTP_CHECK;
+            case JOINING -> JoiningReason.FIRST_HTTP_CHECK;
             case COUNTED -> {
-                boolean left = nowNanos <= uncountedUntilNanos(freshnessNanos);
-                yield !left ? null : reading == null ? Joining.FIRST_READING : Joining.GRACE;
+                boolean isExcluded = nowNanos <= excludedUntilNanos(freshnessNanos);
+                yield !isExcluded ? null : reading == null ? JoiningReason.FIRST_READING : JoiningReason.GRACE;
             }
             case SKIPPED, IGNORED, HTTP_CHECK_404, PRIMARY, ABANDONED -> null;
         };
@@ -94,7 +94,7 @@ public record HostReading(
      * Returns the time until which a new host is left out of the metric's aggregate: the end of its grace period or, if
      * that is later and the host has no reading yet, the time at which its first reading is due.
      */
-    long uncountedUntilNanos(long freshnessNanos) {
+    long excludedUntilNanos(long freshnessNanos) {
         return reading == null ? Math.max(graceUntilNanos, sinceNanos + freshnessNanos) : graceUntilNanos;
     }
 }

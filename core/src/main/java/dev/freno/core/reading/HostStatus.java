@@ -7,7 +7,7 @@ package dev.freno.core.reading;
 public enum HostStatus {
     /**
      * The host's name contains an entry of {@code IgnoreHosts}. Reports also use this status for the hosts that
-     * {@link Aggregator#ignored} returns.
+     * {@link Aggregator#findIgnoredHosts} returns.
      */
     IGNORED,
     /** An operator has skipped the host with {@code skip-host}. */
@@ -19,7 +19,7 @@ public enum HostStatus {
     /** The host is a consumer, such as a replication slot, that has lost the log it needs or has long been inactive. */
     ABANDONED,
 
-    /** The host is new in the store, and its values do not affect checks yet. {@link Joining} lists the reasons. */
+    /** The host is new in the store, and its values do not affect checks yet. {@link JoiningReason} lists the reasons. */
     JOINING,
     COUNTED
 }

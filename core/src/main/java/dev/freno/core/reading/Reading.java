@@ -14,8 +14,8 @@ public sealed interface Reading {
     long atNanos();
 
     /** Returns the diagnosed problem of the server, or null if none was diagnosed. */
-    default @Nullable Cause cause() {
-        Note why =
+    default @Nullable KnownProblem cause() {
+        ReadingExplanation why =
                 switch (this) {
                     case Value value -> value.note();
                     case Failure failure -> failure.why();
@@ -27,7 +27,7 @@ public sealed interface Reading {
      * Converts a measured number into a reading. NaN, infinity and numbers below {@link #CLOCK_SKEW_FLOOR} become a
      * {@link FailureKind#PARSE} failure, and small negative numbers become 0.
      */
-    static Reading measured(double number, long atNanos) {
+    static Reading ofMeasurement(double number, long atNanos) {
         if (!Double.isFinite(number) || number < CLOCK_SKEW_FLOOR) {
             return new Failure(FailureKind.PARSE, "measured " + number, atNanos);
         }
@@ -45,7 +45,7 @@ public sealed interface Reading {
             double value,
             long atNanos,
             boolean mayJump,
-            @Nullable Note note) implements Reading {
+            @Nullable ReadingExplanation note) implements Reading {
         /** Creates a value without an explanatory note. */
         public Value(double value, long atNanos) {
             this(value, atNanos, false, null);
@@ -64,10 +64,10 @@ public sealed interface Reading {
      * @param why the explanation of the failure
      * @param atNanos when the failed probe began
      */
-    record Failure(FailureKind kind, Note why, long atNanos) implements Reading {
+    record Failure(FailureKind kind, ReadingExplanation why, long atNanos) implements Reading {
         /** Creates a failure that has an error text but no diagnosed cause. */
         public Failure(FailureKind kind, String detail, long atNanos) {
-            this(kind, Note.of(detail), atNanos);
+            this(kind, ReadingExplanation.of(detail), atNanos);
         }
 
         /** Returns the text that explains the failure. */

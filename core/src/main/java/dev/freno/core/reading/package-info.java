@@ -1,7 +1,7 @@
 /**
  * Combines the readings of a store's hosts into one value per metric. A {@link dev.freno.core.reading.Reading} is the
  * result of probing one host. {@link dev.freno.core.reading.Aggregator} applies the ignore rules and the freshness
- * deadline, and returns an {@link dev.freno.core.reading.Aggregate}. The package reads no clock: times are passed as
+ * deadline, and returns an {@link dev.freno.core.reading.MetricAggregate}. The package reads no clock: times are passed as
  * arguments.
  *
  * <p>For example, three replicas lag by 0.2 s, 0.4 s and 9 s. The aggregate is 9 s, or 0.4 s if

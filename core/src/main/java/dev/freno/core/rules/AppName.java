@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * specific. {@code batch:archive:users} is governed by its own rules, or else by those of {@code batch:archive}, then
  * {@code batch}, then {@link #ALL}.
  *
- * <p>Names are compared in their {@link #folded} form, and displayed as they were given.
+ * <p>Names are compared in their {@link #normalize} form, and displayed as they were given.
  */
 public final class AppName {
     /** The app name whose rules apply to every app that has no more specific rule. */
@@ -40,7 +40,7 @@ public final class AppName {
 
     /** Returns whether an app name is reserved for freno's own checks. Such an app cannot be throttled. */
     public static boolean isInternal(String name) {
-        return INTERNAL.contains(folded(name));
+        return INTERNAL.contains(normalize(name));
     }
 
     /**
@@ -49,17 +49,17 @@ public final class AppName {
      *
      * @return the argument itself if it is lower-case ASCII without blanks, so that the usual case allocates nothing
      */
-    public static String folded(String name) {
+    public static String normalize(String name) {
         for (int i = 0; i < name.length(); i++) {
             char c = name.charAt(i);
             if (c <= ' ' || c >= 0x7f || (c >= 'A' && c <= 'Z')) {
-                return fold(name);
+                return normalizeUnicode(name);
             }
         }
         return name;
     }
 
-    private static String fold(String name) {
+    private static String normalizeUnicode(String name) {
         String visible = INVISIBLE.matcher(name).replaceAll("");
         String letters = Normalizer.normalize(visible, Normalizer.Form.NFKC).toLowerCase(Locale.ROOT);
         return BLANKS_AROUND_PARTS
@@ -68,8 +68,9 @@ public final class AppName {
     }
 
     /** Returns the names whose rules may apply to an app, from the app's own name up to {@link #ALL}. */
-    public static List<String> governing(String app) {
-        return Stream.iterate(folded(app), Objects::nonNull, AppName::parentOf).toList();
+    public static List<String> selfAndAncestors(String app) {
+        return Stream.iterate(normalize(app), Objects::nonNull, AppName::parentOf)
+                .toList();
     }
 
     /** Returns the parent of a normalized app name, such as {@code a} for {@code a:b}, or null for {@link #ALL}. */

@@ -22,17 +22,17 @@ public sealed interface AppRule extends Rule permits Throttle, Exemption {
     }
 
     /**
-     * Returns the store and alert of this rule as one {@link Scope} text, which identifies it among the app's rules.
+     * Returns the store and alert of this rule as one {@link RuleScope} text, which identifies it among the app's rules.
      */
     default @Nullable String scope() {
-        return new Scope(store(), alert()).text();
+        return new RuleScope(store(), alert()).text();
     }
 
     /**
      * Returns the precedence of this rule. If an app has several active throttles, or several active exemptions, the
      * one with the highest precedence applies.
      */
-    double weight();
+    double precedence();
 
     /**
      * Returns {@code app}, or {@code app/store} for a rule on one store. The key of an alert's rule also names the
@@ -54,26 +54,26 @@ public sealed interface AppRule extends Rule permits Throttle, Exemption {
 
     /**
      * Keeps one rule for each display name ({@code app} or {@code app/store}): the rule with the highest
-     * {@linkplain #weight precedence}. The order of the input is preserved.
+     * {@linkplain #precedence precedence}. The order of the input is preserved.
      */
-    static <T extends AppRule> Collection<T> byName(Collection<T> rules) {
+    static <T extends AppRule> Collection<T> strongestPerName(Collection<T> rules) {
         Map<String, T> byName = new LinkedHashMap<>();
-        rules.forEach(rule -> byName.merge(rule.name(), rule, AppRule::heavierOf));
+        rules.forEach(rule -> byName.merge(rule.name(), rule, AppRule::strongerOf));
         return byName.values();
     }
 
-    private static <T extends AppRule> T heavierOf(T one, T other) {
-        return one.weight() >= other.weight() ? one : other;
+    private static <T extends AppRule> T strongerOf(T one, T other) {
+        return one.precedence() >= other.precedence() ? one : other;
     }
 
     /**
-     * Returns the rule with the higher {@linkplain #weight precedence}, or the first rule in a tie. A null argument is
+     * Returns the rule with the higher {@linkplain #precedence precedence}, or the first rule in a tie. A null argument is
      * ignored.
      */
-    static <T extends AppRule> @Nullable T heavier(@Nullable T one, @Nullable T other) {
+    static <T extends AppRule> @Nullable T stronger(@Nullable T one, @Nullable T other) {
         if (one == null || other == null) {
             return one == null ? other : one;
         }
-        return heavierOf(one, other);
+        return strongerOf(one, other);
     }
 }

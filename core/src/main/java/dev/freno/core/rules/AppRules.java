@@ -37,14 +37,14 @@ record AppRules<T extends AppRule>(@Nullable T everywhere, Map<String, T> byScop
     }
 
     /** Returns the app's active rule with the highest precedence, among its rules for this store and for all stores. */
-    @Nullable T findHeaviest(String store, long nowMillis) {
-        T operatorRule = AppRule.heavier(
+    @Nullable T findStrongest(String store, long nowMillis) {
+        T operatorRule = AppRule.stronger(
                 ifActive(byScope.isEmpty() ? null : byScope.get(store), nowMillis), ifActive(everywhere, nowMillis));
         return byAlerts.isEmpty()
                 ? operatorRule
-                : AppRule.heavier(
+                : AppRule.stronger(
                         operatorRule,
-                        AppRule.heavier(
+                        AppRule.stronger(
                                 ifActive(byAlerts.get(store), nowMillis), ifActive(byAlerts.get(""), nowMillis)));
     }
 
@@ -56,7 +56,7 @@ record AppRules<T extends AppRule>(@Nullable T everywhere, Map<String, T> byScop
         return scope == null ? everywhere : byScope.get(scope);
     }
 
-    AppRules<T> with(T rule) {
+    AppRules<T> withRule(T rule) {
         String scope = rule.scope();
         if (scope == null) {
             return new AppRules<>(rule, byScope, byAlerts);
@@ -66,7 +66,7 @@ record AppRules<T extends AppRule>(@Nullable T everywhere, Map<String, T> byScop
         return new AppRules<>(everywhere, changed);
     }
 
-    AppRules<T> without(@Nullable String scope) {
+    AppRules<T> withoutRule(@Nullable String scope) {
         if (scope == null) {
             return new AppRules<>(null, byScope, byAlerts);
         }
@@ -75,7 +75,7 @@ record AppRules<T extends AppRule>(@Nullable T everywhere, Map<String, T> byScop
         return new AppRules<>(everywhere, changed);
     }
 
-    Stream<T> all() {
+    Stream<T> allRules() {
         return Stream.concat(Stream.ofNullable(everywhere), byScope.values().stream());
     }
 

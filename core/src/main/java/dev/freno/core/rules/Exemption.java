@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record Exemption(String app, @Nullable String store, Expiry expiry, RuleOrigin origin) implements AppRule {
     /** The default duration of an exemption, in minutes. */
-    public static final int USUAL_MINUTES = 30;
+    public static final int DEFAULT_MINUTES = 30;
 
     /** The maximum duration of an exemption, in minutes. An operator who needs longer must renew the exemption. */
-    public static final int LONGEST_MINUTES = 24 * 60;
+    public static final int MAX_MINUTES = 24 * 60;
 
     public Exemption {
         if (app.isEmpty()) {
@@ -26,7 +26,7 @@ public record Exemption(String app, @Nullable String store, Expiry expiry, RuleO
 
     /** Returns the expiry time as the precedence, so that of several exemptions the one that ends last applies. */
     @Override
-    public double weight() {
+    public double precedence() {
         return expiry.epochMillis();
     }
 }

@@ -11,7 +11,7 @@ public sealed interface RuleCommand {
     RuleOrigin origin();
 
     /** A command that changes the rule of an app, on one store or on all stores. */
-    sealed interface OfApp extends RuleCommand {
+    sealed interface AppCommand extends RuleCommand {
         String app();
 
         @Nullable String store();
@@ -21,13 +21,13 @@ public sealed interface RuleCommand {
             return null;
         }
 
-        /** Returns the store and the alert of the rule that this command changes, as one {@link Scope} text. */
+        /** Returns the store and the alert of the rule that this command changes, as one {@link RuleScope} text. */
         default @Nullable String scope() {
-            return new Scope(store(), alert()).text();
+            return new RuleScope(store(), alert()).text();
         }
     }
 
-    sealed interface OfHost extends RuleCommand {
+    sealed interface HostCommand extends RuleCommand {
         String host();
     }
 
@@ -50,7 +50,7 @@ public sealed interface RuleCommand {
             @Nullable Expiry expiry,
             Expiry defaultExpiry,
             RuleOrigin origin)
-            implements OfApp {
+            implements AppCommand {
         /** Creates a throttle command that an operator has sent, as opposed to a monitoring alert. */
         public ThrottleApp(
                 String app,
@@ -79,7 +79,7 @@ public sealed interface RuleCommand {
 
     /** Removes the throttle for exactly this app, store and alert. Does nothing if there is no such throttle. */
     record UnthrottleApp(
-            String app, @Nullable String store, @Nullable Alert alert, RuleOrigin origin) implements OfApp {
+            String app, @Nullable String store, @Nullable Alert alert, RuleOrigin origin) implements AppCommand {
         /** Creates an unthrottle command that an operator has sent, as opposed to a monitoring alert. */
         public UnthrottleApp(String app, @Nullable String store, RuleOrigin origin) {
             this(app, store, null, origin);
@@ -96,7 +96,7 @@ public sealed interface RuleCommand {
      * @param store the store that the exemption is limited to; null for all stores
      * @param expiry when the exemption ends; it cannot be permanent
      */
-    record ExemptApp(String app, @Nullable String store, Expiry expiry, RuleOrigin origin) implements OfApp {
+    record ExemptApp(String app, @Nullable String store, Expiry expiry, RuleOrigin origin) implements AppCommand {
         public ExemptApp {
             requireName(app);
             if (expiry.isPermanent()) {
@@ -106,7 +106,7 @@ public sealed interface RuleCommand {
     }
 
     /** Removes the exemption for exactly this app and store. Does nothing if there is no such exemption. */
-    record UnexemptApp(String app, @Nullable String store, RuleOrigin origin) implements OfApp {
+    record UnexemptApp(String app, @Nullable String store, RuleOrigin origin) implements AppCommand {
         public UnexemptApp {
             requireName(app);
         }
@@ -117,14 +117,14 @@ public sealed interface RuleCommand {
      *
      * @param host a host name, or {@code host:port}
      */
-    record SkipHost(String host, Expiry expiry, RuleOrigin origin) implements OfHost {
+    record SkipHost(String host, Expiry expiry, RuleOrigin origin) implements HostCommand {
         public SkipHost {
             requireName(host);
         }
     }
 
     /** Stops skipping exactly this host. Does nothing if the host is not skipped. */
-    record RecoverHost(String host, RuleOrigin origin) implements OfHost {
+    record RecoverHost(String host, RuleOrigin origin) implements HostCommand {
         public RecoverHost {
             requireName(host);
         }
@@ -134,7 +134,7 @@ public sealed interface RuleCommand {
     record DropExpired(long atMillis) implements RuleCommand {
         @Override
         public RuleOrigin origin() {
-            return RuleOrigin.at(atMillis);
+            return RuleOrigin.ofTime(atMillis);
         }
     }
 

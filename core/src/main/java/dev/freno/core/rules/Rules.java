@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * few hash lookups regardless of the number of rules; applying a command copies one map.
  *
  * <p>Rules are stored under the names as given, so that nodes of all versions hold identical state. Lookups use
- * {@linkplain AppName#folded normalized} names, so a rule for {@code Billing} also applies to {@code billing}.
+ * {@linkplain AppName#normalize normalized} names, so a rule for {@code Billing} also applies to {@code billing}.
  */
 public final class Rules {
     public static final Rules NONE = of(List.of());
@@ -32,7 +32,7 @@ public final class Rules {
      * How many of the {@link #MAX_THROTTLES} are reserved for throttles with a ratio of 1 on all stores. An operator
      * can thus still stop an app after a script has filled the list with other throttles.
      */
-    public static final int KEPT_FOR_WHOLE_THROTTLES = 1_000;
+    public static final int RESERVED_FOR_FULL_THROTTLES = 1_000;
 
     /** The maximum number of exemptions. A command that would add another is refused. */
     public static final int MAX_EXEMPTIONS = 1_000;
@@ -64,7 +64,7 @@ public final class Rules {
      * @param rules the rules after the command; the same object as before if nothing changed
      * @param refusal why the command was refused; null if it was accepted
      */
-    public record Change(Rules rules, @Nullable String refusal) {}
+    public record ApplyResult(Rules rules, @Nullable String refusal) {}
 
     /** Creates a rule set with exactly the given rules, for example from a snapshot. */
     public static Rules of(Collection<? extends Rule> rules) {
@@ -78,10 +78,11 @@ public final class Rules {
                 case SkippedHost host -> hosts.put(host.host(), host);
             }
         }
-        return new Rules(RulesByApp.of(throttles), RulesByApp.of(exemptions), Map.copyOf(hosts), byName(hosts));
+        return new Rules(
+                RulesByApp.of(throttles), RulesByApp.of(exemptions), Map.copyOf(hosts), indexByLowerCaseName(hosts));
     }
 
-    private static Map<String, List<SkippedHost>> byName(Map<String, SkippedHost> hosts) {
+    private static Map<String, List<SkippedHost>> indexByLowerCaseName(Map<String, SkippedHost> hosts) {
         return hosts.values().stream()
                 .sorted(Comparator.comparing(SkippedHost::host))
                 .collect(Collectors.groupingBy(host -> host.host().toLowerCase(Locale.ROOT)));
@@ -93,29 +94,29 @@ public final class Rules {
      *
      * @param app the app's normalized name
      */
-    public @Nullable Throttle match(String app, String store, long nowMillis) {
-        return match(app, store, store, nowMillis);
+    public @Nullable Throttle findThrottle(String app, String store, long nowMillis) {
+        return findThrottle(app, store, store, nowMillis);
     }
 
     /**
      * Returns the throttle that applies to an app on a store, or null. Rules for either store name apply: the name that
      * the client sent differs from the store's own name if the fallback store answers the check.
      */
-    public @Nullable Throttle match(String app, String store, String otherName, long nowMillis) {
-        return throttles.match(app, store, otherName, nowMillis);
+    public @Nullable Throttle findThrottle(String app, String store, String otherName, long nowMillis) {
+        return throttles.findApplicableRule(app, store, otherName, nowMillis);
     }
 
     /** Returns the active exemption of an app on a store, or null. The most specific app name is used. */
-    public @Nullable Exemption exemption(String app, String store, long nowMillis) {
-        return exemption(app, store, store, nowMillis);
+    public @Nullable Exemption findExemption(String app, String store, long nowMillis) {
+        return findExemption(app, store, store, nowMillis);
     }
 
     /**
      * Returns the active exemption of an app on a store, or null. Rules for either store name apply: the name that the
      * client sent differs from the store's own name if the fallback store answers the check.
      */
-    public @Nullable Exemption exemption(String app, String store, String otherName, long nowMillis) {
-        return exemptions.match(app, store, otherName, nowMillis);
+    public @Nullable Exemption findExemption(String app, String store, String otherName, long nowMillis) {
+        return exemptions.findApplicableRule(app, store, otherName, nowMillis);
     }
 
     /**
@@ -127,47 +128,53 @@ public final class Rules {
      * <p>The command of an alert affects only rules of the same alert group. A new firing replaces earlier firings.
      * Resolving a firing also removes earlier firings, but not later ones.
      */
-    public List<RuleCommand> commandsFor(RuleCommand command) {
+    public List<RuleCommand> expandCommand(RuleCommand command) {
         return switch (command) {
             case RuleCommand.ThrottleApp t
             when t.alert() != null ->
                 // Add the new rule before removing the old ones, so that the app stays throttled throughout.
-                Stream.concat(Stream.of(t), removeAlertThrottles(t, old -> old.isBefore(t.alert())))
+                Stream.concat(Stream.of(t), removeAlertThrottles(t, old -> old.isEarlierFiringThan(t.alert())))
                         .toList();
             case RuleCommand.ThrottleApp t ->
                 commandsForSpellings(
-                        throttles.storedNames(t.app(), t.store(), t.origin().atMillis()),
+                        throttles.storedSpellings(t.app(), t.store(), t.origin().atMillis()),
                         t::withApp,
                         name -> new RuleCommand.UnthrottleApp(name, t.store(), t.origin()));
             case RuleCommand.UnthrottleApp u
             when u.alert() != null -> {
                 List<RuleCommand> removals = removeAlertThrottles(
-                                u, old -> old.equals(u.alert()) || old.isBefore(u.alert()))
+                                u, old -> old.equals(u.alert()) || old.isEarlierFiringThan(u.alert()))
                         .toList();
                 yield removals.isEmpty() ? List.of(u) : removals;
             }
             case RuleCommand.UnthrottleApp u -> {
-                Function<String, RuleCommand> end = name -> new RuleCommand.UnthrottleApp(name, u.store(), u.origin());
+                Function<String, RuleCommand> removal =
+                        name -> new RuleCommand.UnthrottleApp(name, u.store(), u.origin());
                 // An operator who unthrottles an app wants it to write, so remove the throttles of alerts too.
                 yield Stream.concat(
                                 commandsForSpellings(
-                                        throttles.storedNames(
+                                        throttles.storedSpellings(
                                                 u.app(), u.store(), u.origin().atMillis()),
-                                        end,
-                                        end)
+                                        removal,
+                                        removal)
                                         .stream(),
                                 removeAlertThrottles(u, alert -> true))
                         .toList();
             }
             case RuleCommand.ExemptApp e ->
                 commandsForSpellings(
-                        exemptions.storedNames(e.app(), e.store(), e.origin().atMillis()),
+                        exemptions.storedSpellings(
+                                e.app(), e.store(), e.origin().atMillis()),
                         name -> new RuleCommand.ExemptApp(name, e.store(), e.expiry(), e.origin()),
                         name -> new RuleCommand.UnexemptApp(name, e.store(), e.origin()));
             case RuleCommand.UnexemptApp u -> {
-                Function<String, RuleCommand> end = name -> new RuleCommand.UnexemptApp(name, u.store(), u.origin());
+                Function<String, RuleCommand> removal =
+                        name -> new RuleCommand.UnexemptApp(name, u.store(), u.origin());
                 yield commandsForSpellings(
-                        exemptions.storedNames(u.app(), u.store(), u.origin().atMillis()), end, end);
+                        exemptions.storedSpellings(
+                                u.app(), u.store(), u.origin().atMillis()),
+                        removal,
+                        removal);
             }
             case RuleCommand.SkipHost s ->
                 commandsForSpellings(
@@ -175,8 +182,8 @@ public final class Rules {
                         name -> new RuleCommand.SkipHost(name, s.expiry(), s.origin()),
                         name -> new RuleCommand.RecoverHost(name, s.origin()));
             case RuleCommand.RecoverHost r -> {
-                Function<String, RuleCommand> end = name -> new RuleCommand.RecoverHost(name, r.origin());
-                yield commandsForSpellings(storedHostNames(r.host(), r.origin().atMillis()), end, end);
+                Function<String, RuleCommand> removal = name -> new RuleCommand.RecoverHost(name, r.origin());
+                yield commandsForSpellings(storedHostNames(r.host(), r.origin().atMillis()), removal, removal);
             }
             case RuleCommand.DropExpired _ -> List.of(command);
         };
@@ -186,10 +193,10 @@ public final class Rules {
      * Returns the commands that remove an app's throttles on one store that the selected monitoring alerts have
      * created.
      */
-    private Stream<RuleCommand> removeAlertThrottles(RuleCommand.OfApp command, Predicate<Alert> which) {
+    private Stream<RuleCommand> removeAlertThrottles(RuleCommand.AppCommand command, Predicate<Alert> alertFilter) {
         return throttles
                 .findAlertRules(command.app(), command.store())
-                .filter(rule -> rule.alert() != null && which.test(rule.alert()))
+                .filter(rule -> rule.alert() != null && alertFilter.test(rule.alert()))
                 .map(rule -> new RuleCommand.UnthrottleApp(rule.app(), rule.store(), rule.alert(), command.origin()));
     }
 
@@ -207,7 +214,7 @@ public final class Rules {
                         && Objects.equals(current.origin().reason(), t.origin().reason());
             }
             case RuleCommand.UnthrottleApp u
-            when u.alert() != null -> apply(commandsFor(u).getFirst()).rules().equals(this);
+            when u.alert() != null -> apply(expandCommand(u).getFirst()).rules().equals(this);
             default -> false;
         };
     }
@@ -235,7 +242,7 @@ public final class Rules {
 
     /**
      * Returns whether a command would add a rule, rather than change or remove one. The command must use the stored
-     * spelling of the name, as those from {@link #commandsFor} do.
+     * spelling of the name, as those from {@link #expandCommand} do.
      */
     public boolean addsRule(RuleCommand command) {
         return switch (command) {
@@ -263,7 +270,7 @@ public final class Rules {
     }
 
     /** Returns whether any skip-host rule is stored, even an expired one. */
-    public boolean skipsHosts() {
+    public boolean hasSkippedHosts() {
         return !skippedHosts.isEmpty();
     }
 
@@ -282,12 +289,12 @@ public final class Rules {
 
     /** Returns all throttles, including expired ones, ordered by {@link Throttle#key()}. */
     public List<Throttle> throttles() {
-        return throttles.list();
+        return throttles.sortedRules();
     }
 
     /** Returns all exemptions, including expired ones, ordered by {@link Exemption#key()}. */
     public List<Exemption> exemptions() {
-        return exemptions.list();
+        return exemptions.sortedRules();
     }
 
     /** Returns all skip-host rules, including expired ones, ordered by host name. */
@@ -298,18 +305,19 @@ public final class Rules {
     }
 
     /** Returns all rules: first the throttles, then the exemptions, then the skipped hosts. */
-    public List<Rule> all() {
+    public List<Rule> allRules() {
         return Stream.<List<? extends Rule>>of(throttles(), exemptions(), skippedHosts())
                 .<Rule>flatMap(List::stream)
                 .toList();
     }
 
     private Stream<Rule> streamRules() {
-        return Stream.concat(Stream.concat(throttles.all(), exemptions.all()), skippedHosts.values().stream());
+        return Stream.concat(
+                Stream.concat(throttles.streamRules(), exemptions.streamRules()), skippedHosts.values().stream());
     }
 
     /** Returns whether a rule of the same kind is stored for the same app, store and alert, or for the same host. */
-    public boolean has(Rule rule) {
+    public boolean containsRule(Rule rule) {
         return switch (rule) {
             case Throttle throttle -> throttles.findExact(throttle.app(), throttle.scope()) != null;
             case Exemption exemption -> exemptions.findExact(exemption.app(), exemption.store()) != null;
@@ -318,9 +326,9 @@ public final class Rules {
     }
 
     /** Returns the rules that had expired at the given time and are missing from the later rule set. */
-    public List<Rule> expiredIn(Rules later, long nowMillis) {
+    public List<Rule> findExpiredAndRemoved(Rules later, long nowMillis) {
         return streamRules()
-                .filter(rule -> !rule.isActiveAt(nowMillis) && !later.has(rule))
+                .filter(rule -> !rule.isActiveAt(nowMillis) && !later.containsRule(rule))
                 .sorted(Comparator.comparing(Rule::key))
                 .toList();
     }
@@ -331,44 +339,45 @@ public final class Rules {
     }
 
     /** Applies a command. The result depends only on these rules and the command, so it is the same on every node. */
-    public Change apply(RuleCommand command) {
-        return apply(command, KEPT_FOR_WHOLE_THROTTLES);
+    public ApplyResult apply(RuleCommand command) {
+        return apply(command, RESERVED_FOR_FULL_THROTTLES);
     }
 
     /**
      * Applies a command with the limits of the freno version that wrote it, so that replaying a log never refuses a
      * command that was accepted originally.
      *
-     * @param keptForWholeThrottles that version's value of {@link #KEPT_FOR_WHOLE_THROTTLES}
+     * @param reservedForFullThrottles that version's value of {@link #RESERVED_FOR_FULL_THROTTLES}
      */
-    public Change apply(RuleCommand command, int keptForWholeThrottles) {
+    public ApplyResult apply(RuleCommand command, int reservedForFullThrottles) {
         return switch (command) {
-            case RuleCommand.ThrottleApp throttle -> applyThrottle(throttle, keptForWholeThrottles);
+            case RuleCommand.ThrottleApp throttle -> applyThrottle(throttle, reservedForFullThrottles);
             case RuleCommand.UnthrottleApp unthrottle ->
-                changed(withThrottles(throttles.without(unthrottle.app(), unthrottle.scope())));
+                acceptedResult(withThrottles(throttles.withoutRule(unthrottle.app(), unthrottle.scope())));
             case RuleCommand.ExemptApp exempt ->
-                with(new Exemption(exempt.app(), exempt.store(), exempt.expiry(), exempt.origin()));
-            case RuleCommand.UnexemptApp end -> changed(withExemptions(exemptions.without(end.app(), end.store())));
-            case RuleCommand.SkipHost skip -> with(new SkippedHost(skip.host(), skip.expiry(), skip.origin()));
-            case RuleCommand.RecoverHost recover -> changed(applyRecoverHost(recover));
-            case RuleCommand.DropExpired drop -> changed(activeAt(drop.atMillis()));
+                withRule(new Exemption(exempt.app(), exempt.store(), exempt.expiry(), exempt.origin()));
+            case RuleCommand.UnexemptApp end ->
+                acceptedResult(withExemptions(exemptions.withoutRule(end.app(), end.store())));
+            case RuleCommand.SkipHost skip -> withRule(new SkippedHost(skip.host(), skip.expiry(), skip.origin()));
+            case RuleCommand.RecoverHost recover -> acceptedResult(applyRecoverHost(recover));
+            case RuleCommand.DropExpired drop -> acceptedResult(withoutExpiredRules(drop.atMillis()));
         };
     }
 
     /** Adds a rule, replacing any rule of the same kind for the same app, store and alert, or for the same host. */
-    public Change with(Rule rule) {
+    public ApplyResult withRule(Rule rule) {
         return switch (rule) {
-            case Throttle throttle -> withThrottle(throttle, KEPT_FOR_WHOLE_THROTTLES);
+            case Throttle throttle -> withThrottle(throttle, RESERVED_FOR_FULL_THROTTLES);
             case Exemption exemption -> withExemption(exemption);
-            case SkippedHost host -> withHost(host);
+            case SkippedHost host -> withSkippedHost(host);
         };
     }
 
-    private static Change changed(Rules rules) {
-        return new Change(rules, null);
+    private static ApplyResult acceptedResult(Rules rules) {
+        return new ApplyResult(rules, null);
     }
 
-    private Change applyThrottle(RuleCommand.ThrottleApp command, int keptForWholeThrottles) {
+    private ApplyResult applyThrottle(RuleCommand.ThrottleApp command, int reservedForFullThrottles) {
         Throttle old = throttles.findExact(command.app(), command.scope());
         Throttle inForce = old != null && old.isActiveAt(command.origin().atMillis()) ? old : null;
         Throttle throttle = new Throttle(
@@ -378,22 +387,24 @@ public final class Rules {
                 valueOrDefault(command.ratio(), inForce == null ? 1.0 : inForce.ratio()),
                 valueOrDefault(command.expiry(), inForce == null ? command.defaultExpiry() : inForce.expiry()),
                 command.origin());
-        return withThrottle(throttle, keptForWholeThrottles);
+        return withThrottle(throttle, reservedForFullThrottles);
     }
 
-    private Change withThrottle(Throttle throttle, int keptForWholeThrottles) {
-        String refusal = has(throttle) ? null : checkThrottleLimit(throttle, keptForWholeThrottles);
-        return refusal == null ? changed(withThrottles(throttles.with(throttle))) : new Change(this, refusal);
+    private ApplyResult withThrottle(Throttle throttle, int reservedForFullThrottles) {
+        String refusal = containsRule(throttle) ? null : checkThrottleLimit(throttle, reservedForFullThrottles);
+        return refusal == null
+                ? acceptedResult(withThrottles(throttles.with(throttle)))
+                : new ApplyResult(this, refusal);
     }
 
-    private @Nullable String checkThrottleLimit(Throttle added, int keptForWholeThrottles) {
+    private @Nullable String checkThrottleLimit(Throttle added, int reservedForFullThrottles) {
         int count = throttles.size();
         if (count >= MAX_THROTTLES) {
             return "there are already " + MAX_THROTTLES + " throttle rules";
         }
-        return added.stopsAppEverywhere() || count < MAX_THROTTLES - keptForWholeThrottles
+        return added.stopsAppEverywhere() || count < MAX_THROTTLES - reservedForFullThrottles
                 ? null
-                : "there are already " + count + " throttle rules: the last " + keptForWholeThrottles
+                : "there are already " + count + " throttle rules: the last " + reservedForFullThrottles
                         + " places are for those that stop an app wholly, on all stores and with a ratio of 1";
     }
 
@@ -406,10 +417,10 @@ public final class Rules {
         return changed == throttles ? this : new Rules(changed, exemptions, skippedHosts, hostsByName);
     }
 
-    private Change withExemption(Exemption exemption) {
-        return !has(exemption) && exemptions.size() >= MAX_EXEMPTIONS
-                ? new Change(this, "there are already " + MAX_EXEMPTIONS + " exemptions")
-                : changed(withExemptions(exemptions.with(exemption)));
+    private ApplyResult withExemption(Exemption exemption) {
+        return !containsRule(exemption) && exemptions.size() >= MAX_EXEMPTIONS
+                ? new ApplyResult(this, "there are already " + MAX_EXEMPTIONS + " exemptions")
+                : acceptedResult(withExemptions(exemptions.with(exemption)));
     }
 
     @SuppressWarnings("ReferenceEquality")
@@ -417,13 +428,13 @@ public final class Rules {
         return changed == exemptions ? this : new Rules(throttles, changed, skippedHosts, hostsByName);
     }
 
-    private Change withHost(SkippedHost host) {
-        if (!has(host) && skippedHosts.size() >= MAX_SKIPPED_HOSTS) {
-            return new Change(this, "there are already " + MAX_SKIPPED_HOSTS + " skipped hosts");
+    private ApplyResult withSkippedHost(SkippedHost host) {
+        if (!containsRule(host) && skippedHosts.size() >= MAX_SKIPPED_HOSTS) {
+            return new ApplyResult(this, "there are already " + MAX_SKIPPED_HOSTS + " skipped hosts");
         }
         Map<String, SkippedHost> changed = new HashMap<>(skippedHosts);
         changed.put(host.host(), host);
-        return changed(withHosts(changed));
+        return acceptedResult(withSkippedHosts(changed));
     }
 
     private Rules applyRecoverHost(RuleCommand.RecoverHost command) {
@@ -432,19 +443,19 @@ public final class Rules {
         }
         Map<String, SkippedHost> changed = new HashMap<>(skippedHosts);
         changed.remove(command.host());
-        return withHosts(changed);
+        return withSkippedHosts(changed);
     }
 
-    private Rules withHosts(Map<String, SkippedHost> hosts) {
-        return new Rules(throttles, exemptions, hosts, byName(hosts));
+    private Rules withSkippedHosts(Map<String, SkippedHost> hosts) {
+        return new Rules(throttles, exemptions, hosts, indexByLowerCaseName(hosts));
     }
 
     /** Returns these rules without the rules that have expired at the given time. */
-    public Rules activeAt(long atMillis) {
+    public Rules withoutExpiredRules(long atMillis) {
         if (firstExpiry().isActiveAt(atMillis)) {
             return this;
         }
-        return of(all().stream().filter(rule -> rule.isActiveAt(atMillis)).toList());
+        return of(allRules().stream().filter(rule -> rule.isActiveAt(atMillis)).toList());
     }
 
     @Override

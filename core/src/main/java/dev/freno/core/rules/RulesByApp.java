@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The throttles, or the exemptions, of all apps. Rules are stored under the app names as given, and looked up by
- * {@linkplain AppName#folded normalized} names. Immutable.
+ * {@linkplain AppName#normalize normalized} names. Immutable.
  */
 final class RulesByApp<T extends AppRule> {
     private final Map<String, AppRules<T>> apps;
@@ -29,7 +29,7 @@ final class RulesByApp<T extends AppRule> {
     static <T extends AppRule> RulesByApp<T> of(Collection<T> rules) {
         Map<String, AppRules<T>> apps = new HashMap<>();
         for (T rule : rules) {
-            apps.put(rule.app(), apps.getOrDefault(rule.app(), AppRules.none()).with(rule));
+            apps.put(rule.app(), apps.getOrDefault(rule.app(), AppRules.none()).withRule(rule));
         }
         Map<String, SortedSet<String>> spellings = new HashMap<>();
         apps.keySet().forEach(app -> updateSpellings(spellings, app, true));
@@ -37,7 +37,7 @@ final class RulesByApp<T extends AppRule> {
     }
 
     private static void updateSpellings(Map<String, SortedSet<String>> spellings, String app, boolean hasRules) {
-        String folded = AppName.folded(app);
+        String folded = AppName.normalize(app);
         if (!folded.equals(app)) {
             SortedSet<String> names = new TreeSet<>(spellings.getOrDefault(folded, Collections.emptySortedSet()));
             if (hasRules) {
@@ -73,14 +73,14 @@ final class RulesByApp<T extends AppRule> {
      * @param app the app's normalized name
      * @param otherName a second name of the store, or the same name again
      */
-    @Nullable T match(String app, String store, String otherName, long nowMillis) {
+    @Nullable T findApplicableRule(String app, String store, String otherName, long nowMillis) {
         if (apps.isEmpty()) {
             return null;
         }
         for (String name = app; name != null; name = AppName.parentOf(name)) {
-            T found = findHeaviest(name, store, nowMillis);
+            T found = findStrongest(name, store, nowMillis);
             if (!otherName.equals(store)) {
-                found = AppRule.heavier(found, findHeaviest(name, otherName, nowMillis));
+                found = AppRule.stronger(found, findStrongest(name, otherName, nowMillis));
             }
             if (found != null) {
                 return found;
@@ -89,11 +89,11 @@ final class RulesByApp<T extends AppRule> {
         return null;
     }
 
-    private @Nullable T findHeaviest(String app, String store, long nowMillis) {
+    private @Nullable T findStrongest(String app, String store, long nowMillis) {
         T found = findForSpelling(app, store, nowMillis);
         if (!spellings.isEmpty()) {
             for (String other : spellings.getOrDefault(app, Collections.emptySortedSet())) {
-                found = AppRule.heavier(found, findForSpelling(other, store, nowMillis));
+                found = AppRule.stronger(found, findForSpelling(other, store, nowMillis));
             }
         }
         return found;
@@ -101,12 +101,12 @@ final class RulesByApp<T extends AppRule> {
 
     private @Nullable T findForSpelling(String app, String store, long nowMillis) {
         AppRules<T> appRules = apps.get(app);
-        return appRules == null ? null : appRules.findHeaviest(store, nowMillis);
+        return appRules == null ? null : appRules.findStrongest(store, nowMillis);
     }
 
     /** Returns the rules of an app under each stored spelling of its name, in a deterministic order. */
     private Stream<AppRules<T>> rulesOfAllSpellings(String app) {
-        String folded = AppName.folded(app);
+        String folded = AppName.normalize(app);
         return Stream.concat(Stream.of(folded), spellings.getOrDefault(folded, Collections.emptySortedSet()).stream())
                 .flatMap(name -> Stream.ofNullable(apps.get(name)));
     }
@@ -118,7 +118,7 @@ final class RulesByApp<T extends AppRule> {
     Stream<T> findAlertRules(String app, @Nullable String store) {
         return rulesOfAllSpellings(app)
                 .filter(rules -> !rules.byAlerts().isEmpty())
-                .flatMap(AppRules::all)
+                .flatMap(AppRules::allRules)
                 .filter(rule -> rule.alert() != null && Objects.equals(rule.store(), store))
                 .sorted(Comparator.comparing(AppRule::key));
     }
@@ -127,24 +127,26 @@ final class RulesByApp<T extends AppRule> {
      * Returns the spellings of an app's name, such as {@code Billing} and {@code billing}, that have an active rule for
      * exactly this store, highest precedence first. Returns the given name if there are none.
      */
-    List<String> storedNames(String app, @Nullable String store, long nowMillis) {
+    List<String> storedSpellings(String app, @Nullable String store, long nowMillis) {
         List<String> names = rulesOfAllSpellings(app)
                 .flatMap(rules -> Stream.ofNullable(rules.findByScope(store)))
                 .filter(rule -> rule.isActiveAt(nowMillis))
-                .sorted(Comparator.comparingDouble(AppRule::weight).reversed().thenComparing(AppRule::app))
+                .sorted(Comparator.comparingDouble(AppRule::precedence)
+                        .reversed()
+                        .thenComparing(AppRule::app))
                 .map(AppRule::app)
                 .toList();
         return names.isEmpty() ? List.of(app) : names;
     }
 
     RulesByApp<T> with(T rule) {
-        return with(rule.app(), apps.getOrDefault(rule.app(), AppRules.none()).with(rule));
+        return with(rule.app(), apps.getOrDefault(rule.app(), AppRules.none()).withRule(rule));
     }
 
     /** Removes the rule for exactly this app and scope. Returns this object if there is no such rule. */
-    RulesByApp<T> without(String app, @Nullable String scope) {
+    RulesByApp<T> withoutRule(String app, @Nullable String scope) {
         AppRules<T> appRules = apps.get(app);
-        return appRules == null || appRules.findByScope(scope) == null ? this : with(app, appRules.without(scope));
+        return appRules == null || appRules.findByScope(scope) == null ? this : with(app, appRules.withoutRule(scope));
     }
 
     private RulesByApp<T> with(String app, AppRules<T> rules) {
@@ -160,13 +162,14 @@ final class RulesByApp<T extends AppRule> {
     }
 
     /** Returns all rules in no particular order. */
-    Stream<T> all() {
-        return apps.values().stream().flatMap(AppRules::all);
+    Stream<T> streamRules() {
+        return apps.values().stream().flatMap(AppRules::allRules);
     }
 
     /** Returns all rules ordered by {@link AppRule#key()}. */
-    List<T> list() {
-        return all().sorted(Comparator.comparing(AppRule::key).thenComparing(AppRule::app))
+    List<T> sortedRules() {
+        return streamRules()
+                .sorted(Comparator.comparing(AppRule::key).thenComparing(AppRule::app))
                 .toList();
     }
 
@@ -182,6 +185,6 @@ final class RulesByApp<T extends AppRule> {
 
     @Override
     public String toString() {
-        return list().toString();
+        return sortedRules().toString();
     }
 }

@@ -36,7 +36,7 @@ public record Throttle(
 
     /** Returns the ratio of refused checks as the precedence, so that of several throttles the strictest applies. */
     @Override
-    public double weight() {
+    public double precedence() {
         return ratio;
     }
 }

@@ -10,21 +10,21 @@ import org.jspecify.annotations.Nullable;
  * @param threshold the highest value at which apps may write; finite, 0 or more, in the metric's unit
  * @param freshnessNanos the age above which a reading is stale; positive
  * @param foresight whether writes are already refused when the lag is about to exceed the threshold; only for ages
- * @param ask the servers that the metric is read from
- * @param watch whether the metric is watch-only: it is evaluated and displayed, but never refuses writes
+ * @param probeTarget the servers that the metric is read from
+ * @param watchOnly whether the metric is watch-only: it is evaluated and displayed, but never refuses writes
  */
 public record MetricSpec(
         String name,
         double threshold,
         long freshnessNanos,
-        Measure measure,
+        QuantityKind measure,
         boolean foresight,
-        Ask ask,
-        boolean watch) {
+        ProbeTarget probeTarget,
+        boolean watchOnly) {
     /** The name of the metric of a store whose configuration has only a query and a threshold. */
     public static final String DEFAULT_NAME = "default";
 
-    public enum Ask {
+    public enum ProbeTarget {
         /** The metric is read from all hosts that the store lists, whatever their role. */
         ALL,
         /** The metric is read from the replicas, and from hosts whose role is unknown. */
@@ -39,7 +39,7 @@ public record MetricSpec(
         /** The metric is read from a service other than the store's database servers. */
         ELSEWHERE;
 
-        public boolean isPrimary() {
+        public boolean isReadFromPrimary() {
             return this == PRIMARY || this == FOLLOWERS;
         }
 
@@ -47,24 +47,30 @@ public record MetricSpec(
          * Returns whether the metric is read from each of the store's hosts or replicas, rather than from the primary
          * or from an external service.
          */
-        public boolean isOfHosts() {
+        public boolean isReadFromEachHost() {
             return this == ALL || this == REPLICAS;
         }
     }
 
     /** Creates a metric that can refuse writes, as opposed to a watch-only metric. */
-    public MetricSpec(String name, double threshold, long freshnessNanos, Measure measure, boolean foresight, Ask ask) {
-        this(name, threshold, freshnessNanos, measure, foresight, ask, false);
+    public MetricSpec(
+            String name,
+            double threshold,
+            long freshnessNanos,
+            QuantityKind measure,
+            boolean foresight,
+            ProbeTarget probeTarget) {
+        this(name, threshold, freshnessNanos, measure, foresight, probeTarget, false);
     }
 
     /** Creates a metric that is read from all hosts of the store. */
-    public MetricSpec(String name, double threshold, long freshnessNanos, Measure measure, boolean foresight) {
-        this(name, threshold, freshnessNanos, measure, foresight, Ask.ALL);
+    public MetricSpec(String name, double threshold, long freshnessNanos, QuantityKind measure, boolean foresight) {
+        this(name, threshold, freshnessNanos, measure, foresight, ProbeTarget.ALL);
     }
 
     /** Creates a metric that is a plain number without a unit, read from all hosts of the store. */
     public MetricSpec(String name, double threshold, long freshnessNanos) {
-        this(name, threshold, freshnessNanos, Measure.NUMBER, false);
+        this(name, threshold, freshnessNanos, QuantityKind.NUMBER, false);
     }
 
     public MetricSpec {
@@ -77,13 +83,13 @@ public record MetricSpec(
         if (freshnessNanos <= 0) {
             throw new IllegalArgumentException("freshness must be positive, not " + freshnessNanos + " ns");
         }
-        if (foresight && measure != Measure.AGE) {
+        if (foresight && measure != QuantityKind.AGE) {
             throw new IllegalArgumentException("only of an age it can be told where it goes, not of " + name);
         }
     }
 
-    public boolean isAge() {
-        return measure == Measure.AGE;
+    public boolean isAgeOfLastWrite() {
+        return measure == QuantityKind.AGE;
     }
 
     /**

@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
  * The configuration of a store: its metrics, and how the readings of its hosts are combined.
  *
  * @param metrics one or more metrics with distinct names; a read check replaces the threshold of the first
- * @param ignore how many failed or lagging hosts are tolerated
+ * @param ignoreRules how many failed or lagging hosts are tolerated
  * @param joinGraceNanos how long a host that is added to a running store may fail or exceed a threshold without being
  *     counted; 0 for no grace period
  * @param policy the settings besides the metrics that affect checks
  */
 public record StoreSpec(
-        StoreKey key, List<MetricSpec> metrics, IgnoreRules ignore, long joinGraceNanos, Policy policy) {
+        StoreKey key, List<MetricSpec> metrics, IgnoreRules ignoreRules, long joinGraceNanos, CheckPolicy policy) {
     /**
      * The settings of a store that affect checks besides its metrics.
      *
@@ -21,14 +21,15 @@ public record StoreSpec(
      * @param recovery the condition for allowing writes again after a refusal; null allows them at once
      * @param fallback whether this store answers checks for unconfigured store names of its type
      */
-    public record Policy(List<StoreKey> required, @Nullable Recovery recovery, boolean fallback) {
+    public record CheckPolicy(
+            List<StoreKey> required, @Nullable RecoveryPeriod recovery, boolean fallback) {
         /**
          * The default policy: the store depends on no other store, has no recovery period, and is not a fallback for
          * unconfigured store names.
          */
-        public static final Policy NONE = new Policy(List.of(), null, false);
+        public static final CheckPolicy NONE = new CheckPolicy(List.of(), null, false);
 
-        public Policy {
+        public CheckPolicy {
             required = List.copyOf(required);
         }
     }
@@ -39,8 +40,8 @@ public record StoreSpec(
      * @param threshold the highest value of the store's first metric that counts as healthy
      * @param nanos the length of the recovery period; positive
      */
-    public record Recovery(double threshold, long nanos) {
-        public Recovery {
+    public record RecoveryPeriod(double threshold, long nanos) {
+        public RecoveryPeriod {
             if (!(threshold >= 0) || nanos <= 0) {
                 throw new IllegalArgumentException("no recovery at " + threshold + " for " + nanos + " ns");
             }
@@ -48,13 +49,13 @@ public record StoreSpec(
     }
 
     /** Creates a store whose checks depend only on its own metrics. */
-    public StoreSpec(StoreKey key, List<MetricSpec> metrics, IgnoreRules ignore, long joinGraceNanos) {
-        this(key, metrics, ignore, joinGraceNanos, Policy.NONE);
+    public StoreSpec(StoreKey key, List<MetricSpec> metrics, IgnoreRules ignoreRules, long joinGraceNanos) {
+        this(key, metrics, ignoreRules, joinGraceNanos, CheckPolicy.NONE);
     }
 
     /** Creates a store that gives new hosts no grace period. */
-    public StoreSpec(StoreKey key, List<MetricSpec> metrics, IgnoreRules ignore) {
-        this(key, metrics, ignore, 0);
+    public StoreSpec(StoreKey key, List<MetricSpec> metrics, IgnoreRules ignoreRules) {
+        this(key, metrics, ignoreRules, 0);
     }
 
     public StoreSpec {
@@ -74,8 +75,8 @@ public record StoreSpec(
      * Returns the ignore rules for a metric. The configured rules apply only to metrics that are read from each host or
      * replica, so that the primary or a replication slot is never ignored.
      */
-    public IgnoreRules ignore(MetricSpec metric) {
-        return metric.ask().isOfHosts() ? ignore : IgnoreRules.NONE;
+    public IgnoreRules ignoreRules(MetricSpec metric) {
+        return metric.probeTarget().isReadFromEachHost() ? ignoreRules : IgnoreRules.NONE;
     }
 
     /** Returns the {@link MetricSpec#unit} of the named metric, or null if the store has no such metric. */

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.freno.core.check.CheckRequest.Origin;
-import dev.freno.core.reading.Aggregate;
+import dev.freno.core.reading.MetricAggregate;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreKey;
@@ -24,7 +24,7 @@ class CheckRequestTest {
 
     @Test
     void isRead_dependsOnTheThreshold() {
-        assertThat(CheckRequest.write("a", "mysql", "s").isRead()).isFalse();
+        assertThat(CheckRequest.writeCheck("a", "mysql", "s").isRead()).isFalse();
         assertThat(new CheckRequest("a", "mysql", "s", 0.0, false, false, Origin.CLIENT).isRead())
                 .isTrue();
     }
@@ -36,8 +36,8 @@ class CheckRequestTest {
                 List.of(new MetricSpec("a", 1, 1), new MetricSpec("b", 1, 1)),
                 IgnoreRules.NONE);
         assertThat(StoreState.notCollected(spec).aggregates())
-                .containsExactly(Aggregate.NOT_COLLECTED, Aggregate.NOT_COLLECTED);
-        assertThatThrownBy(() -> new StoreState(spec, List.of(Aggregate.NO_HOSTS)))
+                .containsExactly(MetricAggregate.NOT_COLLECTED, MetricAggregate.NOT_COLLECTED);
+        assertThatThrownBy(() -> new StoreState(spec, List.of(MetricAggregate.NO_HOSTS)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("mysql/s");
     }

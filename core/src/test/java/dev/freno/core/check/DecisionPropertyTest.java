@@ -2,13 +2,13 @@ package dev.freno.core.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.Property;
+import dev.freno.core.RandomizedCheck;
 import dev.freno.core.check.CheckRequest.Origin;
-import dev.freno.core.reading.Aggregate;
 import dev.freno.core.reading.Aggregator;
 import dev.freno.core.reading.FailureKind;
 import dev.freno.core.reading.HostReading;
 import dev.freno.core.reading.HostStatus;
+import dev.freno.core.reading.MetricAggregate;
 import dev.freno.core.reading.Reading.Failure;
 import dev.freno.core.reading.Reading.Value;
 import dev.freno.core.rules.Exemption;
@@ -19,8 +19,8 @@ import dev.freno.core.rules.Rules;
 import dev.freno.core.rules.Throttle;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.core.store.Measure;
 import dev.freno.core.store.MetricSpec;
+import dev.freno.core.store.QuantityKind;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
@@ -41,28 +41,30 @@ class DecisionPropertyTest {
 
     private static CheckRequest anyRequest(RandomGenerator random) {
         return new CheckRequest(
-                Property.oneOf(List.of("", "a", "a:b", "freno"), random),
+                RandomizedCheck.oneOf(List.of("", "a", "a:b", "freno"), random),
                 "mysql",
                 "s",
                 random.nextBoolean() ? null : (double) random.nextInt(4),
                 random.nextBoolean(),
                 random.nextBoolean(),
-                Property.oneOf(List.of(Origin.values()), random));
+                RandomizedCheck.oneOf(List.of(Origin.values()), random));
     }
 
-    private static Aggregate anyAggregate(RandomGenerator random) {
+    private static MetricAggregate anyAggregate(RandomGenerator random) {
         return switch (random.nextInt(6)) {
-            case 0 -> Aggregate.NOT_COLLECTED;
-            case 1 -> Aggregate.NO_HOSTS;
+            case 0 -> MetricAggregate.NOT_COLLECTED;
+            case 1 -> MetricAggregate.NO_HOSTS;
             case 2 ->
-                new Aggregate.Failed(HOST, new Failure(Property.oneOf(List.of(FailureKind.values()), random), "", 900));
+                new MetricAggregate.Failed(
+                        HOST, new Failure(RandomizedCheck.oneOf(List.of(FailureKind.values()), random), "", 900));
             default ->
-                new Aggregate.Collected(random.nextInt(5), HOST, 900 + random.nextInt(200), 990 + random.nextInt(100));
+                new MetricAggregate.HighestValue(
+                        random.nextInt(5), HOST, 900 + random.nextInt(200), 990 + random.nextInt(100));
         };
     }
 
     /** Of a lag, which may have passed its threshold since it was read. */
-    private static Aggregate anyLag(MetricSpec metric, RandomGenerator random) {
+    private static MetricAggregate anyLag(MetricSpec metric, RandomGenerator random) {
         HostReading host = new HostReading(HOST, HostStatus.COUNTED, 0, null);
         for (int reading = 0; reading <= random.nextInt(3); reading++) {
             host = host.withReading(new Value(random.nextInt(5), 900 + 40 * reading), metric);
@@ -73,40 +75,44 @@ class DecisionPropertyTest {
 
     private static StoreState anyStore(String name, List<StoreKey> required, RandomGenerator random) {
         List<MetricSpec> metrics = new ArrayList<>();
-        List<Aggregate> aggregates = new ArrayList<>();
+        List<MetricAggregate> aggregates = new ArrayList<>();
         for (int i = random.nextInt(3); i >= 0; i--) {
             boolean isAge = random.nextBoolean();
             MetricSpec metric = new MetricSpec(
                     "m" + i,
                     random.nextInt(4),
                     isAge ? 1 + random.nextInt(200) : 1,
-                    isAge ? Measure.AGE : Measure.NUMBER,
+                    isAge ? QuantityKind.AGE : QuantityKind.NUMBER,
                     isAge && random.nextBoolean(),
-                    MetricSpec.Ask.ALL,
+                    MetricSpec.ProbeTarget.ALL,
                     random.nextInt(4) == 0);
             metrics.add(metric);
             aggregates.add(isAge && random.nextInt(4) > 0 ? anyLag(metric, random) : anyAggregate(random));
         }
         StoreSpec spec = new StoreSpec(
-                new StoreKey("mysql", name), metrics, IgnoreRules.NONE, 0, new StoreSpec.Policy(required, null, false));
+                new StoreKey("mysql", name),
+                metrics,
+                IgnoreRules.NONE,
+                0,
+                new StoreSpec.CheckPolicy(required, null, false));
         return new StoreState(spec, aggregates, random.nextInt(8) == 0 ? HOST : null, random.nextInt(8) == 0);
     }
 
-    private static Map<StoreKey, Evidence.RequiredStore> anyOthers(RandomGenerator random) {
-        Map<StoreKey, Evidence.RequiredStore> others = new HashMap<>();
+    private static Map<StoreKey, DecisionInputs.RequiredStore> anyOthers(RandomGenerator random) {
+        Map<StoreKey, DecisionInputs.RequiredStore> others = new HashMap<>();
         for (StoreKey key : OTHERS) {
             if (random.nextInt(8) > 0) {
                 List<StoreKey> required = random.nextInt(3) == 0 ? List.of(OTHERS.getLast()) : List.of();
                 others.put(
                         key,
-                        new Evidence.RequiredStore(
+                        new DecisionInputs.RequiredStore(
                                 anyStore(key.name(), required, random), random.nextBoolean(), random.nextInt(4) > 0));
             }
         }
         return others;
     }
 
-    private static Evidence anyEvidence(RandomGenerator random) {
+    private static DecisionInputs anyEvidence(RandomGenerator random) {
         List<Rule> rules = new ArrayList<>();
         for (String app : List.of("a", "a:b", "all")) {
             if (random.nextInt(3) == 0) {
@@ -115,18 +121,18 @@ class DecisionPropertyTest {
                         random.nextBoolean() ? null : "s",
                         random.nextInt(3) / 2.0,
                         new Expiry(random.nextLong(2_000)),
-                        RuleOrigin.at(0)));
+                        RuleOrigin.ofTime(0)));
             }
             if (random.nextInt(4) == 0) {
                 rules.add(new Exemption(
                         app,
                         random.nextBoolean() ? null : "s",
                         new Expiry(1 + random.nextLong(2_000)),
-                        RuleOrigin.at(0)));
+                        RuleOrigin.ofTime(0)));
             }
         }
         List<StoreKey> required = OTHERS.subList(0, random.nextInt(OTHERS.size() + 1));
-        return new Evidence(
+        return new DecisionInputs(
                 random.nextInt(10) > 0,
                 random.nextInt(10) > 0,
                 random.nextInt(6) == 0 ? null : anyStore("s", required, random),
@@ -140,14 +146,14 @@ class DecisionPropertyTest {
     /** Fail closed: everything has to be provably fine. */
     @Test
     void decide_whenItAllows_everyMetricIsFreshAndWithinItsThreshold() {
-        Property.check(20_000, random -> {
+        RandomizedCheck.runWithSeeds(20_000, random -> {
             CheckRequest request = anyRequest(random);
-            Evidence evidence = anyEvidence(random);
-            CountingChance chance = new CountingChance(random.nextDouble());
+            DecisionInputs evidence = anyEvidence(random);
+            CountingRandom chance = new CountingRandom(random.nextDouble());
             Verdict verdict = Decision.decide(request, evidence, chance);
-            assertThat(chance.draws()).isLessThanOrEqualTo(1);
+            assertThat(chance.drawCount()).isLessThanOrEqualTo(1);
             StoreState store = evidence.store();
-            if (verdict.reason() == Reason.OK) {
+            if (verdict.reason() == CheckReason.OK) {
                 assertThat(store).isNotNull();
                 assertThat(evidence.leading() && evidence.storeTypeKnown()).isTrue();
                 assertThat(evidence.shareDomainHealthy() || request.origin() == Origin.INTERNAL)
@@ -160,7 +166,7 @@ class DecisionPropertyTest {
                 assertThat(exempt.rule().isActiveAt(NOW.epochMillis())).isTrue();
                 assertThat(store != null && isKnown(store)).isTrue();
             }
-            if (verdict instanceof Verdict.UnknownStore unknown && unknown.excused()) {
+            if (verdict instanceof Verdict.UnknownStore unknown && unknown.allowedIfUnknown()) {
                 assertThat(request.allowsUnknownStore()).isTrue();
                 assertThat(store == null || !evidence.storeTypeKnown()).isTrue();
             }
@@ -168,49 +174,49 @@ class DecisionPropertyTest {
     }
 
     /** Whether the store, and all that it requires, may be written to, or read if the check brings a threshold. */
-    private static boolean isFine(CheckRequest request, StoreState store, Evidence evidence) {
+    private static boolean isFine(CheckRequest request, StoreState store, DecisionInputs evidence) {
         MetricSpec first = store.spec().metrics().getFirst();
         if (!request.isRead()
-                && ((store.recovering() && !first.watch())
+                && ((store.recovering() && !first.watchOnly())
                         || (store.readOnlyPrimary() != null && !isOnlyWatched(store)))) {
             return false;
         }
         for (int i = 0; i < store.aggregates().size(); i++) {
             MetricSpec metric = store.spec().metrics().get(i);
             Double own = i == 0 ? request.threshold() : null;
-            if ((!metric.watch() || own != null)
+            if ((!metric.watchOnly() || own != null)
                     && !isWithin(store.aggregates().get(i), own == null ? metric.threshold() : own)) {
                 return false;
             }
         }
         return store.spec().policy().required().stream().allMatch(key -> {
-            Evidence.RequiredStore other = evidence.others().get(key);
+            DecisionInputs.RequiredStore other = evidence.requiredStores().get(key);
             if (other == null) {
                 return false;
             }
             CheckRequest asked = request.forStore(key.name());
             boolean isExempt = !request.isRead()
                     && request.origin() != Origin.INTERNAL
-                    && asked.exemption(evidence.rules(), NOW.epochMillis()) != null;
+                    && asked.findExemption(evidence.rules(), NOW.epochMillis()) != null;
             return isFine(asked, other.store(), evidence) || (isExempt && isKnown(other.store()));
         });
     }
 
     private static boolean isOnlyWatched(StoreState store) {
-        return store.spec().metrics().stream().allMatch(MetricSpec::watch);
+        return store.spec().metrics().stream().allMatch(MetricSpec::watchOnly);
     }
 
-    private static boolean isWithin(Aggregate aggregate, double threshold) {
-        return aggregate instanceof Aggregate.Collected collected
+    private static boolean isWithin(MetricAggregate aggregate, double threshold) {
+        return aggregate instanceof MetricAggregate.HighestValue collected
                 && collected.staleAfterNanos() >= NOW.nanos()
                 && collected.value() <= threshold
-                && (collected.oldest() == null || collected.oldest().atMost(NOW.nanos()) <= threshold);
+                && (collected.oldest() == null || collected.oldest().maxPossibleLag(NOW.nanos()) <= threshold);
     }
 
     /** Whether there is a fresh value of each metric that counts, and a primary that takes writes. */
     private static boolean isKnown(StoreState store) {
         for (int i = 0; i < store.aggregates().size(); i++) {
-            if (!store.spec().metrics().get(i).watch()
+            if (!store.spec().metrics().get(i).watchOnly()
                     && !isWithin(store.aggregates().get(i), Double.MAX_VALUE)) {
                 return false;
             }
@@ -220,18 +226,18 @@ class DecisionPropertyTest {
 
     @Test
     void decide_findingsAreUsable() {
-        Property.check(5_000, random -> {
-            Evidence evidence = anyEvidence(random);
-            Verdict verdict = Decision.decide(anyRequest(random), evidence, new CountingChance(1));
-            if (verdict instanceof Verdict.Measured measured) {
-                if (measured.decisive().reason() != Reason.READ_ONLY
+        RandomizedCheck.runWithSeeds(5_000, random -> {
+            DecisionInputs evidence = anyEvidence(random);
+            Verdict verdict = Decision.decide(anyRequest(random), evidence, new CountingRandom(1));
+            if (verdict instanceof Verdict.ByMetrics measured) {
+                if (measured.decisive().reason() != CheckReason.READ_ONLY
                         && !isOnlyWatched(Objects.requireNonNull(evidence.store()))) {
                     assertThat(measured.findings()).contains(measured.decisive());
                 }
                 assertThat(measured.findings()).allSatisfy(finding -> {
                     assertThat(finding.value()).isFinite().isNotNegative();
-                    assertThat(finding.host() == null).isEqualTo(finding.ageNanos() == Finding.NO_AGE);
-                    assertThat(finding.ageNanos()).isGreaterThanOrEqualTo(Finding.NO_AGE);
+                    assertThat(finding.host() == null).isEqualTo(finding.ageNanos() == MetricFinding.NO_AGE);
+                    assertThat(finding.ageNanos()).isGreaterThanOrEqualTo(MetricFinding.NO_AGE);
                 });
             }
         });
@@ -240,12 +246,12 @@ class DecisionPropertyTest {
     /** Nothing of one request is visible to another, and the same evidence gives the same answer. */
     @Test
     void decide_whenAskedAgain_answersTheSame() {
-        Property.check(3_000, random -> {
+        RandomizedCheck.runWithSeeds(3_000, random -> {
             CheckRequest request = anyRequest(random);
-            Evidence evidence = anyEvidence(random);
-            Verdict first = Decision.decide(request, evidence, new CountingChance(0.3));
-            Decision.decide(anyRequest(random), evidence, new CountingChance(0.3));
-            assertThat(Decision.decide(request, evidence, new CountingChance(0.3)))
+            DecisionInputs evidence = anyEvidence(random);
+            Verdict first = Decision.decide(request, evidence, new CountingRandom(0.3));
+            Decision.decide(anyRequest(random), evidence, new CountingRandom(0.3));
+            assertThat(Decision.decide(request, evidence, new CountingRandom(0.3)))
                     .isEqualTo(first);
         });
     }

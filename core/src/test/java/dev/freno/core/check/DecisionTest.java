@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import dev.freno.core.check.CheckRequest.Origin;
-import dev.freno.core.reading.Aggregate;
-import dev.freno.core.reading.Aggregation;
+import dev.freno.core.reading.AggregationResult;
 import dev.freno.core.reading.Aggregator;
 import dev.freno.core.reading.FailureKind;
 import dev.freno.core.reading.HostReading;
 import dev.freno.core.reading.HostStatus;
+import dev.freno.core.reading.MetricAggregate;
 import dev.freno.core.reading.Reading.Failure;
 import dev.freno.core.reading.Reading.Value;
 import dev.freno.core.rules.Exemption;
@@ -20,8 +20,8 @@ import dev.freno.core.rules.Rules;
 import dev.freno.core.rules.Throttle;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.core.store.Measure;
 import dev.freno.core.store.MetricSpec;
+import dev.freno.core.store.QuantityKind;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
@@ -37,47 +37,47 @@ import org.junit.jupiter.params.provider.EnumSource;
 class DecisionTest {
     private static final Moment NOW = new Moment(10_000, 1_700_000_000_000L);
     private static final InstanceKey HOST = new InstanceKey("h", 3306);
-    private static final Aggregate FINE = collected(0.5);
-    private static final Aggregate TOO_HIGH = collected(1.5);
-    private static final Aggregate STALE = new Aggregate.Collected(0.5, HOST, 9_000, 9_999);
-    private static final Aggregate BROKEN = failed(FailureKind.AUTH);
+    private static final MetricAggregate FINE = collected(0.5);
+    private static final MetricAggregate TOO_HIGH = collected(1.5);
+    private static final MetricAggregate STALE = new MetricAggregate.HighestValue(0.5, HOST, 9_000, 9_999);
+    private static final MetricAggregate BROKEN = failed(FailureKind.AUTH);
 
-    private static Aggregate collected(double value) {
-        return new Aggregate.Collected(value, HOST, 9_900, 10_000);
+    private static MetricAggregate collected(double value) {
+        return new MetricAggregate.HighestValue(value, HOST, 9_900, 10_000);
     }
 
-    private static Aggregate failed(FailureKind kind) {
-        return new Aggregate.Failed(HOST, new Failure(kind, "account freno@h", 9_000));
+    private static MetricAggregate failed(FailureKind kind) {
+        return new MetricAggregate.Failed(HOST, new Failure(kind, "account freno@h", 9_000));
     }
 
     private static MetricSpec metric(String name) {
         return new MetricSpec(name, 1, 1_000);
     }
 
-    private static StoreState store(Aggregate... aggregates) {
+    private static StoreState store(MetricAggregate... aggregates) {
         List<MetricSpec> metrics =
                 List.of(metric("m0"), metric("m1"), metric("m2")).subList(0, aggregates.length);
         return new StoreState(
                 new StoreSpec(new StoreKey("mysql", "s"), metrics, IgnoreRules.NONE), List.of(aggregates));
     }
 
-    private static Evidence evidence(@Nullable StoreState store) {
-        return new Evidence(true, true, store, false, true, Rules.NONE, NOW);
+    private static DecisionInputs evidence(@Nullable StoreState store) {
+        return new DecisionInputs(true, true, store, false, true, Rules.NONE, NOW);
     }
 
-    private static Evidence throttled(@Nullable StoreState store, double ratio) {
-        Throttle rule = new Throttle("a", null, ratio, Expiry.NEVER, RuleOrigin.at(0));
-        return new Evidence(true, true, store, false, true, Rules.of(List.of(rule)), NOW);
+    private static DecisionInputs throttled(@Nullable StoreState store, double ratio) {
+        Throttle rule = new Throttle("a", null, ratio, Expiry.NEVER, RuleOrigin.ofTime(0));
+        return new DecisionInputs(true, true, store, false, true, Rules.of(List.of(rule)), NOW);
     }
 
-    private static Evidence exempt(@Nullable StoreState store, boolean shareDomainHealthy, Rule... others) {
+    private static DecisionInputs exempt(@Nullable StoreState store, boolean shareDomainHealthy, Rule... others) {
         List<Rule> rules = new ArrayList<>(List.of(others));
         rules.add(EXEMPTION);
-        return new Evidence(true, true, store, true, shareDomainHealthy, Rules.of(rules), NOW);
+        return new DecisionInputs(true, true, store, true, shareDomainHealthy, Rules.of(rules), NOW);
     }
 
     private static CheckRequest write(String app) {
-        return CheckRequest.write(app, "mysql", "s");
+        return CheckRequest.writeCheck(app, "mysql", "s");
     }
 
     private static CheckRequest read(double threshold) {
@@ -92,24 +92,24 @@ class DecisionTest {
         return new CheckRequest("freno", "mysql", "s", null, false, false, Origin.INTERNAL);
     }
 
-    private static Verdict decide(CheckRequest request, Evidence evidence) {
-        return Decision.decide(request, evidence, new CountingChance(0));
+    private static Verdict decide(CheckRequest request, DecisionInputs evidence) {
+        return Decision.decide(request, evidence, new CountingRandom(0));
     }
 
     private static final Exemption EXEMPTION =
-            new Exemption("A", "s", new Expiry(NOW.epochMillis() + 1), RuleOrigin.at(0));
+            new Exemption("A", "s", new Expiry(NOW.epochMillis() + 1), RuleOrigin.ofTime(0));
 
     private static final long SECOND = 1_000_000_000;
 
     /** A replica that was fine for a second, and whose lag then grew to a value, for which it took up to a second. */
     private static StoreState lagging(double value, double growth, boolean foresight) {
-        MetricSpec metric = new MetricSpec("lag", 1, 10 * SECOND, Measure.AGE, foresight);
+        MetricSpec metric = new MetricSpec("lag", 1, 10 * SECOND, QuantityKind.AGE, foresight);
         HostReading host = new HostReading(HOST, HostStatus.COUNTED, 0, null);
         for (int step = 40; step >= 0; step--) {
             double lag = Math.max(0, value - growth * step / 20);
             host = host.withReading(new Value(lag, 3 * SECOND - step * SECOND / 20), metric);
         }
-        Aggregation found = Aggregator.aggregate(List.of(host), IgnoreRules.NONE, 10 * SECOND, 3 * SECOND);
+        AggregationResult found = Aggregator.aggregate(List.of(host), IgnoreRules.NONE, 10 * SECOND, 3 * SECOND);
         return new StoreState(
                 new StoreSpec(new StoreKey("mysql", "s"), List.of(metric), IgnoreRules.NONE),
                 List.of(found.aggregate()));
@@ -117,54 +117,55 @@ class DecisionTest {
 
     private static Verdict decideAfter(CheckRequest request, StoreState store, long millis) {
         Moment later = new Moment(3 * SECOND + millis * 1_000_000, 0);
-        return decide(request, new Evidence(true, true, store, false, true, Rules.NONE, later));
+        return decide(request, new DecisionInputs(true, true, store, false, true, Rules.NONE, later));
     }
 
     @Test
     void decide_whenALagMayHavePassedTheThresholdSinceItWasRead_refuses() {
         StoreState store = lagging(0.25, 0, false);
-        assertThat(decideAfter(write("a"), store, 750)).returns(Reason.OK, Verdict::reason);
+        assertThat(decideAfter(write("a"), store, 750)).returns(CheckReason.OK, Verdict::reason);
         Verdict refused = decideAfter(write("a"), store, 751);
-        assertThat(refused).returns(Reason.THRESHOLD_EXCEEDED, Verdict::reason);
-        assertThat(((Verdict.Measured) refused).decisive().value()).isCloseTo(1.001, within(1e-9));
-        assertThat(decideAfter(read(0.5), store, 250)).returns(Reason.OK, Verdict::reason);
-        assertThat(decideAfter(read(0.5), store, 251)).returns(Reason.THRESHOLD_EXCEEDED, Verdict::reason);
-        assertThat(decideAfter(read(2), store, 1_750)).returns(Reason.OK, Verdict::reason);
+        assertThat(refused).returns(CheckReason.THRESHOLD_EXCEEDED, Verdict::reason);
+        assertThat(((Verdict.ByMetrics) refused).decisive().value()).isCloseTo(1.001, within(1e-9));
+        assertThat(decideAfter(read(0.5), store, 250)).returns(CheckReason.OK, Verdict::reason);
+        assertThat(decideAfter(read(0.5), store, 251)).returns(CheckReason.THRESHOLD_EXCEEDED, Verdict::reason);
+        assertThat(decideAfter(read(2), store, 1_750)).returns(CheckReason.OK, Verdict::reason);
     }
 
     @Test
     void decide_whenALagWouldPassTheThreshold_refusesWritesOnlyWithForesight() {
-        assertThat(decideAfter(write("a"), lagging(0.5, 0.6, false), 0)).returns(Reason.OK, Verdict::reason);
+        assertThat(decideAfter(write("a"), lagging(0.5, 0.6, false), 0)).returns(CheckReason.OK, Verdict::reason);
         StoreState store = lagging(0.5, 0.6, true);
         Verdict refused = decideAfter(write("a"), store, 0);
-        assertThat(refused).returns(Reason.THRESHOLD_AHEAD, Verdict::reason);
-        assertThat(Decision.marksLowPriority(write("a"), refused)).isTrue();
-        assertThat(((Verdict.Measured) refused).load()).isCloseTo(1.1, within(0.001));
-        assertThat(((Verdict.Measured) refused).decisive().predictedPeak()).isCloseTo(1.25, within(1e-6));
-        assertThat(decideAfter(read(1), store, 0)).returns(Reason.OK, Verdict::reason);
-        assertThat(decideAfter(write("a"), lagging(0.5, 0.45, true), 0)).returns(Reason.OK, Verdict::reason);
+        assertThat(refused).returns(CheckReason.THRESHOLD_AHEAD, Verdict::reason);
+        assertThat(Decision.blocksLowPriorityChecks(write("a"), refused)).isTrue();
+        assertThat(((Verdict.ByMetrics) refused).load()).isCloseTo(1.1, within(0.001));
+        assertThat(((Verdict.ByMetrics) refused).decisive().predictedPeakLag()).isCloseTo(1.25, within(1e-6));
+        assertThat(decideAfter(read(1), store, 0)).returns(CheckReason.OK, Verdict::reason);
+        assertThat(decideAfter(write("a"), lagging(0.5, 0.45, true), 0)).returns(CheckReason.OK, Verdict::reason);
     }
 
     /** Exactly what says that the store is behind becomes a yes. */
     @Test
     void decide_forAnExemptApp_allowsWhatIsBehindAndNothingElse() {
         Verdict exceeded = decide(write("a"), exempt(store(TOO_HIGH), true));
-        assertThat(exceeded).isEqualTo(new Verdict.Exempt(EXEMPTION, (Verdict.Measured)
+        assertThat(exceeded).isEqualTo(new Verdict.Exempt(EXEMPTION, (Verdict.ByMetrics)
                 decide(write("b"), exempt(store(TOO_HIGH), true))));
         assertThat(exceeded.allows()).isTrue();
         assertThat(decide(write("a:b"), exempt(store(FINE, TOO_HIGH), true)).allows())
                 .isTrue();
-        assertThat(decide(write("a"), exempt(store(FINE), false))).returns(Reason.EXEMPT, Verdict::reason);
-        assertThat(decide(write("a"), exempt(store(FINE), true))).returns(Reason.OK, Verdict::reason);
+        assertThat(decide(write("a"), exempt(store(FINE), false))).returns(CheckReason.EXEMPT, Verdict::reason);
+        assertThat(decide(write("a"), exempt(store(FINE), true))).returns(CheckReason.OK, Verdict::reason);
 
-        assertThat(decide(write("a"), exempt(store(TOO_HIGH, STALE), true))).returns(Reason.STALE, Verdict::reason);
-        assertThat(decide(write("a"), exempt(store(BROKEN), true))).returns(Reason.PROBE_FAILED, Verdict::reason);
-        assertThat(decide(write("a"), exempt(store(Aggregate.NOT_COLLECTED), true)))
-                .returns(Reason.NOT_COLLECTED_YET, Verdict::reason);
-        assertThat(decide(write("a"), exempt(null, true))).returns(Reason.NO_SUCH_STORE, Verdict::reason);
-        Throttle throttle = new Throttle("a", null, 1, Expiry.NEVER, RuleOrigin.at(0));
+        assertThat(decide(write("a"), exempt(store(TOO_HIGH, STALE), true)))
+                .returns(CheckReason.STALE, Verdict::reason);
+        assertThat(decide(write("a"), exempt(store(BROKEN), true))).returns(CheckReason.PROBE_FAILED, Verdict::reason);
+        assertThat(decide(write("a"), exempt(store(MetricAggregate.NOT_COLLECTED), true)))
+                .returns(CheckReason.NOT_COLLECTED_YET, Verdict::reason);
+        assertThat(decide(write("a"), exempt(null, true))).returns(CheckReason.NO_SUCH_STORE, Verdict::reason);
+        Throttle throttle = new Throttle("a", null, 1, Expiry.NEVER, RuleOrigin.ofTime(0));
         assertThat(decide(write("a"), exempt(store(TOO_HIGH), true, throttle)))
-                .returns(Reason.APP_DENIED, Verdict::reason);
+                .returns(CheckReason.APP_DENIED, Verdict::reason);
     }
 
     /** An exempt app could write while the store was behind, and was refused once it had caught up, until it had recovered. */
@@ -172,19 +173,20 @@ class DecisionTest {
     void decide_forAnExemptApp_allowsWritesWhileTheStoreRecovers() {
         StoreState state = store(FINE);
         StoreState recovering = state.withRecovering(true);
-        assertThat(decide(write("b"), exempt(recovering, true))).returns(Reason.RECOVERING, Verdict::reason);
-        assertThat(decide(write("a"), exempt(recovering, true))).returns(Reason.EXEMPT, Verdict::reason);
-        assertThat(decide(lowPriority(null), exempt(recovering, true))).returns(Reason.EXEMPT, Verdict::reason);
-        assertThat(decide(internal(), exempt(recovering, true))).returns(Reason.RECOVERING, Verdict::reason);
+        assertThat(decide(write("b"), exempt(recovering, true))).returns(CheckReason.RECOVERING, Verdict::reason);
+        assertThat(decide(write("a"), exempt(recovering, true))).returns(CheckReason.EXEMPT, Verdict::reason);
+        assertThat(decide(lowPriority(null), exempt(recovering, true))).returns(CheckReason.EXEMPT, Verdict::reason);
+        assertThat(decide(internal(), exempt(recovering, true))).returns(CheckReason.RECOVERING, Verdict::reason);
         StoreState readOnly = new StoreState(state.spec(), state.aggregates(), HOST, true);
-        assertThat(decide(write("a"), exempt(readOnly, true))).returns(Reason.READ_ONLY, Verdict::reason);
+        assertThat(decide(write("a"), exempt(readOnly, true))).returns(CheckReason.READ_ONLY, Verdict::reason);
     }
 
     /** Who reads wants data that are new enough; and freno's own checks say how the store is. */
     @Test
     void decide_forAnExemptApp_letsNoReadCheckAndNoCheckOfFrenoPass() {
-        assertThat(decide(read(1), exempt(store(TOO_HIGH), true))).returns(Reason.THRESHOLD_EXCEEDED, Verdict::reason);
-        Exemption all = new Exemption("all", null, new Expiry(NOW.epochMillis() + 1), RuleOrigin.at(0));
+        assertThat(decide(read(1), exempt(store(TOO_HIGH), true)))
+                .returns(CheckReason.THRESHOLD_EXCEEDED, Verdict::reason);
+        Exemption all = new Exemption("all", null, new Expiry(NOW.epochMillis() + 1), RuleOrigin.ofTime(0));
         assertThat(decide(write("b"), exempt(store(TOO_HIGH), true, all)).allows())
                 .isTrue();
         assertThat(decide(internal(), exempt(store(TOO_HIGH), true, all)).allows())
@@ -196,15 +198,16 @@ class DecisionTest {
 
     @Test
     void decide_forAnExemptAppWithLowPriority_doesNotStandBack() {
-        assertThat(decide(lowPriority(null), exempt(store(TOO_HIGH), true))).returns(Reason.EXEMPT, Verdict::reason);
+        assertThat(decide(lowPriority(null), exempt(store(TOO_HIGH), true)))
+                .returns(CheckReason.EXEMPT, Verdict::reason);
         Verdict exempt = decide(write("a"), exempt(store(TOO_HIGH), true));
-        assertThat(Decision.marksLowPriority(write("a"), exempt)).isTrue();
+        assertThat(Decision.blocksLowPriorityChecks(write("a"), exempt)).isTrue();
         assertThat(Decision.isWorthWaiting(exempt)).isFalse();
     }
 
     @Test
     void decide_whenNotLeading_comesBeforeEverything() {
-        Evidence evidence = new Evidence(false, false, null, true, false, Rules.NONE, NOW);
+        DecisionInputs evidence = new DecisionInputs(false, false, null, true, false, Rules.NONE, NOW);
         assertThat(decide(write(""), evidence)).isEqualTo(new Verdict.NoLeader());
         assertThat(decide(internal(), evidence)).isEqualTo(new Verdict.NoLeader());
     }
@@ -212,7 +215,7 @@ class DecisionTest {
     @ParameterizedTest
     @CsvSource({"true", "false"})
     void decide_whenTheStoreTypeIsUnknown_comesBeforeTheApp(boolean allowed) {
-        Evidence evidence = new Evidence(true, false, null, false, true, Rules.NONE, NOW);
+        DecisionInputs evidence = new DecisionInputs(true, false, null, false, true, Rules.NONE, NOW);
         CheckRequest request = new CheckRequest("", "redis", "s", 7.0, allowed, false, Origin.CLIENT);
         assertThat(decide(request, evidence)).isEqualTo(new Verdict.UnknownStore(0, allowed, false));
     }
@@ -226,19 +229,19 @@ class DecisionTest {
 
     @Test
     void decide_whenTheStoreIsMarked_refusesLowPriorityBeforeRules() {
-        Throttle rule = new Throttle("a", null, 1, Expiry.NEVER, RuleOrigin.at(0));
-        Evidence marked = new Evidence(true, true, store(FINE), true, true, Rules.of(List.of(rule)), NOW);
+        Throttle rule = new Throttle("a", null, 1, Expiry.NEVER, RuleOrigin.ofTime(0));
+        DecisionInputs marked = new DecisionInputs(true, true, store(FINE), true, true, Rules.of(List.of(rule)), NOW);
         assertThat(decide(lowPriority(null), marked)).isEqualTo(new Verdict.LowPriorityDenied(0));
         assertThat(decide(lowPriority(3.0), marked)).isEqualTo(new Verdict.LowPriorityDenied(3));
         assertThat(decide(write("a"), marked)).isEqualTo(new Verdict.AppDenied(rule, 0));
-        Evidence onlyMarked = new Evidence(true, true, store(FINE), true, true, Rules.NONE, NOW);
-        assertThat(decide(write("a"), onlyMarked)).returns(Reason.OK, Verdict::reason);
-        assertThat(decide(internal(), onlyMarked)).returns(Reason.OK, Verdict::reason);
+        DecisionInputs onlyMarked = new DecisionInputs(true, true, store(FINE), true, true, Rules.NONE, NOW);
+        assertThat(decide(write("a"), onlyMarked)).returns(CheckReason.OK, Verdict::reason);
+        assertThat(decide(internal(), onlyMarked)).returns(CheckReason.OK, Verdict::reason);
     }
 
     @Test
     void decide_whenARuleRefuses_comesBeforeTheQuestionWhetherTheStoreExists() {
-        Throttle rule = new Throttle("a", null, 1, Expiry.NEVER, RuleOrigin.at(0));
+        Throttle rule = new Throttle("a", null, 1, Expiry.NEVER, RuleOrigin.ofTime(0));
         CheckRequest ifExists = new CheckRequest("a", "mysql", "s", null, true, false, Origin.CLIENT);
         assertThat(decide(write("a"), throttled(null, 1))).isEqualTo(new Verdict.AppDenied(rule, 0));
         assertThat(decide(ifExists, throttled(null, 1))).isEqualTo(new Verdict.AppDenied(rule, 0));
@@ -250,33 +253,33 @@ class DecisionTest {
     @CsvSource({"0, 0, 0, false", "0.5, 0.49, 1, true", "0.5, 0.5, 1, false", "0.5, 0.99, 1, false", "1, 0.999, 0, true"
     })
     void decide_whenARuleHasARatio_drawsOnceAtMost(double ratio, double drawn, int draws, boolean refused) {
-        CountingChance chance = new CountingChance(drawn);
+        CountingRandom chance = new CountingRandom(drawn);
         Verdict verdict = Decision.decide(write("a:b:c"), throttled(store(FINE), ratio), chance);
         assertThat(verdict instanceof Verdict.AppDenied).isEqualTo(refused);
-        assertThat(chance.draws()).isEqualTo(draws);
+        assertThat(chance.drawCount()).isEqualTo(draws);
     }
 
     @Test
     void decide_whenNoRuleMatches_drawsNothing() {
-        CountingChance chance = new CountingChance(0);
+        CountingRandom chance = new CountingRandom(0);
         Decision.decide(write("other"), throttled(store(FINE), 0.5), chance);
-        assertThat(chance.draws()).isZero();
+        assertThat(chance.drawCount()).isZero();
     }
 
     @Test
     void decide_whenTheCheckIsInternal_noRuleAppliesAndNothingIsDrawn() {
-        CountingChance chance = new CountingChance(0);
-        Rules all = Rules.of(List.of(new Throttle("all", null, 0.5, Expiry.NEVER, RuleOrigin.at(0))));
-        Evidence evidence = new Evidence(true, true, store(FINE), true, false, all, NOW);
-        assertThat(Decision.decide(internal(), evidence, chance)).returns(Reason.OK, Verdict::reason);
-        assertThat(chance.draws()).isZero();
+        CountingRandom chance = new CountingRandom(0);
+        Rules all = Rules.of(List.of(new Throttle("all", null, 0.5, Expiry.NEVER, RuleOrigin.ofTime(0))));
+        DecisionInputs evidence = new DecisionInputs(true, true, store(FINE), true, false, all, NOW);
+        assertThat(Decision.decide(internal(), evidence, chance)).returns(CheckReason.OK, Verdict::reason);
+        assertThat(chance.drawCount()).isZero();
     }
 
     /** D27: a client cannot get past rules and share domain by calling itself freno. */
     @Test
     void decide_whenAClientUsesAnInternalName_itIsAnAppLikeAnyOther() {
-        Evidence evidence = new Evidence(true, true, store(FINE), false, false, Rules.NONE, NOW);
-        assertThat(decide(write("freno"), evidence)).returns(Reason.SHARE_DOMAIN, Verdict::reason);
+        DecisionInputs evidence = new DecisionInputs(true, true, store(FINE), false, false, Rules.NONE, NOW);
+        assertThat(decide(write("freno"), evidence)).returns(CheckReason.SHARE_DOMAIN, Verdict::reason);
     }
 
     @Test
@@ -291,17 +294,19 @@ class DecisionTest {
     @Test
     void decide_whenAConfiguredStoreHasNoValue_ifExistsIsNoExcuse() {
         CheckRequest ifExists = new CheckRequest("a", "mysql", "s", null, true, false, Origin.CLIENT);
-        assertThat(decide(ifExists, evidence(store(Aggregate.NOT_COLLECTED))))
-                .returns(Reason.NOT_COLLECTED_YET, Verdict::reason);
-        assertThat(decide(ifExists, evidence(store(Aggregate.NO_HOSTS)))).returns(Reason.NO_HOSTS, Verdict::reason);
-        assertThat(decide(ifExists, evidence(store(BROKEN)))).returns(Reason.PROBE_FAILED, Verdict::reason);
-        assertThat(decide(ifExists, evidence(store(STALE)))).returns(Reason.STALE, Verdict::reason);
-        assertThat(decide(ifExists, evidence(store(TOO_HIGH)))).returns(Reason.THRESHOLD_EXCEEDED, Verdict::reason);
+        assertThat(decide(ifExists, evidence(store(MetricAggregate.NOT_COLLECTED))))
+                .returns(CheckReason.NOT_COLLECTED_YET, Verdict::reason);
+        assertThat(decide(ifExists, evidence(store(MetricAggregate.NO_HOSTS))))
+                .returns(CheckReason.NO_HOSTS, Verdict::reason);
+        assertThat(decide(ifExists, evidence(store(BROKEN)))).returns(CheckReason.PROBE_FAILED, Verdict::reason);
+        assertThat(decide(ifExists, evidence(store(STALE)))).returns(CheckReason.STALE, Verdict::reason);
+        assertThat(decide(ifExists, evidence(store(TOO_HIGH))))
+                .returns(CheckReason.THRESHOLD_EXCEEDED, Verdict::reason);
     }
 
-    private static Finding only(Verdict verdict, Reason reason) {
-        assertThat(verdict).isInstanceOf(Verdict.Measured.class).returns(reason, Verdict::reason);
-        Verdict.Measured measured = (Verdict.Measured) verdict;
+    private static MetricFinding only(Verdict verdict, CheckReason reason) {
+        assertThat(verdict).isInstanceOf(Verdict.ByMetrics.class).returns(reason, Verdict::reason);
+        Verdict.ByMetrics measured = (Verdict.ByMetrics) verdict;
         assertThat(measured.findings()).containsExactly(measured.decisive());
         assertThat(measured.reason()).isEqualTo(measured.decisive().reason());
         return measured.decisive();
@@ -309,42 +314,45 @@ class DecisionTest {
 
     @Test
     void decide_whenThereIsNoValue_showsTheThresholdAndNoHost() {
-        assertThat(only(decide(write("a"), evidence(store(Aggregate.NOT_COLLECTED))), Reason.NOT_COLLECTED_YET))
-                .isEqualTo(new Finding("m0", Reason.NOT_COLLECTED_YET, 0, 1, null, Finding.NO_AGE, null));
-        assertThat(only(decide(read(7), evidence(store(Aggregate.NO_HOSTS))), Reason.NO_HOSTS))
-                .isEqualTo(new Finding("m0", Reason.NO_HOSTS, 0, 7, null, Finding.NO_AGE, null));
+        assertThat(only(
+                        decide(write("a"), evidence(store(MetricAggregate.NOT_COLLECTED))),
+                        CheckReason.NOT_COLLECTED_YET))
+                .isEqualTo(
+                        new MetricFinding("m0", CheckReason.NOT_COLLECTED_YET, 0, 1, null, MetricFinding.NO_AGE, null));
+        assertThat(only(decide(read(7), evidence(store(MetricAggregate.NO_HOSTS))), CheckReason.NO_HOSTS))
+                .isEqualTo(new MetricFinding("m0", CheckReason.NO_HOSTS, 0, 7, null, MetricFinding.NO_AGE, null));
     }
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "STALE")
     void decide_whenAProbeFailed_showsItsKindHostAndAge(FailureKind kind) {
-        assertThat(only(decide(write("a"), evidence(store(failed(kind)))), Reason.PROBE_FAILED))
-                .isEqualTo(new Finding("m0", Reason.PROBE_FAILED, 0, 1, HOST, 1_000, kind));
+        assertThat(only(decide(write("a"), evidence(store(failed(kind)))), CheckReason.PROBE_FAILED))
+                .isEqualTo(new MetricFinding("m0", CheckReason.PROBE_FAILED, 0, 1, HOST, 1_000, kind));
     }
 
     @Test
     void decide_whenAHostIsStale_isStaleAndNotAFailedProbe() {
-        assertThat(only(decide(write("a"), evidence(store(failed(FailureKind.STALE)))), Reason.STALE))
-                .isEqualTo(new Finding("m0", Reason.STALE, 0, 1, HOST, 1_000, FailureKind.STALE));
+        assertThat(only(decide(write("a"), evidence(store(failed(FailureKind.STALE)))), CheckReason.STALE))
+                .isEqualTo(new MetricFinding("m0", CheckReason.STALE, 0, 1, HOST, 1_000, FailureKind.STALE));
     }
 
     /** D1: freshness is decided at check time, whatever was last published. */
     @Test
     void decide_whenTheAggregateIsPastItsDeadline_isStale() {
-        assertThat(only(decide(write("a"), evidence(store(STALE))), Reason.STALE))
-                .isEqualTo(new Finding("m0", Reason.STALE, 0, 1, HOST, 1_000, FailureKind.STALE));
-        Aggregate stillFresh = new Aggregate.Collected(0.5, HOST, 9_000, 10_000);
-        assertThat(decide(write("a"), evidence(store(stillFresh)))).returns(Reason.OK, Verdict::reason);
+        assertThat(only(decide(write("a"), evidence(store(STALE))), CheckReason.STALE))
+                .isEqualTo(new MetricFinding("m0", CheckReason.STALE, 0, 1, HOST, 1_000, FailureKind.STALE));
+        MetricAggregate stillFresh = new MetricAggregate.HighestValue(0.5, HOST, 9_000, 10_000);
+        assertThat(decide(write("a"), evidence(store(stillFresh)))).returns(CheckReason.OK, Verdict::reason);
     }
 
     @ParameterizedTest
     @CsvSource({"0, true", "0.999, true", "1, true", "1.0000001, false", "1e300, false"})
     void decide_whenTheValueEqualsTheThreshold_passes(double value, boolean allowed) {
         Verdict verdict = decide(write("a"), evidence(store(collected(value))));
-        Finding finding = only(verdict, allowed ? Reason.OK : Reason.THRESHOLD_EXCEEDED);
+        MetricFinding finding = only(verdict, allowed ? CheckReason.OK : CheckReason.THRESHOLD_EXCEEDED);
         assertThat(finding)
-                .isEqualTo(
-                        new Finding("m0", allowed ? Reason.OK : Reason.THRESHOLD_EXCEEDED, value, 1, HOST, 100, null));
+                .isEqualTo(new MetricFinding(
+                        "m0", allowed ? CheckReason.OK : CheckReason.THRESHOLD_EXCEEDED, value, 1, HOST, 100, null));
     }
 
     /** D6: a threshold of 0 is a threshold. */
@@ -352,45 +360,46 @@ class DecisionTest {
     @CsvSource({"0.5, true", "0.4, false", "0, false", "100, true"})
     void decide_whenAReadCheckBringsAThreshold_itReplacesTheStores(double threshold, boolean allowed) {
         Verdict verdict = decide(read(threshold), evidence(store(FINE)));
-        assertThat(verdict).returns(allowed ? Reason.OK : Reason.THRESHOLD_EXCEEDED, Verdict::reason);
-        assertThat(((Verdict.Measured) verdict).decisive().threshold()).isEqualTo(threshold);
+        assertThat(verdict).returns(allowed ? CheckReason.OK : CheckReason.THRESHOLD_EXCEEDED, Verdict::reason);
+        assertThat(((Verdict.ByMetrics) verdict).decisive().threshold()).isEqualTo(threshold);
     }
 
     @Test
     void decide_whenTheValueIsZeroAndSoIsTheThreshold_passes() {
-        assertThat(decide(read(0), evidence(store(collected(0))))).returns(Reason.OK, Verdict::reason);
+        assertThat(decide(read(0), evidence(store(collected(0))))).returns(CheckReason.OK, Verdict::reason);
     }
 
     @Test
     void decide_whenTheShareDomainIsUnhealthy_refusesOnlyWhatWouldPass() {
-        Evidence unhealthy = new Evidence(true, true, store(FINE), false, false, Rules.NONE, NOW);
-        assertThat(decide(write("a"), unhealthy)).isInstanceOfSatisfying(Verdict.Measured.class, verdict -> {
-            assertThat(verdict.reason()).isEqualTo(Reason.SHARE_DOMAIN);
+        DecisionInputs unhealthy = new DecisionInputs(true, true, store(FINE), false, false, Rules.NONE, NOW);
+        assertThat(decide(write("a"), unhealthy)).isInstanceOfSatisfying(Verdict.ByMetrics.class, verdict -> {
+            assertThat(verdict.reason()).isEqualTo(CheckReason.SHARE_DOMAIN);
             assertThat(verdict.decisive().value()).isEqualTo(0.5);
         });
-        assertThat(decide(read(9), unhealthy)).returns(Reason.SHARE_DOMAIN, Verdict::reason);
-        assertThat(decide(internal(), unhealthy)).returns(Reason.OK, Verdict::reason);
-        Evidence both = new Evidence(true, true, store(TOO_HIGH), false, false, Rules.NONE, NOW);
-        assertThat(decide(write("a"), both)).returns(Reason.THRESHOLD_EXCEEDED, Verdict::reason);
+        assertThat(decide(read(9), unhealthy)).returns(CheckReason.SHARE_DOMAIN, Verdict::reason);
+        assertThat(decide(internal(), unhealthy)).returns(CheckReason.OK, Verdict::reason);
+        DecisionInputs both = new DecisionInputs(true, true, store(TOO_HIGH), false, false, Rules.NONE, NOW);
+        assertThat(decide(write("a"), both)).returns(CheckReason.THRESHOLD_EXCEEDED, Verdict::reason);
     }
 
     @Test
     void decide_whenThereAreSeveralMetrics_anyFailingOneRejects() {
         assertThat(decide(write("a"), evidence(store(FINE, TOO_HIGH, FINE))))
-                .isInstanceOfSatisfying(Verdict.Measured.class, verdict -> {
-                    assertThat(verdict.reason()).isEqualTo(Reason.THRESHOLD_EXCEEDED);
+                .isInstanceOfSatisfying(Verdict.ByMetrics.class, verdict -> {
+                    assertThat(verdict.reason()).isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
                     assertThat(verdict.decisive().metric()).isEqualTo("m1");
                     assertThat(verdict.findings())
-                            .extracting(Finding::reason)
-                            .containsExactly(Reason.OK, Reason.THRESHOLD_EXCEEDED, Reason.OK);
+                            .extracting(MetricFinding::reason)
+                            .containsExactly(CheckReason.OK, CheckReason.THRESHOLD_EXCEEDED, CheckReason.OK);
                 });
-        assertThat(decide(write("a"), evidence(store(FINE, TOO_HIGH, STALE)))).returns(Reason.STALE, Verdict::reason);
+        assertThat(decide(write("a"), evidence(store(FINE, TOO_HIGH, STALE))))
+                .returns(CheckReason.STALE, Verdict::reason);
         assertThat(decide(write("a"), evidence(store(STALE, BROKEN, FINE))))
-                .returns(Reason.PROBE_FAILED, Verdict::reason);
-        assertThat(decide(write("a"), evidence(store(BROKEN, Aggregate.NO_HOSTS))))
-                .returns(Reason.NO_HOSTS, Verdict::reason);
-        assertThat(decide(write("a"), evidence(store(Aggregate.NO_HOSTS, Aggregate.NOT_COLLECTED))))
-                .returns(Reason.NOT_COLLECTED_YET, Verdict::reason);
+                .returns(CheckReason.PROBE_FAILED, Verdict::reason);
+        assertThat(decide(write("a"), evidence(store(BROKEN, MetricAggregate.NO_HOSTS))))
+                .returns(CheckReason.NO_HOSTS, Verdict::reason);
+        assertThat(decide(write("a"), evidence(store(MetricAggregate.NO_HOSTS, MetricAggregate.NOT_COLLECTED))))
+                .returns(CheckReason.NOT_COLLECTED_YET, Verdict::reason);
     }
 
     @Test
@@ -408,24 +417,26 @@ class DecisionTest {
     }
 
     private static String decisive(Verdict verdict) {
-        return ((Verdict.Measured) verdict).decisive().metric();
+        return ((Verdict.ByMetrics) verdict).decisive().metric();
     }
 
     @Test
     void decide_whenAReadCheckMeetsSeveralMetrics_itsThresholdReplacesOnlyTheFirst() {
-        assertThat(decide(read(2), evidence(store(TOO_HIGH, FINE)))).returns(Reason.OK, Verdict::reason);
+        assertThat(decide(read(2), evidence(store(TOO_HIGH, FINE)))).returns(CheckReason.OK, Verdict::reason);
         assertThat(decide(read(2), evidence(store(FINE, TOO_HIGH))))
-                .returns(Reason.THRESHOLD_EXCEEDED, Verdict::reason);
+                .returns(CheckReason.THRESHOLD_EXCEEDED, Verdict::reason);
     }
 
     /** A reading can be newer than the instant at which its check began; its age is then 0, never "no age". */
     @Test
     void decide_whenTheReadingIsNewerThanTheCheck_itsAgeIsZero() {
-        Aggregate newer = new Aggregate.Collected(0.5, HOST, NOW.nanos() + 1, NOW.nanos() + 1_000);
-        Aggregate newerFailure = new Aggregate.Failed(HOST, new Failure(FailureKind.AUTH, "", NOW.nanos() + 1));
-        assertThat(only(decide(write("a"), evidence(store(newer))), Reason.OK).ageNanos())
+        MetricAggregate newer = new MetricAggregate.HighestValue(0.5, HOST, NOW.nanos() + 1, NOW.nanos() + 1_000);
+        MetricAggregate newerFailure =
+                new MetricAggregate.Failed(HOST, new Failure(FailureKind.AUTH, "", NOW.nanos() + 1));
+        assertThat(only(decide(write("a"), evidence(store(newer))), CheckReason.OK)
+                        .ageNanos())
                 .isZero();
-        assertThat(only(decide(write("a"), evidence(store(newerFailure))), Reason.PROBE_FAILED)
+        assertThat(only(decide(write("a"), evidence(store(newerFailure))), CheckReason.PROBE_FAILED)
                         .ageNanos())
                 .isZero();
     }
@@ -436,21 +447,22 @@ class DecisionTest {
         InstanceKey primary = new InstanceKey("primary", 5432);
         List<MetricSpec> metrics = List.of(
                 metric("unreplayed"),
-                new MetricSpec("slots", 1, 1_000, Measure.NUMBER, false, MetricSpec.Ask.FOLLOWERS));
+                new MetricSpec("slots", 1, 1_000, QuantityKind.NUMBER, false, MetricSpec.ProbeTarget.FOLLOWERS));
         for (FailureKind why : List.of(FailureKind.CONNECT, FailureKind.TIMEOUT)) {
             StoreState store = new StoreState(
                     new StoreSpec(new StoreKey("postgresql", "s"), metrics, IgnoreRules.NONE),
                     List.of(
                             failed(FailureKind.TIMEOUT),
-                            new Aggregate.Failed(primary, new Failure(why, why.text(), 9_000))));
-            Verdict.Measured verdict = (Verdict.Measured) decide(write("a"), evidence(store));
+                            new MetricAggregate.Failed(primary, new Failure(why, why.description(), 9_000))));
+            Verdict.ByMetrics verdict = (Verdict.ByMetrics) decide(write("a"), evidence(store));
             assertThat(verdict.decisive().host()).isEqualTo(primary);
         }
     }
 
     @Test
     void isWorthWaiting_forWhatCanChangeWithoutAnotherDraw() {
-        for (Aggregate refused : List.of(TOO_HIGH, STALE, BROKEN, Aggregate.NO_HOSTS, Aggregate.NOT_COLLECTED)) {
+        for (MetricAggregate refused :
+                List.of(TOO_HIGH, STALE, BROKEN, MetricAggregate.NO_HOSTS, MetricAggregate.NOT_COLLECTED)) {
             assertThat(Decision.isWorthWaiting(decide(write("a"), evidence(store(refused)))))
                     .isTrue();
         }
@@ -466,20 +478,20 @@ class DecisionTest {
         }
     }
 
-    private static StoreState storeOf(List<MetricSpec> metrics, Aggregate... aggregates) {
+    private static StoreState storeOf(List<MetricSpec> metrics, MetricAggregate... aggregates) {
         return new StoreState(
                 new StoreSpec(new StoreKey("mysql", "s"), metrics, IgnoreRules.NONE), List.of(aggregates));
     }
 
-    private static final MetricSpec LAG = new MetricSpec("replicas", 1, 1_000, Measure.AGE, false);
+    private static final MetricSpec LAG = new MetricSpec("replicas", 1, 1_000, QuantityKind.AGE, false);
     private static final MetricSpec STANDBYS =
-            new MetricSpec("standbys", 1, 1_000, Measure.AGE, false, MetricSpec.Ask.FOLLOWERS);
+            new MetricSpec("standbys", 1, 1_000, QuantityKind.AGE, false, MetricSpec.ProbeTarget.FOLLOWERS);
 
     /** The Ruby client of the original took 40 running threads for 40 s of lag. */
     @Test
     void decide_whenAnotherMetricComesFirstAndIsNearerToItsThreshold_stillFindsTheLag() {
         StoreState store = storeOf(List.of(new MetricSpec("load", 50, 1_000), LAG), collected(40), collected(0.1));
-        Verdict.Measured verdict = (Verdict.Measured) decide(write("a"), evidence(store));
+        Verdict.ByMetrics verdict = (Verdict.ByMetrics) decide(write("a"), evidence(store));
         assertThat(verdict.decisive().value()).isEqualTo(40);
         assertThat(verdict.lag().value()).isEqualTo(0.1);
     }
@@ -487,40 +499,43 @@ class DecisionTest {
     @Test
     void decide_whenThePrimaryReportsItsStandbys_theirLagIsTheLagAlsoForReadChecks() {
         StoreState store = storeOf(List.of(LAG, STANDBYS), collected(0), collected(0.5));
-        assertThat(((Verdict.Measured) decide(write("a"), evidence(store)))
+        assertThat(((Verdict.ByMetrics) decide(write("a"), evidence(store)))
                         .lag()
                         .value())
                 .isEqualTo(0.5);
-        assertThat(decide(read(0.2), evidence(store)).reason()).isEqualTo(Reason.THRESHOLD_EXCEEDED);
+        assertThat(decide(read(0.2), evidence(store)).reason()).isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
     }
 
     private static Throttle throttle(double ratio) {
-        return new Throttle("a", null, ratio, Expiry.NEVER, RuleOrigin.at(0));
+        return new Throttle("a", null, ratio, Expiry.NEVER, RuleOrigin.ofTime(0));
     }
 
     /** D10, D51: only a normal write check by an app that exceeded a threshold holds low-priority ones back. */
     @Test
     void marksLowPriority_onlyForNormalWriteChecksOverTheThreshold() {
         Verdict exceeded = decide(write("a"), evidence(store(TOO_HIGH)));
-        assertThat(Decision.marksLowPriority(write("a"), exceeded)).isTrue();
-        assertThat(Decision.marksLowPriority(read(1), exceeded)).isFalse();
-        assertThat(Decision.marksLowPriority(lowPriority(null), exceeded)).isFalse();
-        assertThat(Decision.marksLowPriority(internal(), exceeded)).isFalse();
-        for (Aggregate other : List.of(FINE, STALE, BROKEN, Aggregate.NO_HOSTS, Aggregate.NOT_COLLECTED)) {
-            assertThat(Decision.marksLowPriority(write("a"), decide(write("a"), evidence(store(other)))))
+        assertThat(Decision.blocksLowPriorityChecks(write("a"), exceeded)).isTrue();
+        assertThat(Decision.blocksLowPriorityChecks(read(1), exceeded)).isFalse();
+        assertThat(Decision.blocksLowPriorityChecks(lowPriority(null), exceeded))
+                .isFalse();
+        assertThat(Decision.blocksLowPriorityChecks(internal(), exceeded)).isFalse();
+        for (MetricAggregate other :
+                List.of(FINE, STALE, BROKEN, MetricAggregate.NO_HOSTS, MetricAggregate.NOT_COLLECTED)) {
+            assertThat(Decision.blocksLowPriorityChecks(write("a"), decide(write("a"), evidence(store(other)))))
                     .isFalse();
         }
-        Evidence unhealthy = new Evidence(true, true, store(FINE), false, false, Rules.NONE, NOW);
-        assertThat(Decision.marksLowPriority(write("a"), decide(write("a"), unhealthy)))
+        DecisionInputs unhealthy = new DecisionInputs(true, true, store(FINE), false, false, Rules.NONE, NOW);
+        assertThat(Decision.blocksLowPriorityChecks(write("a"), decide(write("a"), unhealthy)))
                 .isFalse();
-        assertThat(Decision.marksLowPriority(write("a"), decide(write("a"), throttled(store(TOO_HIGH), 1))))
+        assertThat(Decision.blocksLowPriorityChecks(write("a"), decide(write("a"), throttled(store(TOO_HIGH), 1))))
                 .isFalse();
     }
 
-    private static StoreState watched(List<Boolean> watch, Aggregate... aggregates) {
+    private static StoreState watched(List<Boolean> watch, MetricAggregate... aggregates) {
         List<MetricSpec> metrics = new ArrayList<>();
         for (int i = 0; i < watch.size(); i++) {
-            metrics.add(new MetricSpec("m" + i, 1, 1_000, Measure.NUMBER, false, MetricSpec.Ask.ALL, watch.get(i)));
+            metrics.add(new MetricSpec(
+                    "m" + i, 1, 1_000, QuantityKind.NUMBER, false, MetricSpec.ProbeTarget.ALL, watch.get(i)));
         }
         return new StoreState(
                 new StoreSpec(new StoreKey("mysql", "s"), metrics, IgnoreRules.NONE), List.of(aggregates), HOST);
@@ -528,7 +543,8 @@ class DecisionTest {
 
     @Test
     void decide_byMetricsThatAreOnlyWatched_neverRefuses() {
-        for (Aggregate bad : List.of(TOO_HIGH, STALE, BROKEN, Aggregate.NO_HOSTS, Aggregate.NOT_COLLECTED)) {
+        for (MetricAggregate bad :
+                List.of(TOO_HIGH, STALE, BROKEN, MetricAggregate.NO_HOSTS, MetricAggregate.NOT_COLLECTED)) {
             assertThat(decide(write("a"), evidence(watched(List.of(true, true), bad, bad)))
                             .allows())
                     .isTrue();
@@ -539,17 +555,17 @@ class DecisionTest {
     @Test
     void load_isNoneOfAWatchedMetric() {
         StoreState store = watched(List.of(false, true), FINE, TOO_HIGH);
-        assertThat(((Verdict.Measured) decide(write("a"), evidence(store))).load())
+        assertThat(((Verdict.ByMetrics) decide(write("a"), evidence(store))).load())
                 .isLessThan(1);
     }
 
     @Test
     void load_ofWhatFillsUp_slowsNobodyDownUntilItIsFull() {
-        List<MetricSpec> slots = List.of(new MetricSpec("slots", 0.5, 1_000, Measure.SHARE, false));
+        List<MetricSpec> slots = List.of(new MetricSpec("slots", 0.5, 1_000, QuantityKind.SHARE, false));
         StoreSpec spec = new StoreSpec(new StoreKey("postgresql", "s"), slots, IgnoreRules.NONE);
         for (double share : List.of(0.4, 0.6)) {
             StoreState store = new StoreState(spec, List.of(collected(share)));
-            assertThat(((Verdict.Measured) decide(write("a"), evidence(store))).load())
+            assertThat(((Verdict.ByMetrics) decide(write("a"), evidence(store))).load())
                     .isEqualTo(share < 0.5 ? 0.5 : 1.2);
         }
     }
@@ -557,12 +573,12 @@ class DecisionTest {
     @Test
     void decide_withAWatchedMetric_goesByTheOthers() {
         StoreState store = watched(List.of(true, false), BROKEN, TOO_HIGH);
-        assertThat(decide(write("a"), evidence(store)).reason()).isEqualTo(Reason.READ_ONLY);
+        assertThat(decide(write("a"), evidence(store)).reason()).isEqualTo(CheckReason.READ_ONLY);
         assertThat(decide(read(2), evidence(watched(List.of(true, false), TOO_HIGH, FINE)))
                         .reason())
-                .isEqualTo(Reason.OK);
+                .isEqualTo(CheckReason.OK);
         assertThat(decide(read(1), evidence(watched(List.of(true, false), TOO_HIGH, FINE)))
                         .reason())
-                .isEqualTo(Reason.THRESHOLD_EXCEEDED);
+                .isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
     }
 }

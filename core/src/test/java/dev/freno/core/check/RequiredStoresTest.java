@@ -3,7 +3,7 @@ package dev.freno.core.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.check.CheckRequest.Origin;
-import dev.freno.core.reading.Aggregate;
+import dev.freno.core.reading.MetricAggregate;
 import dev.freno.core.rules.Exemption;
 import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.Rule;
@@ -12,8 +12,8 @@ import dev.freno.core.rules.Rules;
 import dev.freno.core.rules.Throttle;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.core.store.Measure;
 import dev.freno.core.store.MetricSpec;
+import dev.freno.core.store.QuantityKind;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
@@ -30,8 +30,8 @@ class RequiredStoresTest {
     private static final InstanceKey HOST = new InstanceKey("h", 3306);
     private static final double THRESHOLD = 10;
 
-    private final Map<StoreKey, Evidence.RequiredStore> stores = new HashMap<>();
-    private final CountingChance chance = new CountingChance(0.4);
+    private final Map<StoreKey, DecisionInputs.RequiredStore> stores = new HashMap<>();
+    private final CountingRandom chance = new CountingRandom(0.4);
     private Rules rules = Rules.NONE;
 
     private static StoreKey key(String name) {
@@ -39,19 +39,20 @@ class RequiredStoresTest {
     }
 
     private void store(String name, double value, String... required) {
-        store(name, new Aggregate.Collected(value, HOST, 9_900, 10_000), false, required);
+        store(name, new MetricAggregate.HighestValue(value, HOST, 9_900, 10_000), false, required);
     }
 
-    private void store(String name, Aggregate aggregate, boolean recovering, String... required) {
+    private void store(String name, MetricAggregate aggregate, boolean recovering, String... required) {
         store(name, new MetricSpec("default", THRESHOLD, 1_000), aggregate, recovering, required);
     }
 
-    private void store(String name, MetricSpec metric, Aggregate aggregate, boolean recovering, String... required) {
-        StoreSpec.Policy policy = new StoreSpec.Policy(
+    private void store(
+            String name, MetricSpec metric, MetricAggregate aggregate, boolean recovering, String... required) {
+        StoreSpec.CheckPolicy policy = new StoreSpec.CheckPolicy(
                 Stream.of(required).map(RequiredStoresTest::key).toList(), null, false);
         StoreSpec spec = new StoreSpec(key(name), List.of(metric), IgnoreRules.NONE, 0, policy);
         StoreState state = new StoreState(spec, List.of(aggregate)).withRecovering(recovering);
-        stores.put(key(name), new Evidence.RequiredStore(state, false, true));
+        stores.put(key(name), new DecisionInputs.RequiredStore(state, false, true));
     }
 
     private static CheckRequest asks(@Nullable Double threshold, boolean lowPriority) {
@@ -59,10 +60,10 @@ class RequiredStoresTest {
     }
 
     private Verdict check(CheckRequest request) {
-        Evidence.RequiredStore asked = stores.get(key(request.storeName()));
+        DecisionInputs.RequiredStore asked = stores.get(key(request.storeName()));
         return Decision.decide(
                 request,
-                new Evidence(
+                new DecisionInputs(
                         true,
                         true,
                         asked == null ? null : asked.store(),
@@ -79,12 +80,12 @@ class RequiredStoresTest {
     }
 
     private static @Nullable String blocker(Verdict verdict) {
-        Verdict.Dependency blocker = ((Verdict.Measured) verdict).blocker();
+        Verdict.RequiredStoreVerdict blocker = ((Verdict.ByMetrics) verdict).blocker();
         return blocker == null ? null : blocker.store().name();
     }
 
     private static Throttle throttle(String store, double ratio) {
-        return new Throttle("job", store, ratio, Expiry.NEVER, RuleOrigin.at(0));
+        return new Throttle("job", store, ratio, Expiry.NEVER, RuleOrigin.ofTime(0));
     }
 
     @Test
@@ -95,30 +96,30 @@ class RequiredStoresTest {
 
         Verdict verdict = check();
 
-        assertThat(verdict.reason()).isEqualTo(Reason.THRESHOLD_EXCEEDED);
+        assertThat(verdict.reason()).isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
         assertThat(verdict.allows()).isFalse();
-        assertThat(verdict.isBehind()).as("itself").isFalse();
+        assertThat(verdict.exceedsThreshold()).as("itself").isFalse();
         assertThat(blocker(verdict)).isEqualTo("primary");
-        assertThat(((Verdict.Measured) verdict).decisive().value()).isEqualTo(1);
+        assertThat(((Verdict.ByMetrics) verdict).decisive().value()).isEqualTo(1);
         assertThat(verdict.dependencies())
                 .extracting(other -> other.verdict().reason())
-                .containsExactly(Reason.THRESHOLD_EXCEEDED, Reason.OK);
-        assertThat(((Verdict.Measured) verdict).load()).isEqualTo(1.1);
+                .containsExactly(CheckReason.THRESHOLD_EXCEEDED, CheckReason.OK);
+        assertThat(((Verdict.ByMetrics) verdict).load()).isEqualTo(1.1);
     }
 
     @Test
     void decide_whenAllAreFine_allows() {
         store("orders", 1, "primary");
         store("primary", 10);
-        assertThat(check()).returns(true, Verdict::allows).returns(Reason.OK, Verdict::reason);
+        assertThat(check()).returns(true, Verdict::allows).returns(CheckReason.OK, Verdict::reason);
         assertThat(blocker(check())).isNull();
     }
 
     @Test
     void decide_whenTheStoreItselfRefuses_thatDecides() {
-        store("orders", new Aggregate.NoHosts(), false, "primary");
+        store("orders", new MetricAggregate.NoHosts(), false, "primary");
         store("primary", 11);
-        assertThat(check()).returns(Reason.NO_HOSTS, Verdict::reason);
+        assertThat(check()).returns(CheckReason.NO_HOSTS, Verdict::reason);
         assertThat(blocker(check())).isNull();
         assertThat(check().dependencies()).hasSize(1);
     }
@@ -146,7 +147,7 @@ class RequiredStoresTest {
     @Test
     void decide_whenARequiredStoreIsMissingOrInACircle_refuses() {
         store("orders", 1, "gone");
-        assertThat(check()).returns(Reason.NOT_COLLECTED_YET, Verdict::reason);
+        assertThat(check()).returns(CheckReason.NOT_COLLECTED_YET, Verdict::reason);
         store("gone", 1, "orders");
         assertThat(check().allows()).isFalse();
     }
@@ -159,7 +160,7 @@ class RequiredStoresTest {
         store("primary", 11);
         Verdict refused = check(asks(50.0, false));
         assertThat(refused.allows()).isFalse();
-        assertThat(Decision.marksLowPriority(
+        assertThat(Decision.blocksLowPriorityChecks(
                         asks(50.0, false), refused.dependencies().getFirst().verdict()))
                 .isFalse();
     }
@@ -168,20 +169,21 @@ class RequiredStoresTest {
     @Test
     void decide_ofAReadCheck_overlooksWatchedMetricsOfRequiredStores() {
         store("orders", 1, "primary");
-        MetricSpec watched = new MetricSpec("m", THRESHOLD, 1_000, Measure.NUMBER, false, MetricSpec.Ask.ALL, true);
-        store("primary", watched, new Aggregate.Collected(11, HOST, 9_900, 10_000), false);
+        MetricSpec watched =
+                new MetricSpec("m", THRESHOLD, 1_000, QuantityKind.NUMBER, false, MetricSpec.ProbeTarget.ALL, true);
+        store("primary", watched, new MetricAggregate.HighestValue(11, HOST, 9_900, 10_000), false);
         assertThat(check().allows()).isTrue();
         assertThat(check(asks(5.0, false)).allows()).isTrue();
     }
 
     @Test
     void decide_whenAStoreRecovers_refusesWritesAndNotReads() {
-        store("orders", new Aggregate.Collected(1, HOST, 9_900, 10_000), true);
-        assertThat(check()).returns(Reason.RECOVERING, Verdict::reason).returns(false, Verdict::isBehind);
+        store("orders", new MetricAggregate.HighestValue(1, HOST, 9_900, 10_000), true);
+        assertThat(check()).returns(CheckReason.RECOVERING, Verdict::reason).returns(false, Verdict::exceedsThreshold);
         assertThat(check(asks(5.0, false)).allows()).isTrue();
-        store("primary", new Aggregate.Collected(1, HOST, 9_900, 10_000), true);
+        store("primary", new MetricAggregate.HighestValue(1, HOST, 9_900, 10_000), true);
         store("orders", 1, "primary");
-        assertThat(check()).returns(Reason.RECOVERING, Verdict::reason);
+        assertThat(check()).returns(CheckReason.RECOVERING, Verdict::reason);
         assertThat(check(asks(5.0, false)).allows()).isTrue();
     }
 
@@ -191,9 +193,9 @@ class RequiredStoresTest {
         store("orders", 1, "left", "right");
         store("left", 1);
         store("right", 1);
-        rules = Rules.of(List.of(new Throttle("job", null, 0.3, Expiry.NEVER, RuleOrigin.at(0))));
+        rules = Rules.of(List.of(new Throttle("job", null, 0.3, Expiry.NEVER, RuleOrigin.ofTime(0))));
         assertThat(check().allows()).isTrue();
-        assertThat(chance.draws()).isEqualTo(1);
+        assertThat(chance.drawCount()).isEqualTo(1);
     }
 
     @Test
@@ -202,7 +204,7 @@ class RequiredStoresTest {
         store("primary", 1);
         rules = Rules.of(List.of(throttle("primary", 0.5)));
         Verdict drawn = check();
-        assertThat(drawn).returns(Reason.APP_DENIED, Verdict::reason);
+        assertThat(drawn).returns(CheckReason.APP_DENIED, Verdict::reason);
         assertThat(Decision.isWorthWaiting(drawn)).isFalse();
         rules = Rules.of(List.of(throttle("primary", 1)));
         assertThat(Decision.isWorthWaiting(check())).isTrue();
@@ -212,7 +214,7 @@ class RequiredStoresTest {
     void decide_whenTheAppIsExemptOnOneStore_othersCount() {
         store("orders", 11, "primary");
         store("primary", 1);
-        Rule exemption = new Exemption("job", "orders", new Expiry(NOW.epochMillis() + 1), RuleOrigin.at(0));
+        Rule exemption = new Exemption("job", "orders", new Expiry(NOW.epochMillis() + 1), RuleOrigin.ofTime(0));
         rules = Rules.of(List.of(exemption));
         assertThat(check()).isInstanceOf(Verdict.Exempt.class);
         assertThat(check().dependencies()).hasSize(1);
@@ -225,9 +227,10 @@ class RequiredStoresTest {
     void decide_whenARequiredStoreIsMarked_lowPriorityWaits() {
         store("orders", 1, "primary");
         store("primary", 1);
-        stores.computeIfPresent(key("primary"), (key, other) -> new Evidence.RequiredStore(other.store(), true, true));
+        stores.computeIfPresent(
+                key("primary"), (key, other) -> new DecisionInputs.RequiredStore(other.store(), true, true));
         assertThat(check().allows()).isTrue();
-        assertThat(check(asks(null, true))).returns(Reason.LOW_PRIORITY, Verdict::reason);
+        assertThat(check(asks(null, true))).returns(CheckReason.LOW_PRIORITY, Verdict::reason);
     }
 
     @Test
@@ -235,7 +238,7 @@ class RequiredStoresTest {
         store("orders", 1, "primary");
         store("primary", 1);
         stores.computeIfPresent(
-                key("primary"), (key, other) -> new Evidence.RequiredStore(other.store(), false, false));
-        assertThat(check()).returns(Reason.SHARE_DOMAIN, Verdict::reason);
+                key("primary"), (key, other) -> new DecisionInputs.RequiredStore(other.store(), false, false));
+        assertThat(check()).returns(CheckReason.SHARE_DOMAIN, Verdict::reason);
     }
 }

@@ -15,19 +15,19 @@ class RetryAfterTest {
     private static final long NOW = 1_700_000_000_000L;
 
     private static int seconds(Verdict refusal, Duration refused) {
-        return RetryAfter.seconds(refusal, refused.toNanos(), NOW);
+        return RetryAfter.delaySeconds(refusal, refused.toNanos(), NOW);
     }
 
     private static Verdict held(double ratio, Expiry expiry) {
-        return new Verdict.AppDenied(new Throttle("a", null, ratio, expiry, RuleOrigin.at(0)), 0);
+        return new Verdict.AppDenied(new Throttle("a", null, ratio, expiry, RuleOrigin.ofTime(0)), 0);
     }
 
     @ParameterizedTest
     @CsvSource({"0, 1", "999, 1", "1999, 1", "2000, 2", "45000, 45", "60000, 60", "3600000, 60"})
     void seconds_whileTheStoreRefuses_areAsLongAsItHas(long refusedMillis, int expected) {
-        Finding behind = new Finding("lag", Reason.THRESHOLD_EXCEEDED, 5, 1, null, 0, null);
+        MetricFinding behind = new MetricFinding("lag", CheckReason.THRESHOLD_EXCEEDED, 5, 1, null, 0, null);
         Duration refused = Duration.ofMillis(refusedMillis);
-        assertThat(seconds(new Verdict.Measured(behind.reason(), behind, List.of(behind)), refused))
+        assertThat(seconds(new Verdict.ByMetrics(behind.reason(), behind, List.of(behind)), refused))
                 .isEqualTo(expected);
         assertThat(seconds(new Verdict.LowPriorityDenied(0), refused)).isEqualTo(expected);
     }

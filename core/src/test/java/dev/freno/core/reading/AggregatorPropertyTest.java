@@ -2,13 +2,13 @@ package dev.freno.core.reading;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.Property;
+import dev.freno.core.RandomizedCheck;
 import dev.freno.core.reading.Reading.Failure;
 import dev.freno.core.reading.Reading.Value;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.core.store.Measure;
 import dev.freno.core.store.MetricSpec;
+import dev.freno.core.store.QuantityKind;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -26,14 +26,14 @@ class AggregatorPropertyTest {
     /** Ages in seconds that are not much longer than a reading is fresh, in nanoseconds. */
     private static final double UNIT = 2e-8;
 
-    private static final MetricSpec LAG = new MetricSpec("lag", 2 * UNIT, FRESHNESS, Measure.AGE, false);
+    private static final MetricSpec LAG = new MetricSpec("lag", 2 * UNIT, FRESHNESS, QuantityKind.AGE, false);
 
     private record Case(List<HostReading> hosts, IgnoreRules ignore) {
-        Aggregation at(long nowNanos) {
+        AggregationResult at(long nowNanos) {
             return Aggregator.aggregate(hosts, ignore, FRESHNESS, nowNanos);
         }
 
-        Aggregate aggregate() {
+        MetricAggregate aggregate() {
             return at(NOW).aggregate();
         }
     }
@@ -49,8 +49,9 @@ class AggregatorPropertyTest {
     }
 
     private static HostReading anyHost(int number, RandomGenerator random) {
-        HostStatus status =
-                random.nextInt(6) == 0 ? Property.oneOf(List.of(HostStatus.values()), random) : HostStatus.COUNTED;
+        HostStatus status = random.nextInt(6) == 0
+                ? RandomizedCheck.oneOf(List.of(HostStatus.values()), random)
+                : HostStatus.COUNTED;
         HostReading joined = new HostReading(
                 new InstanceKey("h" + number, 3306), status, NOW - random.nextLong(2 * FRESHNESS), null);
         Reading reading = anyReading(random);
@@ -65,7 +66,7 @@ class AggregatorPropertyTest {
         long atNanos = NOW - random.nextLong(FRESHNESS + FRESHNESS / 8);
         return switch (random.nextInt(8)) {
             case 0 -> null;
-            case 1, 2 -> new Failure(Property.oneOf(List.of(FailureKind.values()), random), "", atNanos);
+            case 1, 2 -> new Failure(RandomizedCheck.oneOf(List.of(FailureKind.values()), random), "", atNanos);
             default -> anyValue(atNanos, random);
         };
     }
@@ -75,7 +76,7 @@ class AggregatorPropertyTest {
     }
 
     /** The contract's rule, written down a second time, step by step and without a care for cost. */
-    private static Aggregate byTheBook(Case given) {
+    private static MetricAggregate byTheBook(Case given) {
         List<HostReading> values = new ArrayList<>();
         List<HostReading> errors = new ArrayList<>();
         boolean awaited = false;
@@ -99,10 +100,10 @@ class AggregatorPropertyTest {
         int tokens = given.ignore().hosts() - errors.size();
         if (tokens < 0) {
             HostReading lowest = Collections.min(errors, Comparator.comparing(HostReading::host));
-            return new Aggregate.Failed(lowest.host(), new Failure(FailureKind.QUERY, "", 0));
+            return new MetricAggregate.Failed(lowest.host(), new Failure(FailureKind.QUERY, "", 0));
         }
         if (values.isEmpty()) {
-            return awaited ? Aggregate.NOT_COLLECTED : Aggregate.NO_HOSTS;
+            return awaited ? MetricAggregate.NOT_COLLECTED : MetricAggregate.NO_HOSTS;
         }
         values.sort(
                 Comparator.comparingDouble((HostReading host) -> -valueOf(host)).thenComparing(HostReading::host));
@@ -112,7 +113,7 @@ class AggregatorPropertyTest {
                 values.removeFirst();
             }
         }
-        return new Aggregate.Collected(
+        return new MetricAggregate.HighestValue(
                 valueOf(values.getFirst()), values.getFirst().host(), 0, 0);
     }
 
@@ -121,18 +122,18 @@ class AggregatorPropertyTest {
     }
 
     /** An aggregate without its instants. */
-    private static String essence(Aggregate aggregate) {
+    private static String essence(MetricAggregate aggregate) {
         return switch (aggregate) {
-            case Aggregate.Collected collected -> collected.value() + " of " + collected.host();
-            case Aggregate.Failed failed -> "failure of " + failed.host();
-            case Aggregate.NotCollected none -> "not collected";
-            case Aggregate.NoHosts none -> "no hosts";
+            case MetricAggregate.HighestValue collected -> collected.value() + " of " + collected.host();
+            case MetricAggregate.Failed failed -> "failure of " + failed.host();
+            case MetricAggregate.NotCollected none -> "not collected";
+            case MetricAggregate.NoHosts none -> "no hosts";
         };
     }
 
     @Test
     void aggregate_isWhatTheContractSays() {
-        Property.check(20_000, random -> {
+        RandomizedCheck.runWithSeeds(20_000, random -> {
             Case given = anyCase(random);
             assertThat(essence(given.aggregate())).as("%s", given).isEqualTo(essence(byTheBook(given)));
         });
@@ -140,7 +141,7 @@ class AggregatorPropertyTest {
 
     @Test
     void aggregate_doesNotDependOnTheOrderOfHosts() {
-        Property.check(3_000, random -> {
+        RandomizedCheck.runWithSeeds(3_000, random -> {
             Case given = anyCase(random);
             List<HostReading> shuffled = new ArrayList<>(given.hosts());
             Collections.shuffle(shuffled, Random.from(random));
@@ -153,16 +154,16 @@ class AggregatorPropertyTest {
     /** A value that improves may fall below the ignore threshold and then count; but it is not above that threshold. */
     @Test
     void aggregate_whenAValueImproves_isNotWorseThanBeforeOrTheIgnoreThreshold() {
-        Property.check(10_000, random -> {
+        RandomizedCheck.runWithSeeds(10_000, random -> {
             Case given = anyCase(random);
             List<HostReading> better = new ArrayList<>(given.hosts());
             better.replaceAll(host -> random.nextInt(3) == 0 ? improved(host, random) : host);
-            Aggregate improved = new Case(better, given.ignore()).aggregate();
-            if (given.aggregate() instanceof Aggregate.Collected before) {
+            MetricAggregate improved = new Case(better, given.ignore()).aggregate();
+            if (given.aggregate() instanceof MetricAggregate.HighestValue before) {
                 assertThat(improved)
                         .as("%s, then %s", given, better)
                         .isInstanceOfSatisfying(
-                                Aggregate.Collected.class,
+                                MetricAggregate.HighestValue.class,
                                 after -> assertThat(after.value())
                                         .isLessThanOrEqualTo(Math.max(
                                                 before.value(), given.ignore().threshold())));
@@ -179,12 +180,12 @@ class AggregatorPropertyTest {
 
     @Test
     void aggregate_neverRestsOnAStaleValue() {
-        Property.check(10_000, random -> {
+        RandomizedCheck.runWithSeeds(10_000, random -> {
             Case given = anyCase(random);
-            if (given.aggregate() instanceof Aggregate.Collected collected) {
+            if (given.aggregate() instanceof MetricAggregate.HighestValue collected) {
                 assertThat(NOW - collected.atNanos()).isBetween(0L, FRESHNESS);
                 assertThat(collected.staleAfterNanos()).isGreaterThanOrEqualTo(NOW);
-                long last = Math.min(collected.staleAfterNanos(), given.at(NOW).reviewAtNanos() - 1);
+                long last = Math.min(collected.staleAfterNanos(), given.at(NOW).recomputeAtNanos() - 1);
                 assertThat(given.at(last).aggregate()).isEqualTo(collected);
                 assertThat(given.at(collected.staleAfterNanos() + 1).aggregate())
                         .isNotEqualTo(collected);
@@ -194,11 +195,11 @@ class AggregatorPropertyTest {
 
     @Test
     void aggregate_beforeItsReview_doesNotChange() {
-        Property.check(10_000, random -> {
+        RandomizedCheck.runWithSeeds(10_000, random -> {
             Case given = anyCase(random);
-            Aggregation now = given.at(NOW);
-            assertThat(now.reviewAtNanos()).isGreaterThan(NOW);
-            long horizon = Math.min(now.reviewAtNanos(), NOW + 10 * FRESHNESS);
+            AggregationResult now = given.at(NOW);
+            assertThat(now.recomputeAtNanos()).isGreaterThan(NOW);
+            long horizon = Math.min(now.recomputeAtNanos(), NOW + 10 * FRESHNESS);
             assertThat(given.at(random.nextLong(NOW, horizon))).as("%s", given).isEqualTo(now);
             assertThat(given.at(horizon - 1)).as("%s", given).isEqualTo(now);
         });
@@ -206,27 +207,27 @@ class AggregatorPropertyTest {
 
     @Test
     void aggregate_whenReviewedOverAndOver_comesToRest() {
-        Property.check(3_000, random -> {
+        RandomizedCheck.runWithSeeds(3_000, random -> {
             Case given = anyCase(random);
-            Aggregation aggregation = given.at(NOW);
-            for (int steps = 0; aggregation.reviewAtNanos() < Long.MAX_VALUE; steps++) {
+            AggregationResult aggregation = given.at(NOW);
+            for (int steps = 0; aggregation.recomputeAtNanos() < Long.MAX_VALUE; steps++) {
                 assertThat(steps).isLessThanOrEqualTo(2 * given.hosts().size());
-                aggregation = given.at(aggregation.reviewAtNanos());
+                aggregation = given.at(aggregation.recomputeAtNanos());
             }
-            assertThat(aggregation.aggregate()).isNotInstanceOf(Aggregate.Collected.class);
+            assertThat(aggregation.aggregate()).isNotInstanceOf(MetricAggregate.HighestValue.class);
         });
     }
 
     /** Nobody can tell that it is there, but that somebody is awaited where no host counts. */
     @Test
     void aggregate_whenAHostIsJoining_isWhatItIsWithoutIt() {
-        Property.check(10_000, random -> {
+        RandomizedCheck.runWithSeeds(10_000, random -> {
             Case given = anyCase(random);
             List<HostReading> more = new ArrayList<>(given.hosts());
             more.add(random.nextInt(more.size() + 1), anyJoiningHost(random));
-            Aggregate with = new Case(more, given.ignore()).aggregate();
-            boolean none = given.aggregate().equals(Aggregate.NO_HOSTS);
-            assertThat(with).as("%s", more).isEqualTo(none ? Aggregate.NOT_COLLECTED : given.aggregate());
+            MetricAggregate with = new Case(more, given.ignore()).aggregate();
+            boolean none = given.aggregate().equals(MetricAggregate.NO_HOSTS);
+            assertThat(with).as("%s", more).isEqualTo(none ? MetricAggregate.NOT_COLLECTED : given.aggregate());
         });
     }
 
@@ -243,37 +244,37 @@ class AggregatorPropertyTest {
 
     @Test
     void status_whenItIsCounted_isThatOfTheHostsThatTheOutcomeRestsOn() {
-        Property.check(10_000, random -> {
+        RandomizedCheck.runWithSeeds(10_000, random -> {
             Case given = anyCase(random);
             List<HostReading> counted = given.hosts().stream()
                     .filter(host -> host.status(FRESHNESS, NOW) == HostStatus.COUNTED)
                     .toList();
             boolean joining =
                     given.hosts().stream().anyMatch(host -> host.status(FRESHNESS, NOW) == HostStatus.JOINING);
-            Aggregate of = new Case(counted, given.ignore()).aggregate();
+            MetricAggregate of = new Case(counted, given.ignore()).aggregate();
             assertThat(given.aggregate())
                     .as("%s", given)
-                    .isEqualTo(joining && of.equals(Aggregate.NO_HOSTS) ? Aggregate.NOT_COLLECTED : of);
+                    .isEqualTo(joining && of.equals(MetricAggregate.NO_HOSTS) ? MetricAggregate.NOT_COLLECTED : of);
         });
     }
 
     /** As a store goes on: time passes, readings replace each other, and now and then the hosts change. */
     @Test
     void advance_whateverHappens_leadsToWhatAllHostsTogetherSay() {
-        Property.check(3_000, random -> {
+        RandomizedCheck.runWithSeeds(3_000, random -> {
             Case given = anyCase(random);
             long now = NOW;
-            Aggregation present = given.at(now);
+            AggregationResult present = given.at(now);
             for (int step = 0; step < 60; step++) {
                 now += random.nextInt(FRESHNESS_STEP);
-                if (now >= present.reviewAtNanos() || random.nextInt(20) == 0) {
+                if (now >= present.recomputeAtNanos() || random.nextInt(20) == 0) {
                     changeAHost(given, now, random);
                     present = given.at(now);
                 } else if (!given.hosts().isEmpty()) {
                     present = afterAReading(given, present, now, random);
                 }
                 assertSame(given, present, now);
-                long later = random.nextLong(now, Math.min(present.reviewAtNanos(), now + 2 * FRESHNESS));
+                long later = random.nextLong(now, Math.min(present.recomputeAtNanos(), now + 2 * FRESHNESS));
                 assertSame(given, present, later);
             }
         });
@@ -296,21 +297,22 @@ class AggregatorPropertyTest {
         }
     }
 
-    private static Aggregation afterAReading(Case given, Aggregation present, long now, RandomGenerator random) {
+    private static AggregationResult afterAReading(
+            Case given, AggregationResult present, long now, RandomGenerator random) {
         int index = random.nextInt(given.hosts().size());
         HostReading before = given.hosts().get(index);
         Reading latest = random.nextInt(12) == 0
-                ? new Failure(Property.oneOf(List.of(FailureKind.values()), random), "", now)
+                ? new Failure(RandomizedCheck.oneOf(List.of(FailureKind.values()), random), "", now)
                 : anyValue(now - random.nextInt(10), random);
         HostReading after = before.withReading(latest, LAG);
         given.hosts().set(index, after);
-        Aggregation advanced =
-                Aggregator.advance(present, before, after, given.ignore(), FRESHNESS, now + random.nextInt(10), now);
+        AggregationResult advanced = Aggregator.updateIncrementally(
+                present, before, after, given.ignore(), FRESHNESS, now + random.nextInt(10), now);
         return advanced == null ? given.at(now) : advanced;
     }
 
     /** Never better: neither in how old a host's data may be, nor in where its lag goes. */
-    private static boolean isWorseOfAges(Aggregate.Collected one, Aggregate.Collected other) {
+    private static boolean isWorseOfAges(MetricAggregate.HighestValue one, MetricAggregate.HighestValue other) {
         return one.oldest() != null
                 && other.oldest() != null
                 && one.oldest().appliedUntilNanos() <= other.oldest().appliedUntilNanos()
@@ -319,12 +321,13 @@ class AggregatorPropertyTest {
                                 && one.rising().load() >= other.rising().load()));
     }
 
-    private static void assertSame(Case given, Aggregation present, long now) {
-        Aggregate full = given.at(now).aggregate();
-        if (full instanceof Aggregate.Collected exact && present.aggregate() instanceof Aggregate.Collected advanced) {
+    private static void assertSame(Case given, AggregationResult present, long now) {
+        MetricAggregate full = given.at(now).aggregate();
+        if (full instanceof MetricAggregate.HighestValue exact
+                && present.aggregate() instanceof MetricAggregate.HighestValue advanced) {
             assertThat(advanced)
                     .as("%s at %d", given, now)
-                    .isEqualTo(new Aggregate.Collected(
+                    .isEqualTo(new MetricAggregate.HighestValue(
                             exact.value(),
                             exact.host(),
                             exact.atNanos(),

@@ -42,7 +42,7 @@ class AggregatorTest {
         return new HostReading(key(name), HostStatus.COUNTED, NOW - age, null);
     }
 
-    private static Aggregate aggregate(IgnoreRules ignore, HostReading... hosts) {
+    private static MetricAggregate aggregate(IgnoreRules ignore, HostReading... hosts) {
         return Aggregator.aggregate(List.of(hosts), ignore, FRESHNESS, NOW).aggregate();
     }
 
@@ -50,15 +50,15 @@ class AggregatorTest {
         return new IgnoreRules(hosts, 0, false);
     }
 
-    private static void assertCollected(Aggregate aggregate, double value, String host) {
-        assertThat(aggregate).isInstanceOfSatisfying(Aggregate.Collected.class, collected -> {
+    private static void assertCollected(MetricAggregate aggregate, double value, String host) {
+        assertThat(aggregate).isInstanceOfSatisfying(MetricAggregate.HighestValue.class, collected -> {
             assertThat(collected.value()).isEqualTo(value);
             assertThat(collected.host()).isEqualTo(key(host));
         });
     }
 
-    private static void assertFailed(Aggregate aggregate, String host, FailureKind kind) {
-        assertThat(aggregate).isInstanceOfSatisfying(Aggregate.Failed.class, failed -> {
+    private static void assertFailed(MetricAggregate aggregate, String host, FailureKind kind) {
+        assertThat(aggregate).isInstanceOfSatisfying(MetricAggregate.Failed.class, failed -> {
             assertThat(failed.host()).isEqualTo(key(host));
             assertThat(failed.failure().kind()).isEqualTo(kind);
         });
@@ -77,7 +77,7 @@ class AggregatorTest {
         IgnoreRules ignore = new IgnoreRules(ignored, threshold, false);
         assertThat(Aggregator.aggregate(hosts, ignore, FRESHNESS, NOW).aggregate())
                 .isInstanceOfSatisfying(
-                        Aggregate.Collected.class,
+                        MetricAggregate.HighestValue.class,
                         collected -> assertThat(collected.value()).isEqualTo(expected));
     }
 
@@ -88,12 +88,12 @@ class AggregatorTest {
         HostReading failed = failed("c", FailureKind.QUERY).withStatus(status);
         assertCollected(aggregate(IgnoreRules.NONE, out, value("b", 1), failed), 1, "b");
         assertThat(aggregate(IgnoreRules.NONE, out, failed))
-                .isEqualTo(status == HostStatus.JOINING ? Aggregate.NOT_COLLECTED : Aggregate.NO_HOSTS);
+                .isEqualTo(status == HostStatus.JOINING ? MetricAggregate.NOT_COLLECTED : MetricAggregate.NO_HOSTS);
     }
 
     @Test
     void aggregate_whenThereIsNoHost_isNoHosts() {
-        assertThat(aggregate(IgnoreRules.NONE)).isEqualTo(Aggregate.NO_HOSTS);
+        assertThat(aggregate(IgnoreRules.NONE)).isEqualTo(MetricAggregate.NO_HOSTS);
     }
 
     /** D29: a host that joins does not turn the store away. */
@@ -110,7 +110,7 @@ class AggregatorTest {
     @Test
     void aggregate_whenAllHostsHaveJustJoined_isNotCollected() {
         assertThat(aggregate(IgnoreRules.NONE, joined("a", 0), joined("b", FRESHNESS)))
-                .isEqualTo(Aggregate.NOT_COLLECTED);
+                .isEqualTo(MetricAggregate.NOT_COLLECTED);
     }
 
     private static HostReading inGrace(String name, long untilNanos, @Nullable Reading reading) {
@@ -124,7 +124,7 @@ class AggregatorTest {
         HostReading host = inGrace("a", NOW, reading);
         assertCollected(aggregate(IgnoreRules.NONE, host, value("b", 1)), 1, "b");
         assertCollected(aggregate(ignoring(1), host, value("b", 2), value("c", 1)), 1, "c");
-        assertThat(aggregate(IgnoreRules.NONE, host)).isEqualTo(Aggregate.NOT_COLLECTED);
+        assertThat(aggregate(IgnoreRules.NONE, host)).isEqualTo(MetricAggregate.NOT_COLLECTED);
         assertFailed(
                 aggregate(IgnoreRules.NONE, host, failed("b", FailureKind.QUERY), value("c", 1)),
                 "b",
@@ -151,7 +151,7 @@ class AggregatorTest {
     @Test
     void aggregate_whenAHostIsWithinItsGrace_isReviewedAtItsEnd() {
         List<HostReading> hosts = List.of(inGrace("a", NOW + 300, new Value(600, NOW)), value("b", 2));
-        assertThat(Aggregator.aggregate(hosts, IgnoreRules.NONE, FRESHNESS, NOW).reviewAtNanos())
+        assertThat(Aggregator.aggregate(hosts, IgnoreRules.NONE, FRESHNESS, NOW).recomputeAtNanos())
                 .isEqualTo(NOW + 301);
     }
 
@@ -161,20 +161,20 @@ class AggregatorTest {
         HostReading unchecked = value("a", 1).withStatus(HostStatus.JOINING);
         HostReading out = value("b", 1).withStatus(HostStatus.HTTP_CHECK_404);
         assertThat(aggregate(IgnoreRules.NONE, unchecked, out, inGrace("c", NOW, new Value(600, NOW)), joined("d", 1)))
-                .isEqualTo(Aggregate.NOT_COLLECTED);
+                .isEqualTo(MetricAggregate.NOT_COLLECTED);
     }
 
     /** A node that stood still while the time of a new host ended went on without it, and allowed writes. */
     @Test
     void aggregate_withoutANewHost_provesNothingOnceThatHostIsOverdue() {
         long second = 1_000_000_000;
-        Aggregation aggregation = Aggregator.aggregate(
+        AggregationResult aggregation = Aggregator.aggregate(
                 List.of(joined("a", 4 * second), value("b", 1)), IgnoreRules.NONE, 5 * second, NOW);
         assertThat(aggregation.aggregate())
                 .isInstanceOfSatisfying(
-                        Aggregate.Collected.class,
+                        MetricAggregate.HighestValue.class,
                         collected -> assertThat(collected.staleAfterNanos())
-                                .isBetween(aggregation.reviewAtNanos(), NOW + 2 * second));
+                                .isBetween(aggregation.recomputeAtNanos(), NOW + 2 * second));
     }
 
     /** D28: a host that never answers is an error, and can be excused like one. */
@@ -194,7 +194,7 @@ class AggregatorTest {
         assertCollected(aggregate(IgnoreRules.NONE, last), 1, "a");
         assertFailed(aggregate(IgnoreRules.NONE, old, value("b", 1)), "a", FailureKind.STALE);
         assertThat(aggregate(IgnoreRules.NONE, old))
-                .isEqualTo(new Aggregate.Failed(
+                .isEqualTo(new MetricAggregate.Failed(
                         key("a"), new Failure(FailureKind.STALE, "last value is too old", NOW - FRESHNESS - 1)));
         assertCollected(aggregate(ignoring(1), old, value("b", 1)), 1, "b");
     }
@@ -202,7 +202,7 @@ class AggregatorTest {
     @ParameterizedTest
     @EnumSource(FailureKind.class)
     void aggregate_whenConnectFailuresAreIgnored_onlyTheyAreFree(FailureKind kind) {
-        Aggregate aggregate = aggregate(new IgnoreRules(0, 0, true), failed("a", kind), value("b", 1));
+        MetricAggregate aggregate = aggregate(new IgnoreRules(0, 0, true), failed("a", kind), value("b", 1));
         if (kind == FailureKind.CONNECT) {
             assertCollected(aggregate, 1, "b");
         } else {
@@ -214,7 +214,7 @@ class AggregatorTest {
     void aggregate_whenAnIgnoredConnectFailureIsFree_theTokenRemains() {
         IgnoreRules ignore = new IgnoreRules(1, 0, true);
         assertCollected(aggregate(ignore, failed("a", FailureKind.CONNECT), value("b", 9), value("c", 1)), 1, "c");
-        assertThat(aggregate(ignore, failed("a", FailureKind.CONNECT))).isEqualTo(Aggregate.NO_HOSTS);
+        assertThat(aggregate(ignore, failed("a", FailureKind.CONNECT))).isEqualTo(MetricAggregate.NO_HOSTS);
     }
 
     @Test
@@ -243,7 +243,7 @@ class AggregatorTest {
     @Test
     void aggregate_whenEveryHostFailsAndIsExcused_isNoHosts() {
         assertThat(aggregate(ignoring(2), failed("a", FailureKind.AUTH), failed("b", FailureKind.AUTH)))
-                .isEqualTo(Aggregate.NO_HOSTS);
+                .isEqualTo(MetricAggregate.NO_HOSTS);
     }
 
     @Test
@@ -264,7 +264,7 @@ class AggregatorTest {
     }
 
     private static Set<InstanceKey> ignored(IgnoreRules ignore, HostReading... hosts) {
-        return Aggregator.ignored(List.of(hosts), ignore, 5, FRESHNESS, NOW);
+        return Aggregator.findIgnoredHosts(List.of(hosts), ignore, 5, FRESHNESS, NOW);
     }
 
     @Test
@@ -287,16 +287,16 @@ class AggregatorTest {
     @Test
     void aggregate_whenCollected_isStaleWithItsOldestReadingAndReviewedThen() {
         HostReading oldest = host("a", new Value(1, NOW - 400));
-        Aggregation aggregation =
+        AggregationResult aggregation =
                 Aggregator.aggregate(List.of(oldest, value("b", 2)), IgnoreRules.NONE, FRESHNESS, NOW);
-        assertThat(aggregation.aggregate()).isEqualTo(new Aggregate.Collected(2, key("b"), NOW, NOW + 600));
-        assertThat(aggregation.reviewAtNanos()).isEqualTo(NOW + 601);
+        assertThat(aggregation.aggregate()).isEqualTo(new MetricAggregate.HighestValue(2, key("b"), NOW, NOW + 600));
+        assertThat(aggregation.recomputeAtNanos()).isEqualTo(NOW + 601);
     }
 
     @Test
     void aggregate_whenTimeChangesNothing_isNeverReviewed() {
         assertThat(Aggregator.aggregate(List.of(failed("a", FailureKind.AUTH)), IgnoreRules.NONE, FRESHNESS, NOW)
-                        .reviewAtNanos())
+                        .recomputeAtNanos())
                 .isEqualTo(Long.MAX_VALUE);
     }
 
@@ -309,14 +309,14 @@ class AggregatorTest {
             hosts.add(host("h" + i, new Value(1, NOW + 5L * i)));
         }
         long now = NOW + 500;
-        Aggregation present = Aggregator.aggregate(hosts, IgnoreRules.NONE, freshness, now);
+        AggregationResult present = Aggregator.aggregate(hosts, IgnoreRules.NONE, freshness, now);
         int looks = 0;
         for (int i = 0; i < 1_000; i++, now += 5) {
             HostReading before = hosts.get(i % 100);
             HostReading after = host("h" + i % 100, new Value(1, now));
             hosts.set(i % 100, after);
-            Aggregation advanced =
-                    Aggregator.advance(present, before, after, IgnoreRules.NONE, freshness, Long.MIN_VALUE, now);
+            AggregationResult advanced = Aggregator.updateIncrementally(
+                    present, before, after, IgnoreRules.NONE, freshness, Long.MIN_VALUE, now);
             looks += advanced == null ? 1 : 0;
             present = advanced == null ? Aggregator.aggregate(hosts, IgnoreRules.NONE, freshness, now) : advanced;
         }
@@ -328,11 +328,12 @@ class AggregatorTest {
     void advance_whileTheOldestReadingIsAlmostStale_leavesALookAtAllHostsForLater() {
         HostReading late = host("late", new Value(2, NOW - FRESHNESS + 100));
         HostReading before = value("b", 1);
-        Aggregation present = Aggregator.aggregate(List.of(late, before), IgnoreRules.NONE, FRESHNESS, NOW);
+        AggregationResult present = Aggregator.aggregate(List.of(late, before), IgnoreRules.NONE, FRESHNESS, NOW);
         HostReading after = host("b", new Value(1, NOW + 1));
-        assertThat(Aggregator.advance(present, before, after, IgnoreRules.NONE, FRESHNESS, NOW + 50, NOW + 1))
-                .isEqualTo(new Aggregation(present.aggregate(), NOW + 50));
-        assertThat(Aggregator.advance(present, before, after, IgnoreRules.NONE, FRESHNESS, NOW, NOW + 1))
+        assertThat(Aggregator.updateIncrementally(
+                        present, before, after, IgnoreRules.NONE, FRESHNESS, NOW + 50, NOW + 1))
+                .isEqualTo(new AggregationResult(present.aggregate(), NOW + 50));
+        assertThat(Aggregator.updateIncrementally(present, before, after, IgnoreRules.NONE, FRESHNESS, NOW, NOW + 1))
                 .as("it is time for one")
                 .isNull();
     }

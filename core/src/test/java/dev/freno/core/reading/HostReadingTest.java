@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.core.reading.Reading.Failure;
 import dev.freno.core.reading.Reading.Value;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.core.store.Measure;
 import dev.freno.core.store.MetricSpec;
+import dev.freno.core.store.QuantityKind;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -35,7 +35,7 @@ class HostReadingTest {
     void withReading_whenTheValueIsWithinTheThreshold_endsTheGraceForGood() {
         HostReading within = joinedAt(5, 70).withReading(new Value(THRESHOLD, 6), METRIC);
         assertThat(within.graceUntilNanos()).isEqualTo(HostReading.NO_GRACE);
-        assertThat(within.withReading(new Value(600, 7), METRIC).joining(FRESHNESS, 8))
+        assertThat(within.withReading(new Value(600, 7), METRIC).joiningReason(FRESHNESS, 8))
                 .isNull();
     }
 
@@ -49,28 +49,31 @@ class HostReadingTest {
 
     @Test
     void joining_whileThereIsNoReading_isForTheLengthOfADeadlineOrTheGrace() {
-        assertThat(joinedAt(5, HostReading.NO_GRACE).joining(FRESHNESS, 105)).isEqualTo(Joining.FIRST_READING);
-        assertThat(joinedAt(5, HostReading.NO_GRACE).joining(FRESHNESS, 106)).isNull();
-        assertThat(joinedAt(5, 300).joining(FRESHNESS, 300)).isEqualTo(Joining.FIRST_READING);
-        assertThat(joinedAt(5, 300).joining(FRESHNESS, 301)).isNull();
+        assertThat(joinedAt(5, HostReading.NO_GRACE).joiningReason(FRESHNESS, 105))
+                .isEqualTo(JoiningReason.FIRST_READING);
+        assertThat(joinedAt(5, HostReading.NO_GRACE).joiningReason(FRESHNESS, 106))
+                .isNull();
+        assertThat(joinedAt(5, 300).joiningReason(FRESHNESS, 300)).isEqualTo(JoiningReason.FIRST_READING);
+        assertThat(joinedAt(5, 300).joiningReason(FRESHNESS, 301)).isNull();
     }
 
     @Test
     void joining_withAHighReading_isForTheLengthOfTheGrace() {
         HostReading high = joinedAt(5, 300).withReading(new Value(600, 6), METRIC);
-        assertThat(high.joining(FRESHNESS, 300)).isEqualTo(Joining.GRACE);
+        assertThat(high.joiningReason(FRESHNESS, 300)).isEqualTo(JoiningReason.GRACE);
         assertThat(high.status(FRESHNESS, 300)).isEqualTo(HostStatus.JOINING);
-        assertThat(high.joining(FRESHNESS, 301)).isNull();
+        assertThat(high.joiningReason(FRESHNESS, 301)).isNull();
         assertThat(high.status(FRESHNESS, 301)).isEqualTo(HostStatus.COUNTED);
     }
 
     /** Reports said that it waits for an HTTP check, in stores that have none. */
     @Test
     void joining_forAMetricOfThePrimary_awaitsThatItIsKnown() {
-        MetricSpec load = new MetricSpec("load", THRESHOLD, FRESHNESS, Measure.NUMBER, false, MetricSpec.Ask.PRIMARY);
+        MetricSpec load = new MetricSpec(
+                "load", THRESHOLD, FRESHNESS, QuantityKind.NUMBER, false, MetricSpec.ProbeTarget.PRIMARY);
         HostReading host = joinedAt(5, HostReading.NO_GRACE).withStatus(HostStatus.JOINING);
-        assertThat(host.joining(load, 1_000)).isEqualTo(Joining.PRIMARY);
-        assertThat(host.joining(METRIC, 1_000)).isEqualTo(Joining.FIRST_HTTP_CHECK);
+        assertThat(host.joiningReason(load, 1_000)).isEqualTo(JoiningReason.PRIMARY);
+        assertThat(host.joiningReason(METRIC, 1_000)).isEqualTo(JoiningReason.FIRST_HTTP_CHECK);
     }
 
     @Test
@@ -78,8 +81,8 @@ class HostReadingTest {
         HostReading unchecked = joinedAt(5, HostReading.NO_GRACE)
                 .withReading(new Value(1, 6), METRIC)
                 .withStatus(HostStatus.JOINING);
-        assertThat(unchecked.joining(FRESHNESS, 1_000_000)).isEqualTo(Joining.FIRST_HTTP_CHECK);
-        assertThat(unchecked.withStatus(HostStatus.COUNTED).joining(FRESHNESS, 7))
+        assertThat(unchecked.joiningReason(FRESHNESS, 1_000_000)).isEqualTo(JoiningReason.FIRST_HTTP_CHECK);
+        assertThat(unchecked.withStatus(HostStatus.COUNTED).joiningReason(FRESHNESS, 7))
                 .isNull();
     }
 
@@ -89,6 +92,6 @@ class HostReadingTest {
     void status_whenAHostIsOutForGood_isThatReason(HostStatus out) {
         HostReading host = joinedAt(5, 300).withStatus(out);
         assertThat(host.status(FRESHNESS, 6)).isEqualTo(out);
-        assertThat(host.joining(FRESHNESS, 6)).isNull();
+        assertThat(host.joiningReason(FRESHNESS, 6)).isNull();
     }
 }

@@ -12,21 +12,21 @@ class ReadingTest {
     @ParameterizedTest
     @ValueSource(doubles = {0, 0.3, Double.MIN_VALUE, 1e308, Double.MAX_VALUE})
     void measured_whenTheNumberIsUsable_isItsValue(double number) {
-        assertThat(Reading.measured(number, 7)).isEqualTo(new Value(number, 7));
+        assertThat(Reading.ofMeasurement(number, 7)).isEqualTo(new Value(number, 7));
     }
 
     /** Clocks differ a little: small negatives are 0, and a plain one. */
     @ParameterizedTest
     @ValueSource(doubles = {-0.0, -Double.MIN_VALUE, -0.5, -1})
     void measured_whenTheNumberIsBarelyNegative_isZero(double number) {
-        assertThat(Reading.measured(number, 7)).isEqualTo(new Value(0.0, 7));
+        assertThat(Reading.ofMeasurement(number, 7)).isEqualTo(new Value(0.0, 7));
     }
 
     /** D4. */
     @ParameterizedTest
     @ValueSource(doubles = {-1.0000001, -1e9, Double.NaN, Double.POSITIVE_INFINITY, Double.NEGATIVE_INFINITY})
     void measured_whenTheNumberIsNonsense_isAFailure(double number) {
-        assertThat(Reading.measured(number, 7)).isEqualTo(new Failure(FailureKind.PARSE, "measured " + number, 7));
+        assertThat(Reading.ofMeasurement(number, 7)).isEqualTo(new Failure(FailureKind.PARSE, "measured " + number, 7));
     }
 
     @ParameterizedTest

@@ -16,7 +16,7 @@ class AlertRulesTest {
     private Rules rules = Rules.NONE;
 
     private void apply(RuleCommand command) {
-        for (RuleCommand one : rules.commandsFor(command)) {
+        for (RuleCommand one : rules.expandCommand(command)) {
             rules = rules.apply(one).rules();
         }
     }
@@ -35,7 +35,7 @@ class AlertRulesTest {
     }
 
     private double held(String store, long at) {
-        Throttle rule = rules.match("archiver", store, at);
+        Throttle rule = rules.findThrottle("archiver", store, at);
         return rule == null ? 0 : rule.ratio();
     }
 
@@ -66,7 +66,7 @@ class AlertRulesTest {
         fires("b2", 20, null);
         isOver("a1", 10, null);
         assertThat(held("main1", NOW)).isEqualTo(1);
-        assertThat(Objects.requireNonNull(rules.match("archiver", "main1", NOW))
+        assertThat(Objects.requireNonNull(rules.findThrottle("archiver", "main1", NOW))
                         .origin()
                         .reason())
                 .isEqualTo("alert b2");
@@ -127,15 +127,15 @@ class AlertRulesTest {
     /** What an older version has stored for a store is read as it was. */
     @Test
     void scope_asAText_isReadAgain() {
-        for (Scope scope : new Scope[] {
-            new Scope(null, null),
-            new Scope("main1", null),
-            new Scope(null, new Alert("0a1b", 0)),
-            new Scope("main1", new Alert("0a1b", Long.MAX_VALUE / 1_000_000))
+        for (RuleScope scope : new RuleScope[] {
+            new RuleScope(null, null),
+            new RuleScope("main1", null),
+            new RuleScope(null, new Alert("0a1b", 0)),
+            new RuleScope("main1", new Alert("0a1b", Long.MAX_VALUE / 1_000_000))
         }) {
-            assertThat(Scope.parse(scope.text())).isEqualTo(scope);
+            assertThat(RuleScope.parse(scope.text())).isEqualTo(scope);
         }
-        assertThat(Scope.parse("mysql/main1")).isEqualTo(new Scope("mysql/main1", null));
-        assertThat(new Scope("main1", new Alert("0a1b", 35)).text()).isEqualTo("main1/alert-0a1b-z");
+        assertThat(RuleScope.parse("mysql/main1")).isEqualTo(new RuleScope("mysql/main1", null));
+        assertThat(new RuleScope("main1", new Alert("0a1b", 35)).text()).isEqualTo("main1/alert-0a1b-z");
     }
 }

@@ -22,24 +22,24 @@ class AppNameTest {
                 "\u3164billing\u2028"
             })
     void folded_ofWhatPeopleTakeForOneName_isOne(String name) {
-        assertThat(AppName.folded(name)).isEqualTo("billing");
+        assertThat(AppName.normalize(name)).isEqualTo("billing");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"batch:café", "Batch : Caf\u00e9", "batch: cafe\u0301 ", "batch:cafe\u200b\u0301"})
     void folded_ofPartsAndAccents_isOne(String name) {
-        assertThat(AppName.folded(name)).isEqualTo("batch:caf\u00e9");
+        assertThat(AppName.normalize(name)).isEqualTo("batch:caf\u00e9");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "all", "gh-ost", "my_app.v2:job/7", "a b", "a::b", "café"})
     void folded_ofAFoldedName_isItself(String name) {
-        assertThat(AppName.folded(name)).isEqualTo(name);
+        assertThat(AppName.normalize(name)).isEqualTo(name);
     }
 
     @Test
     void folded_ofOtherNames_staysOther() {
-        assertThat(AppName.folded("my-app")).isNotEqualTo(AppName.folded("my_app"));
-        assertThat(AppName.folded("batch 1 2")).isNotEqualTo(AppName.folded("batch 12"));
+        assertThat(AppName.normalize("my-app")).isNotEqualTo(AppName.normalize("my_app"));
+        assertThat(AppName.normalize("batch 1 2")).isNotEqualTo(AppName.normalize("batch 12"));
     }
 }

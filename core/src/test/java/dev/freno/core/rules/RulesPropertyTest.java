@@ -2,7 +2,7 @@ package dev.freno.core.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.Property;
+import dev.freno.core.RandomizedCheck;
 import dev.freno.core.store.InstanceKey;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,7 +22,7 @@ class RulesPropertyTest {
             new InstanceKey("h1", 1), new InstanceKey("h1", 2), new InstanceKey("h2", 1), new InstanceKey("::1", 1));
 
     private static @Nullable String anyStore(RandomGenerator random) {
-        return random.nextBoolean() ? null : Property.oneOf(STORES, random);
+        return random.nextBoolean() ? null : RandomizedCheck.oneOf(STORES, random);
     }
 
     private static Expiry anyExpiry(RandomGenerator random, long now) {
@@ -31,25 +31,31 @@ class RulesPropertyTest {
 
     private static RuleCommand anyCommand(RandomGenerator random, long now) {
         return switch (random.nextInt(10)) {
-            case 0 -> new RuleCommand.UnthrottleApp(Property.oneOf(APPS, random), anyStore(random), RuleOrigin.at(0));
-            case 1 -> new RuleCommand.SkipHost(Property.oneOf(HOSTS, random), anyExpiry(random, now), RuleOrigin.at(0));
-            case 2 -> new RuleCommand.RecoverHost(Property.oneOf(HOSTS, random), RuleOrigin.at(0));
+            case 0 ->
+                new RuleCommand.UnthrottleApp(
+                        RandomizedCheck.oneOf(APPS, random), anyStore(random), RuleOrigin.ofTime(0));
+            case 1 ->
+                new RuleCommand.SkipHost(
+                        RandomizedCheck.oneOf(HOSTS, random), anyExpiry(random, now), RuleOrigin.ofTime(0));
+            case 2 -> new RuleCommand.RecoverHost(RandomizedCheck.oneOf(HOSTS, random), RuleOrigin.ofTime(0));
             case 3 -> new RuleCommand.DropExpired(now);
             case 4 ->
                 new RuleCommand.ExemptApp(
-                        Property.oneOf(APPS, random),
+                        RandomizedCheck.oneOf(APPS, random),
                         anyStore(random),
                         new Expiry(now + random.nextInt(60)),
-                        RuleOrigin.at(now));
-            case 5 -> new RuleCommand.UnexemptApp(Property.oneOf(APPS, random), anyStore(random), RuleOrigin.at(0));
+                        RuleOrigin.ofTime(now));
+            case 5 ->
+                new RuleCommand.UnexemptApp(
+                        RandomizedCheck.oneOf(APPS, random), anyStore(random), RuleOrigin.ofTime(0));
             default ->
                 new RuleCommand.ThrottleApp(
-                        Property.oneOf(APPS, random),
+                        RandomizedCheck.oneOf(APPS, random),
                         anyStore(random),
                         random.nextBoolean() ? null : random.nextInt(5) / 4.0,
                         random.nextBoolean() ? null : anyExpiry(random, now),
                         new Expiry(now + 60),
-                        RuleOrigin.at(now));
+                        RuleOrigin.ofTime(now));
         };
     }
 
@@ -72,11 +78,11 @@ class RulesPropertyTest {
 
     @Test
     void apply_replayingALog_equalsASnapshotAndItsTail() {
-        Property.check(2_000, random -> {
+        RandomizedCheck.runWithSeeds(2_000, random -> {
             List<RuleCommand> log = anyLog(random);
             int cut = random.nextInt(log.size() + 1);
             Rules atCut = replay(Rules.NONE, log.subList(0, cut));
-            Rules restored = Rules.of(atCut.all());
+            Rules restored = Rules.of(atCut.allRules());
             assertThat(restored).isEqualTo(atCut).hasSameHashCodeAs(atCut);
             Rules whole = replay(Rules.NONE, log);
             Rules tail = replay(restored, log.subList(cut, log.size()));
@@ -89,7 +95,7 @@ class RulesPropertyTest {
     /** From the instant of dropping on, nobody can tell whether it happened, and neither can later commands. */
     @Test
     void apply_dropExpired_changesNoAnswer() {
-        Property.check(2_000, random -> {
+        RandomizedCheck.runWithSeeds(2_000, random -> {
             List<RuleCommand> log = anyLog(random);
             long now = 5L * log.size();
             Rules rules = replay(Rules.NONE, log);
@@ -106,10 +112,10 @@ class RulesPropertyTest {
     private static void assertSameAnswers(Rules one, Rules other, long now) {
         for (String app : APPS) {
             for (String store : STORES) {
-                assertThat(other.match(AppName.folded(app), store, now))
-                        .isEqualTo(one.match(AppName.folded(app), store, now));
-                assertThat(other.exemption(AppName.folded(app), store, now))
-                        .isEqualTo(one.exemption(AppName.folded(app), store, now));
+                assertThat(other.findThrottle(AppName.normalize(app), store, now))
+                        .isEqualTo(one.findThrottle(AppName.normalize(app), store, now));
+                assertThat(other.findExemption(AppName.normalize(app), store, now))
+                        .isEqualTo(one.findExemption(AppName.normalize(app), store, now));
             }
         }
         for (InstanceKey host : INSTANCES) {
@@ -120,14 +126,14 @@ class RulesPropertyTest {
     /** The look-up and the commands, written down a second time over a plain map. */
     @Test
     void match_isWhatTheContractSays() {
-        Property.check(2_000, random -> {
+        RandomizedCheck.runWithSeeds(2_000, random -> {
             List<RuleCommand> log = anyLog(random);
             Rules rules = replay(Rules.NONE, log);
             Map<String, Throttle> plain = new HashMap<>();
             log.forEach(command -> applyPlainly(plain, command));
             long now = 5L * log.size() + random.nextInt(30);
             for (String app : APPS) {
-                Throttle found = rules.match(AppName.folded(app), "s1", now);
+                Throttle found = rules.findThrottle(AppName.normalize(app), "s1", now);
                 assertThat(Optional.ofNullable(found).map(Throttle::ratio))
                         .as("%s after %s", app, log)
                         .isEqualTo(highestRatio(plain, app, now));
@@ -151,7 +157,7 @@ class RulesPropertyTest {
                                 throttle.store(),
                                 ratio != null ? ratio : kept && old != null ? old.ratio() : 1,
                                 expiry != null ? expiry : kept && old != null ? old.expiry() : throttle.defaultExpiry(),
-                                RuleOrigin.at(0)));
+                                RuleOrigin.ofTime(0)));
             }
             case RuleCommand.UnthrottleApp unthrottle -> rules.remove(unthrottle.app() + "|" + unthrottle.store());
             case RuleCommand.ExemptApp exempt -> {}
@@ -164,7 +170,7 @@ class RulesPropertyTest {
 
     private static Optional<Double> highestRatio(Map<String, Throttle> rules, String app, long now) {
         List<String> names = new ArrayList<>();
-        for (String name = AppName.folded(app);
+        for (String name = AppName.normalize(app);
                 !name.equals("all");
                 name = name.substring(0, Math.max(0, name.lastIndexOf(':')))) {
             if (name.isEmpty()) {
@@ -175,7 +181,7 @@ class RulesPropertyTest {
         names.add("all");
         for (String name : names) {
             Optional<Throttle> strictest = rules.values().stream()
-                    .filter(rule -> AppName.folded(rule.app()).equals(name))
+                    .filter(rule -> AppName.normalize(rule.app()).equals(name))
                     .filter(rule -> rule.store() == null || "s1".equals(rule.store()))
                     .filter(rule -> now < rule.expiry().epochMillis())
                     .max(Comparator.comparingDouble(Throttle::ratio));

@@ -22,13 +22,13 @@ class RulesTest {
 
     private static RuleCommand.ThrottleApp throttle(
             String app, @Nullable String store, @Nullable Double ratio, @Nullable Expiry expiry) {
-        return new RuleCommand.ThrottleApp(app, store, ratio, expiry, HOUR, RuleOrigin.at(NOW));
+        return new RuleCommand.ThrottleApp(app, store, ratio, expiry, HOUR, RuleOrigin.ofTime(NOW));
     }
 
     private static Rules rules(RuleCommand... commands) {
         Rules rules = Rules.NONE;
         for (RuleCommand command : commands) {
-            Rules.Change change = rules.apply(command);
+            Rules.ApplyResult change = rules.apply(command);
             assertThat(change.refusal()).isNull();
             rules = change.rules();
         }
@@ -54,9 +54,10 @@ class RulesTest {
                 throttle("a", null, withRatio ? 0.25 : null, withTtl ? Expiry.afterMinutes(NOW, 10) : null);
         Rules throttled = rules(throttle("a", null, 0.5, Expiry.afterMinutes(NOW, 30)));
         assertThat(only(rules(command)))
-                .isEqualTo(new Throttle("a", null, newRatio, Expiry.afterMinutes(NOW, newTtl), RuleOrigin.at(NOW)));
+                .isEqualTo(new Throttle("a", null, newRatio, Expiry.afterMinutes(NOW, newTtl), RuleOrigin.ofTime(NOW)));
         assertThat(only(throttled.apply(command).rules()))
-                .isEqualTo(new Throttle("a", null, keptRatio, Expiry.afterMinutes(NOW, keptTtl), RuleOrigin.at(NOW)));
+                .isEqualTo(
+                        new Throttle("a", null, keptRatio, Expiry.afterMinutes(NOW, keptTtl), RuleOrigin.ofTime(NOW)));
     }
 
     /** A permanent rule has to be explained a year later: by whoever touched it last. */
@@ -76,24 +77,24 @@ class RulesTest {
     @Test
     void exemption_isFoundAsAThrottleIsAndAlwaysEnds() {
         Rules rules = rules(
-                new RuleCommand.ExemptApp("Batch", null, TEN_MINUTES, RuleOrigin.at(NOW)),
-                new RuleCommand.ExemptApp("batch", "s1", HOUR, RuleOrigin.at(NOW)),
+                new RuleCommand.ExemptApp("Batch", null, TEN_MINUTES, RuleOrigin.ofTime(NOW)),
+                new RuleCommand.ExemptApp("batch", "s1", HOUR, RuleOrigin.ofTime(NOW)),
                 throttle("batch", null, 1.0, null));
-        assertThat(rules.exemption("batch:archive", "s1", NOW)).returns(HOUR, Exemption::expiry);
-        assertThat(rules.exemption("batch", "s2", NOW)).returns(TEN_MINUTES, Exemption::expiry);
-        assertThat(rules.exemption("other", "s1", NOW)).isNull();
-        assertThat(rules.exemption("batch", "s1", HOUR.epochMillis())).isNull();
+        assertThat(rules.findExemption("batch:archive", "s1", NOW)).returns(HOUR, Exemption::expiry);
+        assertThat(rules.findExemption("batch", "s2", NOW)).returns(TEN_MINUTES, Exemption::expiry);
+        assertThat(rules.findExemption("other", "s1", NOW)).isNull();
+        assertThat(rules.findExemption("batch", "s1", HOUR.epochMillis())).isNull();
         assertThat(rules.firstExpiry()).isEqualTo(TEN_MINUTES);
 
         Rules later = rules.apply(new RuleCommand.DropExpired(TEN_MINUTES.epochMillis()))
                 .rules();
         assertThat(later.exemptions()).extracting(Exemption::key).containsExactly("batch/s1");
-        Rules ended = later.apply(new RuleCommand.UnexemptApp("batch", "s1", RuleOrigin.at(NOW)))
+        Rules ended = later.apply(new RuleCommand.UnexemptApp("batch", "s1", RuleOrigin.ofTime(NOW)))
                 .rules();
         assertThat(ended).isEqualTo(rules(throttle("batch", null, 1.0, null)));
-        assertThat(rules.commandsFor(new RuleCommand.UnexemptApp("BATCH", null, RuleOrigin.at(NOW))))
-                .containsExactly(new RuleCommand.UnexemptApp("Batch", null, RuleOrigin.at(NOW)));
-        assertThatThrownBy(() -> new Exemption("a", null, Expiry.NEVER, RuleOrigin.at(NOW)))
+        assertThat(rules.expandCommand(new RuleCommand.UnexemptApp("BATCH", null, RuleOrigin.ofTime(NOW))))
+                .containsExactly(new RuleCommand.UnexemptApp("Batch", null, RuleOrigin.ofTime(NOW)));
+        assertThatThrownBy(() -> new Exemption("a", null, Expiry.NEVER, RuleOrigin.ofTime(NOW)))
                 .hasMessageContaining("an exemption ends");
     }
 
@@ -101,13 +102,13 @@ class RulesTest {
     void exemptions_areBounded() {
         List<Exemption> most = new ArrayList<>();
         for (int i = 0; i < Rules.MAX_EXEMPTIONS; i++) {
-            most.add(new Exemption("a" + i, null, HOUR, RuleOrigin.at(NOW)));
+            most.add(new Exemption("a" + i, null, HOUR, RuleOrigin.ofTime(NOW)));
         }
         Rules full = Rules.of(most);
-        assertThat(full.apply(new RuleCommand.ExemptApp("b", null, HOUR, RuleOrigin.at(NOW)))
+        assertThat(full.apply(new RuleCommand.ExemptApp("b", null, HOUR, RuleOrigin.ofTime(NOW)))
                         .refusal())
                 .isEqualTo("there are already 1000 exemptions");
-        assertThat(full.apply(new RuleCommand.ExemptApp("a1", null, TEN_MINUTES, RuleOrigin.at(NOW)))
+        assertThat(full.apply(new RuleCommand.ExemptApp("a1", null, TEN_MINUTES, RuleOrigin.ofTime(NOW)))
                         .refusal())
                 .isNull();
     }
@@ -121,7 +122,7 @@ class RulesTest {
         }
         Rules full = Rules.of(before);
         assertThat(full.apply(throttle("last", "main1", 0.5, null)).refusal()).contains("the last 1000 places");
-        Rules.Change granted = full.apply(throttle("last", "main1", 0.5, null), 0);
+        Rules.ApplyResult granted = full.apply(throttle("last", "main1", 0.5, null), 0);
         assertThat(granted.refusal()).isNull();
         assertThat(granted.rules().apply(throttle("more", null, 1.0, null), 0).refusal())
                 .contains("there are already 10000");
@@ -131,7 +132,7 @@ class RulesTest {
     void apply_throttle_whenTheOldRuleHasEnded_countsAsNew() {
         Rules ended = rules(throttle("a", null, 0.5, new Expiry(NOW)));
         assertThat(only(ended.apply(throttle("a", null, null, null)).rules()))
-                .isEqualTo(new Throttle("a", null, 1, HOUR, RuleOrigin.at(NOW)));
+                .isEqualTo(new Throttle("a", null, 1, HOUR, RuleOrigin.ofTime(NOW)));
     }
 
     @Test
@@ -139,25 +140,25 @@ class RulesTest {
         Rules rules = rules(throttle("a", null, 0.5, TEN_MINUTES), throttle("a", "s", null, null));
         assertThat(rules.throttles())
                 .containsExactly(
-                        new Throttle("a", null, 0.5, TEN_MINUTES, RuleOrigin.at(NOW)),
-                        new Throttle("a", "s", 1, HOUR, RuleOrigin.at(NOW)));
+                        new Throttle("a", null, 0.5, TEN_MINUTES, RuleOrigin.ofTime(NOW)),
+                        new Throttle("a", "s", 1, HOUR, RuleOrigin.ofTime(NOW)));
         assertThat(rules(
                                 throttle("a", null, 0.5, TEN_MINUTES),
                                 throttle("a", "s", null, null),
-                                new RuleCommand.UnthrottleApp("a", null, RuleOrigin.at(NOW)))
+                                new RuleCommand.UnthrottleApp("a", null, RuleOrigin.ofTime(NOW)))
                         .throttles())
-                .containsExactly(new Throttle("a", "s", 1, HOUR, RuleOrigin.at(NOW)));
+                .containsExactly(new Throttle("a", "s", 1, HOUR, RuleOrigin.ofTime(NOW)));
     }
 
     @Test
     void apply_whenNothingIsThere_changesNothing() {
         Rules rules = rules(throttle("a", "s", null, null));
         for (RuleCommand command : List.of(
-                new RuleCommand.UnthrottleApp("a", null, RuleOrigin.at(NOW)),
-                new RuleCommand.UnthrottleApp("b", null, RuleOrigin.at(NOW)),
-                new RuleCommand.RecoverHost("h", RuleOrigin.at(NOW)),
+                new RuleCommand.UnthrottleApp("a", null, RuleOrigin.ofTime(NOW)),
+                new RuleCommand.UnthrottleApp("b", null, RuleOrigin.ofTime(NOW)),
+                new RuleCommand.RecoverHost("h", RuleOrigin.ofTime(NOW)),
                 new RuleCommand.DropExpired(NOW))) {
-            assertThat(rules.apply(command)).isEqualTo(new Rules.Change(rules, null));
+            assertThat(rules.apply(command)).isEqualTo(new Rules.ApplyResult(rules, null));
             assertThat(rules.apply(command).rules()).isSameAs(rules);
         }
     }
@@ -184,7 +185,7 @@ class RulesTest {
                 throttle("a:b", null, 0.3, null),
                 throttle("a", null, 0.4, null),
                 throttle("all", null, 0.5, null));
-        Throttle found = rules.match(app, store, NOW);
+        Throttle found = rules.findThrottle(app, store, NOW);
         assertThat(found)
                 .isNotNull()
                 .extracting(throttle -> throttle == null ? -1 : throttle.ratio())
@@ -196,39 +197,41 @@ class RulesTest {
     @CsvSource({"0.3, 0.7, s", "0.7, 0.3, ''", "0.5, 0.5, s"})
     void match_whenAStoreHasItsOwnRule_theHigherRatioCounts(double everywhere, double here, String store) {
         Rules rules = rules(throttle("a", null, everywhere, null), throttle("a", "s", here, null));
-        Throttle found = rules.match("a", "s", NOW);
+        Throttle found = rules.findThrottle("a", "s", NOW);
         assertThat(found)
                 .isEqualTo(new Throttle(
-                        "a", store.isEmpty() ? null : store, Math.max(everywhere, here), HOUR, RuleOrigin.at(NOW)));
-        assertThat(rules.match("a", "other", NOW))
-                .isEqualTo(new Throttle("a", null, everywhere, HOUR, RuleOrigin.at(NOW)));
+                        "a", store.isEmpty() ? null : store, Math.max(everywhere, here), HOUR, RuleOrigin.ofTime(NOW)));
+        assertThat(rules.findThrottle("a", "other", NOW))
+                .isEqualTo(new Throttle("a", null, everywhere, HOUR, RuleOrigin.ofTime(NOW)));
     }
 
     @Test
     void match_whenARatioIsZero_exemptsFromTheRuleForAll() {
         Rules rules = rules(throttle("all", null, 1.0, null), throttle("a", null, 0.0, null));
-        assertThat(rules.match("a", "s", NOW)).isEqualTo(new Throttle("a", null, 0, HOUR, RuleOrigin.at(NOW)));
-        assertThat(rules.match("b", "s", NOW)).isEqualTo(new Throttle("all", null, 1, HOUR, RuleOrigin.at(NOW)));
+        assertThat(rules.findThrottle("a", "s", NOW))
+                .isEqualTo(new Throttle("a", null, 0, HOUR, RuleOrigin.ofTime(NOW)));
+        assertThat(rules.findThrottle("b", "s", NOW))
+                .isEqualTo(new Throttle("all", null, 1, HOUR, RuleOrigin.ofTime(NOW)));
     }
 
     @Test
     void match_whenARuleEnds_hasNoEffectFromThatInstant() {
         Rules rules = rules(throttle("a:b", null, 1.0, new Expiry(NOW + 5)), throttle("a", null, 0.5, Expiry.NEVER));
-        assertThat(rules.match("a:b", "s", NOW + 4))
-                .isEqualTo(new Throttle("a:b", null, 1, new Expiry(NOW + 5), RuleOrigin.at(NOW)));
-        assertThat(rules.match("a:b", "s", NOW + 5))
-                .isEqualTo(new Throttle("a", null, 0.5, Expiry.NEVER, RuleOrigin.at(NOW)));
-        assertThat(rules.match("a:b", "s", Long.MAX_VALUE - 1)).isNotNull();
-        assertThat(Rules.NONE.match("a", "s", NOW)).isNull();
+        assertThat(rules.findThrottle("a:b", "s", NOW + 4))
+                .isEqualTo(new Throttle("a:b", null, 1, new Expiry(NOW + 5), RuleOrigin.ofTime(NOW)));
+        assertThat(rules.findThrottle("a:b", "s", NOW + 5))
+                .isEqualTo(new Throttle("a", null, 0.5, Expiry.NEVER, RuleOrigin.ofTime(NOW)));
+        assertThat(rules.findThrottle("a:b", "s", Long.MAX_VALUE - 1)).isNotNull();
+        assertThat(Rules.NONE.findThrottle("a", "s", NOW)).isNull();
     }
 
     @Test
     void isSkipped_byHostOrByHostAndPort() {
         Rules rules = rules(
-                new RuleCommand.SkipHost("h1", TEN_MINUTES, RuleOrigin.at(NOW)),
-                new RuleCommand.SkipHost("h2:3307", TEN_MINUTES, RuleOrigin.at(NOW)),
-                new RuleCommand.SkipHost("[::1]:3306", TEN_MINUTES, RuleOrigin.at(NOW)),
-                new RuleCommand.SkipHost("::2", TEN_MINUTES, RuleOrigin.at(NOW)));
+                new RuleCommand.SkipHost("h1", TEN_MINUTES, RuleOrigin.ofTime(NOW)),
+                new RuleCommand.SkipHost("h2:3307", TEN_MINUTES, RuleOrigin.ofTime(NOW)),
+                new RuleCommand.SkipHost("[::1]:3306", TEN_MINUTES, RuleOrigin.ofTime(NOW)),
+                new RuleCommand.SkipHost("::2", TEN_MINUTES, RuleOrigin.ofTime(NOW)));
         assertThat(skipped(rules, "h1:1")).isTrue();
         assertThat(skipped(rules, "h1.example:1")).isFalse();
         assertThat(skipped(rules, "h2:3307")).isTrue();
@@ -241,7 +244,7 @@ class RulesTest {
         assertThat(rules.isSkipped(InstanceKey.parse("h1:1", 1), TEN_MINUTES.epochMillis()))
                 .isFalse();
         assertThat(skipped(
-                        rules.apply(new RuleCommand.RecoverHost("h1", RuleOrigin.at(NOW)))
+                        rules.apply(new RuleCommand.RecoverHost("h1", RuleOrigin.ofTime(NOW)))
                                 .rules(),
                         "h1:1"))
                 .isFalse();
@@ -250,13 +253,13 @@ class RulesTest {
     /** A host that was skipped as {@code DB1} went on counting as {@code db1}. */
     @Test
     void isSkipped_howeverTheNameIsWritten() {
-        Rules rules = run(Rules.NONE, new RuleCommand.SkipHost("DB1", TEN_MINUTES, RuleOrigin.at(NOW)));
+        Rules rules = run(Rules.NONE, new RuleCommand.SkipHost("DB1", TEN_MINUTES, RuleOrigin.ofTime(NOW)));
         assertThat(skipped(rules, "db1:1")).isTrue();
         assertThat(skipped(rules, "Db1:1")).isTrue();
-        assertThat(run(rules, new RuleCommand.SkipHost("db1", HOUR, RuleOrigin.at(NOW)))
+        assertThat(run(rules, new RuleCommand.SkipHost("db1", HOUR, RuleOrigin.ofTime(NOW)))
                         .skippedHosts())
-                .containsExactly(new SkippedHost("DB1", HOUR, RuleOrigin.at(NOW)));
-        assertThat(run(rules, new RuleCommand.RecoverHost("db1", RuleOrigin.at(NOW))))
+                .containsExactly(new SkippedHost("DB1", HOUR, RuleOrigin.ofTime(NOW)));
+        assertThat(run(rules, new RuleCommand.RecoverHost("db1", RuleOrigin.ofTime(NOW))))
                 .isEqualTo(Rules.NONE);
     }
 
@@ -270,18 +273,18 @@ class RulesTest {
                 throttle("a", null, 1.0, new Expiry(NOW)),
                 throttle("a", "s", 1.0, new Expiry(NOW + 1)),
                 throttle("b", null, 1.0, Expiry.NEVER),
-                new RuleCommand.SkipHost("h1", new Expiry(NOW), RuleOrigin.at(NOW)),
-                new RuleCommand.SkipHost("h2", new Expiry(NOW + 1), RuleOrigin.at(NOW)));
+                new RuleCommand.SkipHost("h1", new Expiry(NOW), RuleOrigin.ofTime(NOW)),
+                new RuleCommand.SkipHost("h2", new Expiry(NOW + 1), RuleOrigin.ofTime(NOW)));
         assertThat(rules.firstExpiry()).isEqualTo(new Expiry(NOW));
         Rules left = rules.apply(new RuleCommand.DropExpired(NOW)).rules();
         assertThat(left.throttles()).extracting(Throttle::key).containsExactly("a/s", "b");
         assertThat(left.skippedHosts()).extracting(SkippedHost::host).containsExactly("h2");
         assertThat(left.firstExpiry()).isEqualTo(new Expiry(NOW + 1));
-        assertThat(rules.expiredIn(left, NOW)).extracting(Rule::key).containsExactly("a", "h1");
-        assertThat(rules.expiredIn(Rules.NONE, NOW))
+        assertThat(rules.findExpiredAndRemoved(left, NOW)).extracting(Rule::key).containsExactly("a", "h1");
+        assertThat(rules.findExpiredAndRemoved(Rules.NONE, NOW))
                 .as("somebody has ended the others")
                 .hasSize(2);
-        assertThat(rules.expiredIn(rules, NOW)).isEmpty();
+        assertThat(rules.findExpiredAndRemoved(rules, NOW)).isEmpty();
         assertThat(rules.throttles()).hasSize(3);
     }
 
@@ -289,14 +292,14 @@ class RulesTest {
     void apply_whenThereAreTooManyThrottles_refusesOneMore() {
         List<Throttle> many = new ArrayList<>();
         for (int i = 0; i < Rules.MAX_THROTTLES; i++) {
-            many.add(new Throttle("app" + i / 2, i % 2 == 0 ? null : "s", 1, HOUR, RuleOrigin.at(NOW)));
+            many.add(new Throttle("app" + i / 2, i % 2 == 0 ? null : "s", 1, HOUR, RuleOrigin.ofTime(NOW)));
         }
         Rules full = Rules.of(many);
-        Rules.Change refused = full.apply(throttle("one-more", null, null, null));
+        Rules.ApplyResult refused = full.apply(throttle("one-more", null, null, null));
         assertThat(refused.rules()).isSameAs(full);
         assertThat(refused.refusal()).contains("10000");
         assertThat(full.apply(throttle("app0", "s", 0.5, null)).refusal()).isNull();
-        Rules room = full.apply(new RuleCommand.UnthrottleApp("app0", "s", RuleOrigin.at(NOW)))
+        Rules room = full.apply(new RuleCommand.UnthrottleApp("app0", "s", RuleOrigin.ofTime(NOW)))
                 .rules();
         assertThat(room.apply(throttle("one-more", null, null, null)).refusal()).isNull();
     }
@@ -305,13 +308,13 @@ class RulesTest {
     void apply_whenThereAreTooManySkippedHosts_refusesOneMore() {
         List<SkippedHost> many = new ArrayList<>();
         for (int i = 0; i < Rules.MAX_SKIPPED_HOSTS; i++) {
-            many.add(new SkippedHost("h" + i, HOUR, RuleOrigin.at(NOW)));
+            many.add(new SkippedHost("h" + i, HOUR, RuleOrigin.ofTime(NOW)));
         }
         Rules full = Rules.of(many);
-        Rules.Change refused = full.apply(new RuleCommand.SkipHost("one-more", HOUR, RuleOrigin.at(NOW)));
+        Rules.ApplyResult refused = full.apply(new RuleCommand.SkipHost("one-more", HOUR, RuleOrigin.ofTime(NOW)));
         assertThat(refused.rules()).isSameAs(full);
         assertThat(refused.refusal()).contains("10000");
-        assertThat(full.apply(new RuleCommand.SkipHost("h0", TEN_MINUTES, RuleOrigin.at(NOW)))
+        assertThat(full.apply(new RuleCommand.SkipHost("h0", TEN_MINUTES, RuleOrigin.ofTime(NOW)))
                         .refusal())
                 .isNull();
     }
@@ -320,16 +323,16 @@ class RulesTest {
     @Test
     void apply_whenOnlyTheLastPlacesAreLeft_takesRulesThatStopAnAppWhollyAndNoOthers() {
         List<Throttle> many = new ArrayList<>();
-        for (int i = 0; i < Rules.MAX_THROTTLES - Rules.KEPT_FOR_WHOLE_THROTTLES; i++) {
-            many.add(new Throttle("app" + i, null, 1, HOUR, RuleOrigin.at(NOW)));
+        for (int i = 0; i < Rules.MAX_THROTTLES - Rules.RESERVED_FOR_FULL_THROTTLES; i++) {
+            many.add(new Throttle("app" + i, null, 1, HOUR, RuleOrigin.ofTime(NOW)));
         }
         Rules crowded = Rules.of(many);
         assertThat(crowded.apply(throttle("b", null, 0.9, null)).refusal()).contains("9000", "1000", "wholly");
         assertThat(crowded.apply(throttle("b", "s", 1.0, null)).refusal()).isNotNull();
         assertThat(crowded.apply(throttle("app0", null, 0.5, null)).refusal()).isNull();
-        Rules.Change brake = crowded.apply(throttle("b", null, null, null));
+        Rules.ApplyResult brake = crowded.apply(throttle("b", null, null, null));
         assertThat(brake.refusal()).isNull();
-        assertThat(brake.rules().match("b", "s", NOW)).isNotNull();
+        assertThat(brake.rules().findThrottle("b", "s", NOW)).isNotNull();
         assertThat(brake.rules().throttles()).hasSize(many.size() + 1);
     }
 
@@ -337,13 +340,14 @@ class RulesTest {
     @Test
     void match_howeverTheNameIsWritten_findsTheRuleAsItWasGiven() {
         Rules rules = rules(throttle("Billing", null, 0.5, null), throttle("batch : Night", "s", 1.0, null));
-        assertThat(rules.match(AppName.folded("billing "), "s", NOW))
+        assertThat(rules.findThrottle(AppName.normalize("billing "), "s", NOW))
                 .extracting(Throttle::key)
                 .isEqualTo("Billing");
-        assertThat(rules.match(AppName.folded("BILLING:x"), "s", NOW)).isNotNull();
-        assertThat(rules.match("batch:night", "s", NOW)).isNotNull();
-        assertThat(rules.match("batch", "s", NOW)).isNull();
-        assertThat(rules(throttle("All", null, 1.0, null)).match("x", "s", NOW)).isNotNull();
+        assertThat(rules.findThrottle(AppName.normalize("BILLING:x"), "s", NOW)).isNotNull();
+        assertThat(rules.findThrottle("batch:night", "s", NOW)).isNotNull();
+        assertThat(rules.findThrottle("batch", "s", NOW)).isNull();
+        assertThat(rules(throttle("All", null, 1.0, null)).findThrottle("x", "s", NOW))
+                .isNotNull();
     }
 
     @Test
@@ -353,15 +357,15 @@ class RulesTest {
         assertThat(changed.throttles()).extracting(Throttle::key).containsExactly("Billing", "Billing/s");
         assertThat(changed.throttles().getFirst().ratio()).isEqualTo(0.5);
         assertThat(changed.throttles().getFirst().expiry()).isEqualTo(TEN_MINUTES);
-        assertThat(run(changed, new RuleCommand.UnthrottleApp("BILLING ", null, RuleOrigin.at(NOW)))
+        assertThat(run(changed, new RuleCommand.UnthrottleApp("BILLING ", null, RuleOrigin.ofTime(NOW)))
                         .throttles())
                 .extracting(Throttle::key)
                 .containsExactly("Billing/s");
-        assertThat(rules.addsRule(
-                        rules.commandsFor(throttle("billing", null, 0.5, null)).getFirst()))
+        assertThat(rules.addsRule(rules.expandCommand(throttle("billing", null, 0.5, null))
+                        .getFirst()))
                 .isFalse();
         assertThat(rules.addsRule(
-                        rules.commandsFor(throttle("billing", "t", 0.5, null)).getFirst()))
+                        rules.expandCommand(throttle("billing", "t", 0.5, null)).getFirst()))
                 .isTrue();
     }
 
@@ -369,18 +373,20 @@ class RulesTest {
     @Test
     void commandsFor_whereTheAppHasSeveralRules_leavesOne() {
         Rules rules = rules(throttle("billing", null, 0.1, null), throttle("Billing", null, 0.5, null));
-        assertThat(rules.match("billing", "s", NOW)).extracting(Throttle::ratio).isEqualTo(0.5);
-        assertThat(Rules.of(rules.all())).isEqualTo(rules);
+        assertThat(rules.findThrottle("billing", "s", NOW))
+                .extracting(Throttle::ratio)
+                .isEqualTo(0.5);
+        assertThat(Rules.of(rules.allRules())).isEqualTo(rules);
         assertThat(run(rules, throttle("billing", null, 0.2, null)).throttles())
                 .extracting(Throttle::key, Throttle::ratio)
                 .containsExactly(tuple("Billing", 0.2));
-        assertThat(run(rules, new RuleCommand.UnthrottleApp("billing", null, RuleOrigin.at(NOW))))
+        assertThat(run(rules, new RuleCommand.UnthrottleApp("billing", null, RuleOrigin.ofTime(NOW))))
                 .isEqualTo(Rules.NONE);
     }
 
     private static Rules run(Rules rules, RuleCommand command) {
         Rules changed = rules;
-        for (RuleCommand each : rules.commandsFor(command)) {
+        for (RuleCommand each : rules.expandCommand(command)) {
             changed = changed.apply(each).rules();
         }
         return changed;
@@ -391,7 +397,7 @@ class RulesTest {
     void throttles_whenTwoRulesHaveOneKey_holdsBoth() {
         Rules rules = rules(throttle("a/s", null, 0.5, null), throttle("a", "s", 1.0, null));
         assertThat(rules.throttles()).hasSize(2);
-        assertThat(Rules.of(rules.all())).isEqualTo(rules);
+        assertThat(Rules.of(rules.allRules())).isEqualTo(rules);
     }
 
     /** Applying a command must never fail, so one that cannot be applied cannot be made. */
@@ -407,12 +413,12 @@ class RulesTest {
                 () -> throttle("a", null, Double.NaN, null),
                 () -> throttle("a", null, -0.1, null),
                 () -> throttle("a", null, 1.1, null),
-                () -> new RuleCommand.UnthrottleApp("", null, RuleOrigin.at(NOW)),
-                () -> new RuleCommand.SkipHost("", HOUR, RuleOrigin.at(NOW)),
-                () -> new SkippedHost("", HOUR, RuleOrigin.at(NOW)),
-                () -> new RuleCommand.RecoverHost("", RuleOrigin.at(NOW)),
-                () -> new Throttle("", null, 1, HOUR, RuleOrigin.at(NOW)),
-                () -> new Throttle("a", null, Double.NaN, HOUR, RuleOrigin.at(NOW)),
+                () -> new RuleCommand.UnthrottleApp("", null, RuleOrigin.ofTime(NOW)),
+                () -> new RuleCommand.SkipHost("", HOUR, RuleOrigin.ofTime(NOW)),
+                () -> new SkippedHost("", HOUR, RuleOrigin.ofTime(NOW)),
+                () -> new RuleCommand.RecoverHost("", RuleOrigin.ofTime(NOW)),
+                () -> new Throttle("", null, 1, HOUR, RuleOrigin.ofTime(NOW)),
+                () -> new Throttle("a", null, Double.NaN, HOUR, RuleOrigin.ofTime(NOW)),
                 () -> Expiry.afterMinutes(NOW, -1));
     }
 
@@ -433,16 +439,16 @@ class RulesTest {
 
     @Test
     void skipsSameHosts_whenOnlyThrottlesDiffer() {
-        Rules before = rules(new RuleCommand.SkipHost("h", HOUR, RuleOrigin.at(NOW)));
+        Rules before = rules(new RuleCommand.SkipHost("h", HOUR, RuleOrigin.ofTime(NOW)));
         Rules throttled = before.apply(throttle("a", null, null, null)).rules();
         assertThat(before.skipsSameHosts(throttled)).isTrue();
-        assertThat(before.skipsHosts()).isTrue();
-        Rules recovered = before.apply(new RuleCommand.RecoverHost("h", RuleOrigin.at(NOW)))
+        assertThat(before.hasSkippedHosts()).isTrue();
+        Rules recovered = before.apply(new RuleCommand.RecoverHost("h", RuleOrigin.ofTime(NOW)))
                 .rules();
         assertThat(before.skipsSameHosts(recovered)).isFalse();
-        assertThat(recovered.skipsHosts()).isFalse();
+        assertThat(recovered.hasSkippedHosts()).isFalse();
         assertThat(recovered.skipsSameHosts(Rules.NONE)).isTrue();
-        Rules longer = before.apply(new RuleCommand.SkipHost("h", TEN_MINUTES, RuleOrigin.at(NOW)))
+        Rules longer = before.apply(new RuleCommand.SkipHost("h", TEN_MINUTES, RuleOrigin.ofTime(NOW)))
                 .rules();
         assertThat(before.skipsSameHosts(longer)).isFalse();
     }

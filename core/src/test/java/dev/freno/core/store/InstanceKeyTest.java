@@ -3,7 +3,7 @@ package dev.freno.core.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.freno.core.Property;
+import dev.freno.core.RandomizedCheck;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -95,7 +95,7 @@ class InstanceKeyTest {
 
     @Test
     void parse_ofWhatToStringGives_isTheSameKey() {
-        Property.check(5_000, random -> {
+        RandomizedCheck.runWithSeeds(5_000, random -> {
             InstanceKey key = new InstanceKey(anyHost(random), 1 + random.nextInt(65535));
             assertThat(InstanceKey.parse(key.toString(), 1 + random.nextInt(65535)))
                     .isEqualTo(key);
@@ -115,7 +115,7 @@ class InstanceKeyTest {
     @Test
     void parse_ofGarbage_isAKeyThatRoundTripsOrRefused() {
         String alphabet = "a1:.[]%-_ /x";
-        Property.check(20_000, random -> {
+        RandomizedCheck.runWithSeeds(20_000, random -> {
             StringBuilder text = new StringBuilder();
             random.ints(random.nextInt(12), 0, alphabet.length()).forEach(i -> text.append(alphabet.charAt(i)));
             try {

@@ -2,7 +2,7 @@ package dev.freno.core.time;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.Property;
+import dev.freno.core.RandomizedCheck;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,7 +29,7 @@ class MomentTest {
 
     @Test
     void epochMillisOf_whereTheMomentCameFrom_isItsWallClock() {
-        Property.check(2_000, random -> {
+        RandomizedCheck.runWithSeeds(2_000, random -> {
             Moment start = new Moment(random.nextLong(1L << 50), random.nextLong(1L << 42));
             Moment later = start.plusNanos(random.nextLong(1L << 50));
             assertThat(later.epochMillisOf(start.nanos())).isEqualTo(start.epochMillis());

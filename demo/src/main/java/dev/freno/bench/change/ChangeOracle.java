@@ -1,6 +1,6 @@
 package dev.freno.bench.change;
 
-import dev.freno.bench.change.Scenario.Outcome;
+import dev.freno.bench.change.JobCaseRunner.Outcome;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -18,16 +18,16 @@ public final class ChangeOracle implements AutoCloseable {
     /**
      * The minimum fraction of generated jobs that must change rows and finish. Below it, the test proves too little.
      */
-    private static final double LEAST_EXECUTED_SHARE = 0.7;
+    private static final double MIN_FINISHED_FRACTION = 0.7;
 
     private static final int LONGEST_STORY = 60;
     private static final int LONGEST_LINE = 400;
     private static final int LONGEST_REFUSAL = 90;
 
     private final ServerKind kind;
-    private final OracleServer server;
+    private final TestDatabaseServer server;
     private final Map<Outcome, Integer> outcomes = new EnumMap<>(Outcome.class);
-    private final Map<Event, Integer> events = new EnumMap<>(Event.class);
+    private final Map<InjectedEvent, Integer> events = new EnumMap<>(InjectedEvent.class);
     private final Map<String, Integer> refusals = new TreeMap<>();
     private final Map<String, List<Long>> violatingSeeds = new TreeMap<>();
     private int jobs;
@@ -36,9 +36,9 @@ public final class ChangeOracle implements AutoCloseable {
     /**
      * The result of testing one generated job.
      *
-     * @param story a log of the job, its steps, and the events between the steps
+     * @param formatCaseLog a log of the job, its steps, and the events between the steps
      */
-    public record Result(boolean isViolation, String story) {}
+    public record Result(boolean isViolation, String formatCaseLog) {}
 
     /**
      * Starts the database server for the test, which takes a few seconds.
@@ -47,43 +47,43 @@ public final class ChangeOracle implements AutoCloseable {
      */
     public ChangeOracle(ServerKind kind, Path mySqlRoot) throws SQLException {
         this.kind = kind;
-        this.server = OracleServer.start(kind, mySqlRoot);
+        this.server = TestDatabaseServer.start(kind, mySqlRoot);
     }
 
     /** Generates the job for this seed, runs the job, and verifies its effects. */
     public Result run(long seed) throws SQLException {
-        JobCase job = JobCases.generate(kind, seed);
+        JobCase job = JobCaseGenerator.generate(kind, seed);
         jobs++;
-        try (Scenario scenario = new Scenario(server, job, seed)) {
+        try (JobCaseRunner scenario = new JobCaseRunner(server, job, seed)) {
             try {
-                Outcome outcome = scenario.play();
-                count(scenario, outcome);
-                return new Result(false, story(seed, job, scenario, outcome.name()));
-            } catch (Property.Violation violation) {
+                Outcome outcome = scenario.runCase();
+                recordOutcome(scenario, outcome);
+                return new Result(false, formatCaseLog(seed, job, scenario, outcome.name()));
+            } catch (Guarantee.Violation violation) {
                 violatingSeeds
                         .computeIfAbsent(violation.kind, _ -> new ArrayList<>())
                         .add(seed);
-                return new Result(true, story(seed, job, scenario, String.valueOf(violation.getMessage())));
+                return new Result(true, formatCaseLog(seed, job, scenario, String.valueOf(violation.getMessage())));
             } catch (SQLException failure) {
-                throw new SQLException(story(seed, job, scenario, "the oracle has failed"), failure);
+                throw new SQLException(formatCaseLog(seed, job, scenario, "the oracle has failed"), failure);
             }
         }
     }
 
-    private void count(Scenario scenario, Outcome outcome) {
+    private void recordOutcome(JobCaseRunner scenario, Outcome outcome) {
         outcomes.merge(outcome, 1, Integer::sum);
         if (outcome == Outcome.REFUSED || outcome == Outcome.GAVE_UP) {
-            String message = scenario.refusal().replaceAll("\\d+", "N").replaceAll("\\s+", " ");
+            String message = scenario.refusalMessage().replaceAll("\\d+", "N").replaceAll("\\s+", " ");
             refusals.merge(shorten(message, LONGEST_REFUSAL), 1, Integer::sum);
-        } else if (scenario.changedOrders() > 0) {
+        } else if (scenario.changedOrderCount() > 0) {
             executed++;
-            scenario.playedEvents().forEach(event -> events.merge(event, 1, Integer::sum));
+            scenario.injectedEvents().forEach(event -> events.merge(event, 1, Integer::sum));
         }
     }
 
-    private String story(long seed, JobCase job, Scenario scenario, String end) {
+    private String formatCaseLog(long seed, JobCase job, JobCaseRunner scenario, String end) {
         StringBuilder text = new StringBuilder("%s, seed %d: %s\n  %s\n".formatted(kind, seed, end, job));
-        scenario.story().stream()
+        scenario.eventLog().stream()
                 .limit(LONGEST_STORY)
                 .forEach(line ->
                         text.append("  ").append(shorten(line, LONGEST_LINE)).append('\n'));
@@ -95,13 +95,13 @@ public final class ChangeOracle implements AutoCloseable {
     }
 
     /** Returns how many of the generated jobs have violated a guarantee of {@code freno change}. */
-    public int violations() {
+    public int violationCount() {
         return violatingSeeds.values().stream().mapToInt(List::size).sum();
     }
 
     /** Returns whether enough generated jobs were accepted, changed rows and finished for the test to be meaningful. */
-    public boolean hasExecutedEnough() {
-        return executed >= LEAST_EXECUTED_SHARE * jobs;
+    public boolean haveEnoughJobsFinished() {
+        return executed >= MIN_FINISHED_FRACTION * jobs;
     }
 
     /** Returns a multi-line summary of the outcomes of all jobs so far. */
@@ -111,7 +111,7 @@ public final class ChangeOracle implements AutoCloseable {
                 "%s: %,d jobs, %,d broke a property, %,d changed rows and reached their end\n",
                 kind,
                 jobs,
-                violations(),
+                violationCount(),
                 executed));
         text.append("  outcomes: ").append(outcomes).append('\n');
         text.append("  events in the jobs that reached their end: ")

@@ -6,9 +6,9 @@ import dev.freno.client.change.plan.Task;
 import dev.freno.client.change.script.Refusal;
 import dev.freno.client.change.script.Script;
 import dev.freno.client.change.script.ScriptRun;
-import dev.freno.client.change.sql.Sessions;
+import dev.freno.client.change.sql.SessionSource;
 import dev.freno.client.change.sql.SqlFailure;
-import dev.freno.client.change.sql.TableCount;
+import dev.freno.client.change.sql.TableRowCount;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class EngineRun implements AutoCloseable {
     /** The number of consecutive failures that {@code freno change} tolerates. */
-    private static final int MOST_FAILURES = 10;
+    private static final int MAX_FAILURES = 10;
 
     private final Task input;
     private final boolean deletesChildrenFirst;
@@ -33,13 +33,13 @@ final class EngineRun implements AutoCloseable {
     private final long typedNanos;
     private final int chunkRows;
     private final FaultyNetwork network;
-    private final Sessions sessions;
+    private final SessionSource sessions;
 
     private final List<ChangeJob> finishedJobs = new ArrayList<>();
     private final Map<String, Long> counts = new TreeMap<>();
     private @Nullable CheckedScript checked;
     private @Nullable ChangeJob job;
-    private Step.AfterStop afterStop = Step.AfterStop.RESUMES;
+    private Step.RestartBehavior afterStop = Step.RestartBehavior.RESUMES;
     private boolean wasAccepted;
     private boolean hasResumed;
     private boolean hasWorked;
@@ -53,7 +53,7 @@ final class EngineRun implements AutoCloseable {
      * @param typedNanos when the user started the command, by {@link System#nanoTime}
      */
     EngineRun(List<String> arguments, String name, long typedNanos, int chunkRows, FaultyNetwork network) {
-        this.input = task(arguments);
+        this.input = parseTask(arguments);
         this.deletesChildrenFirst = arguments.contains("--children-first");
         this.name = name;
         this.typedNanos = typedNanos;
@@ -62,7 +62,7 @@ final class EngineRun implements AutoCloseable {
         this.sessions = network::connect;
     }
 
-    private static Task task(List<String> words) {
+    private static Task parseTask(List<String> words) {
         return switch (words.getFirst()) {
             case "--delete-from" ->
                 new Task.Delete(words.get(1), words.get(3), words.contains("--move-to") ? words.getLast() : null);
@@ -73,55 +73,61 @@ final class EngineRun implements AutoCloseable {
     }
 
     /** Advances the job by one step, which executes at most one transaction. */
-    Progress next() {
+    ObservedStep runNextStep() {
         try {
             ChangeJob current = job == null ? startNextJob() : job;
-            return switch (current.next()) {
-                case Step.Ready ready -> begin(current, ready);
-                case Step.Noted noted -> new Progress.Running("listed " + noted.rows() + " keys " + noted.reason());
-                case Step.Housekeeping _ -> new Progress.Running("housekeeping");
-                case Step.Done done -> {
+            return switch (current.runNextStep()) {
+                case Step.Ready ready -> onJobReady(current, ready);
+                case Step.RowsFound noted ->
+                    new ObservedStep.Running("listed " + noted.rows() + " keys " + noted.reason());
+                case Step.Housekeeping _ -> new ObservedStep.Running("housekeeping");
+                case Step.ChunkDone done -> {
                     failures = 0;
                     hasWorked = true;
-                    yield done.isLast() ? finish(current, done.tables(), done.kept()) : new Progress.Running("chunk");
+                    yield done.isLast()
+                            ? onJobFinished(current, done.tables(), done.kept())
+                            : new ObservedStep.Running("chunk");
                 }
-                case Step.Failed(SqlFailure failure) -> retry(failure);
+                case Step.Failed(SqlFailure failure) -> retryOrFail(failure);
             };
         } catch (SQLException failure) {
             // The real command would exit here. Retrying simulates a user who runs the command again.
-            return retry(SqlFailure.of(failure));
+            return retryOrFail(SqlFailure.of(failure));
         } catch (Refusal refusal) {
-            return new Progress.Refused(String.valueOf(refusal.getMessage()), refusal.advice());
+            return new ObservedStep.Refused(String.valueOf(refusal.getMessage()), refusal.advice());
         } catch (NumberFormatException crash) {
-            return new Progress.Failed(crash.toString());
+            return new ObservedStep.Failed(crash.toString());
         } catch (IllegalArgumentException | IllegalStateException refusal) {
-            return new Progress.Refused(String.valueOf(refusal.getMessage()), List.of());
+            return new ObservedStep.Refused(String.valueOf(refusal.getMessage()), List.of());
         } catch (RuntimeException crash) {
-            return new Progress.Failed(crash + " at " + crash.getStackTrace()[0]);
+            return new ObservedStep.Failed(crash + " at " + crash.getStackTrace()[0]);
         }
     }
 
     private ChangeJob startNextJob() throws SQLException {
         if (checked == null) {
-            Script script = Script.check(input, deletesChildrenFirst, sessions);
+            Script script = Script.validate(input, deletesChildrenFirst, sessions);
             checked = new CheckedScript(script.jobs(), new ScriptRun(script, null, _ -> {}));
         }
         String jobName = name + " " + finishedJobs.size();
-        Sessions withSettings = checked.run().begin(jobName, sessions);
+        SessionSource withSettings = checked.run().beginNextJob(jobName, sessions);
         ChangeJob.Options options =
                 new ChangeJob.Options(jobName, typedNanos, Duration.ofSeconds(1), chunkRows, deletesChildrenFirst);
         job = new ChangeJob(checked.jobs().get(finishedJobs.size()).task(), options, withSettings, _ -> {});
         return job;
     }
 
-    private Progress begin(ChangeJob current, Step.Ready ready) throws SQLException {
+    private ObservedStep onJobReady(ChangeJob current, Step.Ready ready) throws SQLException {
         wasAccepted = true;
-        afterStop = ready.afterStop();
-        hasResumed |= finishedJobs.isEmpty() && !ready.since().isEmpty();
-        return ready.isDone() ? finish(current, ready.tables(), 0) : new Progress.Running("ready, " + afterStop);
+        afterStop = ready.restartBehavior();
+        hasResumed |= finishedJobs.isEmpty() && !ready.savedAt().isEmpty();
+        return ready.isDone()
+                ? onJobFinished(current, ready.tables(), 0)
+                : new ObservedStep.Running("ready, " + afterStop);
     }
 
-    private Progress finish(ChangeJob current, List<TableCount> tables, long keptRows) throws SQLException {
+    private ObservedStep onJobFinished(ChangeJob current, List<TableRowCount> tables, long keptRows)
+            throws SQLException {
         network.cancelFault();
         tables.forEach(count -> counts.merge(count.table(), count.rows(), Long::sum));
         Optional<String> advice =
@@ -131,30 +137,32 @@ final class EngineRun implements AutoCloseable {
         job = null;
         CheckedScript script = Objects.requireNonNull(checked);
         if (keptRows == 0 && finishedJobs.size() < script.jobs().size()) {
-            return new Progress.Running("the next statement");
+            return new ObservedStep.Running("the next statement");
         }
-        if (keptRows == 0 || tables.stream().anyMatch(count -> count.action() == TableCount.Action.DELETED)) {
-            script.run().end();
+        if (keptRows == 0 || tables.stream().anyMatch(count -> count.action() == TableRowCount.Action.DELETED)) {
+            script.run().finishScript();
             for (ChangeJob finished : finishedJobs) {
-                finished.report();
+                finished.markReported();
             }
         }
-        return new Progress.Finished(hasWorked ? Optional.of(counts) : Optional.empty(), keptRows, advice);
+        return new ObservedStep.Finished(hasWorked ? Optional.of(counts) : Optional.empty(), keptRows, advice);
     }
 
-    private Progress retry(SqlFailure failure) {
+    private ObservedStep retryOrFail(SqlFailure failure) {
         boolean givesUp = failure.kind() == SqlFailure.Kind.FINAL
-                || (failure.kind() != SqlFailure.Kind.BUSY && ++failures > MOST_FAILURES);
-        return givesUp ? new Progress.Failed(failure.message()) : new Progress.Running("retry: " + failure.message());
+                || (failure.kind() != SqlFailure.Kind.BUSY && ++failures > MAX_FAILURES);
+        return givesUp
+                ? new ObservedStep.Failed(failure.message())
+                : new ObservedStep.Running("retry: " + failure.message());
     }
 
     /** Returns true if the final message of a stopped job advises the user to run the same command again. */
     boolean advisesSameCommand() {
-        return afterStop != Step.AfterStop.STARTS_OVER;
+        return afterStop != Step.RestartBehavior.STARTS_OVER;
     }
 
     boolean hasCheckpoint() {
-        return afterStop == Step.AfterStop.RESUMES;
+        return afterStop == Step.RestartBehavior.RESUMES;
     }
 
     boolean wasAccepted() {

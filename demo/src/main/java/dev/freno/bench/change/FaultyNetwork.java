@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * rolls back the open transaction, and any further use of the connection fails as in a JDBC driver.
  */
 final class FaultyNetwork implements AutoCloseable {
-    private final OracleServer server;
+    private final TestDatabaseServer server;
     private final Account account;
     private final List<String> settings;
     private final List<Session> sessions = new ArrayList<>();
@@ -39,19 +39,19 @@ final class FaultyNetwork implements AutoCloseable {
      *
      * @param settings SQL statements to execute on each new connection
      */
-    FaultyNetwork(OracleServer server, Account account, List<String> settings) {
+    FaultyNetwork(TestDatabaseServer server, Account account, List<String> settings) {
         this.server = server;
         this.account = account;
         this.settings = settings;
     }
 
     Connection connect() throws SQLException {
-        Session session = new Session(server.acquire(account));
+        Session session = new Session(server.acquireConnection(account));
         sessions.add(session);
         for (String setting : settings) {
-            Database.execute(session.real, setting);
+            TestDatabase.execute(session.real, setting);
         }
-        return (Connection) proxy(Connection.class, session::invokeConnection);
+        return (Connection) createProxy(Connection.class, session::invokeConnection);
     }
 
     /**
@@ -59,7 +59,7 @@ final class FaultyNetwork implements AutoCloseable {
      *
      * @param statements the number of statements that succeed before an {@link Fault#AFTER_STATEMENT} fault
      */
-    void plan(Fault fault, int statements) {
+    void scheduleFault(Fault fault, int statements) {
         planned = fault;
         statementsBeforeFault = statements;
     }
@@ -69,22 +69,22 @@ final class FaultyNetwork implements AutoCloseable {
     }
 
     /** Returns the number of simulated connection losses so far. */
-    int faults() {
+    int faultCount() {
         return faults;
     }
 
     @Override
     public void close() throws SQLException {
         for (Session session : sessions) {
-            session.end();
+            session.releaseConnection();
         }
     }
 
-    private static Object proxy(Class<?> type, InvocationHandler handler) {
+    private static Object createProxy(Class<?> type, InvocationHandler handler) {
         return Proxy.newProxyInstance(FaultyNetwork.class.getClassLoader(), new Class<?>[] {type}, handler);
     }
 
-    private static @Nullable Object forward(Object target, Method method, Object @Nullable [] arguments)
+    private static @Nullable Object invokeOnTarget(Object target, Method method, Object @Nullable [] arguments)
             throws Throwable {
         try {
             return method.invoke(target, arguments);
@@ -93,7 +93,7 @@ final class FaultyNetwork implements AutoCloseable {
         }
     }
 
-    private static SQLException connectionLost() {
+    private static SQLException connectionLostException() {
         return new SQLNonTransientConnectionException("the connection was lost", "08006");
     }
 
@@ -108,7 +108,7 @@ final class FaultyNetwork implements AutoCloseable {
         @Nullable Object invokeConnection(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
             switch (method.getName()) {
                 case "close", "abort" -> {
-                    end();
+                    releaseConnection();
                     return null;
                 }
                 case "isClosed" -> {
@@ -123,23 +123,24 @@ final class FaultyNetwork implements AutoCloseable {
                             && Proxy.getInvocationHandler(other).equals(Proxy.getInvocationHandler(proxy));
                 }
                 case "hashCode", "toString" -> {
-                    return forward(this, method, arguments);
+                    return invokeOnTarget(this, method, arguments);
                 }
                 default -> {}
             }
             if (hasEnded) {
-                throw connectionLost();
+                throw connectionLostException();
             }
             boolean isCommit = method.getName().equals("commit");
             if (isCommit && planned == Fault.BEFORE_COMMIT) {
-                throw lose();
+                throw dropConnection();
             }
-            Object result = forward(real, method, arguments);
+            Object result = invokeOnTarget(real, method, arguments);
             if (isCommit && planned == Fault.AFTER_COMMIT) {
-                throw lose();
+                throw dropConnection();
             }
             return result instanceof Statement statement
-                    ? proxy(method.getReturnType(), (_, called, values) -> invokeStatement(statement, called, values))
+                    ? createProxy(
+                            method.getReturnType(), (_, called, values) -> invokeStatement(statement, called, values))
                     : result;
         }
 
@@ -147,26 +148,26 @@ final class FaultyNetwork implements AutoCloseable {
                 throws Throwable {
             boolean executes = method.getName().startsWith("execute");
             if (executes && hasEnded) {
-                throw connectionLost();
+                throw connectionLostException();
             }
-            Object result = forward(statement, method, arguments);
+            Object result = invokeOnTarget(statement, method, arguments);
             if (executes && planned == Fault.AFTER_STATEMENT && statementsBeforeFault-- == 0) {
-                throw lose();
+                throw dropConnection();
             }
             return result;
         }
 
-        private SQLException lose() throws SQLException {
+        private SQLException dropConnection() throws SQLException {
             planned = null;
             faults++;
-            end();
-            return connectionLost();
+            releaseConnection();
+            return connectionLostException();
         }
 
-        void end() throws SQLException {
+        void releaseConnection() throws SQLException {
             if (!hasEnded) {
                 hasEnded = true;
-                server.release(account, real);
+                server.releaseConnection(account, real);
             }
         }
     }

@@ -15,12 +15,12 @@ import java.util.stream.Collectors;
 record JobCase(
         Schema schema,
         Action action,
-        Reads reads,
+        ConditionInput reads,
         String condition,
         String assignments,
         Command command,
         Account account,
-        Set<Event> events,
+        Set<InjectedEvent> events,
         int rows,
         int chunkRows,
         boolean hasLongKeys) {
@@ -44,7 +44,7 @@ record JobCase(
     }
 
     /** The kind of data that the job's WHERE condition reads. */
-    enum Reads {
+    enum ConditionInput {
         THE_ROW,
         AN_INDEX,
         OTHER_TABLES,
@@ -56,7 +56,7 @@ record JobCase(
         CHANCE
     }
 
-    boolean deletes() {
+    boolean deletesOrders() {
         return action != Action.UPDATE && action != Action.COPY;
     }
 
@@ -64,7 +64,7 @@ record JobCase(
         return command.arguments().contains("--children-first");
     }
 
-    boolean copies() {
+    boolean copiesOrders() {
         return action == Action.MOVE || action == Action.COPY;
     }
 
@@ -72,13 +72,13 @@ record JobCase(
      * Returns whether the job's own changes can affect whether another row matches the condition. A condition that
      * calls a stored function counts too, because a job must assume that the function reads the changed rows.
      */
-    boolean mayReadWhatItChanges() {
+    boolean mayAffectOwnCondition() {
         boolean changesItems = action == Action.DELETE_WITH_ITEMS
-                || (deletes()
+                || (deletesOrders()
                         && (schema.items() == Schema.ForeignKey.CASCADE
                                 || schema.items() == Schema.ForeignKey.SET_NULL));
-        boolean changesFollows = deletes() && schema.follows() != Schema.ForeignKey.NONE;
-        return reads == Reads.ITS_OWN_TABLE
+        boolean changesFollows = deletesOrders() && schema.follows() != Schema.ForeignKey.NONE;
+        return reads == ConditionInput.ITS_OWN_TABLE
                 || condition.contains("count_items")
                 || (changesItems && condition.contains("items"))
                 || (changesFollows && condition.contains("follows"));
@@ -86,9 +86,9 @@ record JobCase(
 
     /** Returns whether the job is allowed to stop halfway, because finishing could lose rows or values. */
     boolean mayFail() {
-        return reads == Reads.CHANCE
-                || (deletes() && schema.keepsRows())
-                || (copies() && schema.quirk() == Schema.Quirk.NARROW_ARCHIVE);
+        return reads == ConditionInput.CHANCE
+                || (deletesOrders() && schema.preventsSomeDeletes())
+                || (copiesOrders() && schema.quirk() == Schema.SpecialFeature.NARROW_ARCHIVE);
     }
 
     /**
@@ -96,7 +96,7 @@ record JobCase(
      * explicitly, because with the original condition, MySQL's result depends on the row order if a cascade or a
      * function affects the condition.
      */
-    List<String> plainStatements(Set<Integer> matching) {
+    List<String> referenceStatements(Set<Integer> matching) {
         String listed = matching.stream().map(n -> ", " + n).collect(Collectors.joining("", " in (-1", ")"));
         String copy = "insert into old_orders select * from orders where n" + listed;
         String delete = "delete from orders where n" + listed;

@@ -13,16 +13,16 @@ record Row(Map<String, String> values) {
     }
 
     /** The value of an integer column, or -1 for NULL. */
-    int number(String column) {
+    int intValue(String column) {
         return get(column).equals(NULL) ? -1 : Integer.parseInt(get(column));
     }
 
     /** Returns the value of a column as an SQL literal. */
-    String literal(String column) {
+    String sqlLiteral(String column) {
         return get(column).equals(NULL) ? NULL : "'" + get(column) + "'";
     }
 
-    Row with(String column, String value) {
+    Row withValue(String column, String value) {
         Map<String, String> changed = new LinkedHashMap<>(values);
         changed.put(column, value);
         return new Row(changed);

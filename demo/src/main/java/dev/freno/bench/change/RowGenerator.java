@@ -23,7 +23,7 @@ final class RowGenerator {
     /** An order with this many items does not fit into one transaction of {@code --children-first}. */
     private static final int LARGE_FAMILY = 130;
 
-    private final Dice dice;
+    private final SeededRandom dice;
     private final JobCase job;
     private final boolean hasShuffledKeys;
     private int lastOrder;
@@ -35,19 +35,21 @@ final class RowGenerator {
      */
     private int loadedAfter;
 
-    RowGenerator(Dice dice, JobCase job) {
+    RowGenerator(SeededRandom dice, JobCase job) {
         this.dice = dice;
         this.job = job;
-        this.hasShuffledKeys = dice.oneIn(2);
+        this.hasShuffledKeys = dice.chanceOneIn(2);
     }
 
     String insertShops() {
         return "insert into shops values "
-                + IntStream.rangeClosed(1, SHOPS).mapToObj(this::shop).collect(Collectors.joining(", "));
+                + IntStream.rangeClosed(1, SHOPS)
+                        .mapToObj(this::generateShopValues)
+                        .collect(Collectors.joining(", "));
     }
 
-    String shop(int id) {
-        return "(" + id + ", " + dice.between(1, 5) + ", " + dice.between(0, 99) + ")";
+    String generateShopValues(int id) {
+        return "(" + id + ", " + dice.nextIntBetween(1, 5) + ", " + dice.nextIntBetween(0, 99) + ")";
     }
 
     /** Returns the {@code INSERT} statements that fill the empty tables {@code orders} and {@code items}. */
@@ -55,14 +57,14 @@ final class RowGenerator {
         loadedAfter = lastOrder;
         List<Row> orders = new ArrayList<>();
         for (int i = 0; i < job.rows(); i++) {
-            Row order = order();
-            boolean isReply = i > 3 && dice.oneIn(3);
-            orders.add(isReply ? order.with("follows", dice.pick(orders).get("n")) : order);
+            Row order = generateOrder();
+            boolean isReply = i > 3 && dice.chanceOneIn(3);
+            orders.add(isReply ? order.withValue("follows", dice.pick(orders).get("n")) : order);
         }
         int largeFamily = job.deletesChildrenFirst() ? LARGE_FAMILY : 0;
         Row largeParent = dice.pick(orders);
         String items = IntStream.range(0, Math.min(job.rows(), 40) + largeFamily)
-                .mapToObj(i -> item((i < largeFamily ? largeParent : dice.pick(orders)).number("n")))
+                .mapToObj(i -> generateItemValues((i < largeFamily ? largeParent : dice.pick(orders)).intValue("n")))
                 .collect(Collectors.joining(", "));
         return List.of(insertOrders(orders), "insert into items values " + items);
     }
@@ -71,16 +73,17 @@ final class RowGenerator {
         List<String> columns = List.of(Schema.COLUMNS.split(", ", -1));
         return "insert into orders (" + Schema.COLUMNS + ") values "
                 + orders.stream()
-                        .map(order -> columns.stream().map(order::literal).collect(Collectors.joining(", ", "(", ")")))
+                        .map(order ->
+                                columns.stream().map(order::sqlLiteral).collect(Collectors.joining(", ", "(", ")")))
                         .collect(Collectors.joining(", "));
     }
 
-    String item(int order) {
-        return "(" + ++lastItem + ", " + order + ", " + (dice.oneIn(3) ? "'late'" : "'sent'") + ")";
+    String generateItemValues(int order) {
+        return "(" + ++lastItem + ", " + order + ", " + (dice.chanceOneIn(3) ? "'late'" : "'sent'") + ")";
     }
 
     /** Generates a row of {@code orders} whose column {@code follows} refers to no other order. */
-    Row order() {
+    Row generateOrder() {
         int n = ++lastOrder;
         int place = n - loadedAfter;
         int id = hasShuffledKeys ? place * 787 % KEYS : place;
@@ -88,30 +91,30 @@ final class RowGenerator {
         values.put("id", Integer.toString(id));
         values.put("code", "aBZ_".charAt(id % 4) + "" + id + (job.hasLongKeys() ? "x".repeat(235) : ""));
         values.put("n", Integer.toString(n));
-        values.put("tenant", (dice.oneIn(2) ? Account.COLLEAGUE : Account.NEIGHBOUR).userName());
+        values.put("tenant", (dice.chanceOneIn(2) ? Account.COLLEAGUE : Account.NEIGHBOUR).userName());
         values.put("follows", Row.NULL);
         values.put("times", "0");
         for (String column : List.of("day", "stage", "customer", "shop", "created", "total", "state", "mail")) {
-            values.put(column, value(column));
+            values.put(column, randomValue(column));
         }
         return new Row(values);
     }
 
     /** Returns a random value for a column of the table {@code orders}. */
-    String value(String column) {
-        if (!column.equals("day") && !column.equals("stage") && dice.oneIn(25)) {
+    String randomValue(String column) {
+        if (!column.equals("day") && !column.equals("stage") && dice.chanceOneIn(25)) {
             return Row.NULL;
         }
         return switch (column) {
-            case "day" -> FIRST_DAY.plusDays(dice.between(0, 4)).toString();
+            case "day" -> FIRST_DAY.plusDays(dice.nextIntBetween(0, 4)).toString();
             case "stage" -> dice.pick(List.of("open", "paid", "sent"));
-            case "customer" -> Integer.toString(dice.between(1, 6));
-            case "shop" -> Integer.toString(dice.between(1, SHOPS + 2));
+            case "customer" -> Integer.toString(dice.nextIntBetween(1, 6));
+            case "shop" -> Integer.toString(dice.nextIntBetween(1, SHOPS + 2));
             case "created" ->
-                FIRST_DAY.plusDays(dice.between(0, DAYS / 10) * 10L).toString();
-            case "total" -> Integer.toString(dice.between(0, 99));
-            case "state" -> dice.oneIn(10) ? "done" : dice.oneIn(2) ? "old" : "new";
-            case "mail" -> "m" + dice.between(0, job.rows() / 2);
+                FIRST_DAY.plusDays(dice.nextIntBetween(0, DAYS / 10) * 10L).toString();
+            case "total" -> Integer.toString(dice.nextIntBetween(0, 99));
+            case "state" -> dice.chanceOneIn(10) ? "done" : dice.chanceOneIn(2) ? "old" : "new";
+            case "mail" -> "m" + dice.nextIntBetween(0, job.rows() / 2);
             default -> throw new IllegalArgumentException(column);
         };
     }

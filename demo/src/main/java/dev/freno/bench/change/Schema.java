@@ -10,7 +10,8 @@ import java.util.List;
  * @param items the foreign key from {@code items.ordered} to {@code orders.n}
  * @param follows the self-referencing foreign key from {@code orders.follows} to another order
  */
-record Schema(ServerKind server, Key key, ForeignKey items, ForeignKey follows, boolean hasIndexes, Quirk quirk) {
+record Schema(
+        ServerKind server, Key key, ForeignKey items, ForeignKey follows, boolean hasIndexes, SpecialFeature quirk) {
     static final List<String> TABLES = List.of("shops", "orders", "items", "old_orders");
 
     /** The columns of {@code orders} that an {@code INSERT} can set. */
@@ -48,13 +49,13 @@ record Schema(ServerKind server, Key key, ForeignKey items, ForeignKey follows, 
             this.rule = rule;
         }
 
-        private String from(String column) {
+        private String constraintClause(String column) {
             return this == NONE ? "" : ", foreign key (" + column + ") references orders (n)" + rule;
         }
     }
 
     /** A special feature of the tables, such as a trigger, that affects a job but is not visible in the job's SQL. */
-    enum Quirk {
+    enum SpecialFeature {
         NONE,
         /** Row-level security lets each role see only its own orders. */
         TENANTS_BY_ROLE,
@@ -79,18 +80,20 @@ record Schema(ServerKind server, Key key, ForeignKey items, ForeignKey follows, 
         NARROW_ARCHIVE
     }
 
-    static Schema generate(ServerKind server, Dice dice) {
-        List<Quirk> quirks = server == ServerKind.POSTGRESQL
-                ? List.of(Quirk.values())
-                : List.of(Quirk.GENERATED_COLUMN, Quirk.NARROW_ARCHIVE);
-        Quirk quirk = dice.oneIn(server == ServerKind.POSTGRESQL ? 4 : 10) ? dice.pick(quirks) : Quirk.NONE;
-        Key key = dice.oneIn(5) ? Key.ID : dice.pick(List.of(Key.values()));
-        boolean hasForeignKeys = quirk == Quirk.NONE && key != Key.NONE && !dice.oneIn(3);
-        ForeignKey items = hasForeignKeys && !dice.oneIn(4) ? dice.pick(List.of(ForeignKey.values())) : ForeignKey.NONE;
-        ForeignKey follows = hasForeignKeys && dice.oneIn(2)
+    static Schema generate(ServerKind server, SeededRandom dice) {
+        List<SpecialFeature> quirks = server == ServerKind.POSTGRESQL
+                ? List.of(SpecialFeature.values())
+                : List.of(SpecialFeature.GENERATED_COLUMN, SpecialFeature.NARROW_ARCHIVE);
+        SpecialFeature quirk =
+                dice.chanceOneIn(server == ServerKind.POSTGRESQL ? 4 : 10) ? dice.pick(quirks) : SpecialFeature.NONE;
+        Key key = dice.chanceOneIn(5) ? Key.ID : dice.pick(List.of(Key.values()));
+        boolean hasForeignKeys = quirk == SpecialFeature.NONE && key != Key.NONE && !dice.chanceOneIn(3);
+        ForeignKey items =
+                hasForeignKeys && !dice.chanceOneIn(4) ? dice.pick(List.of(ForeignKey.values())) : ForeignKey.NONE;
+        ForeignKey follows = hasForeignKeys && dice.chanceOneIn(2)
                 ? dice.pick(List.of(ForeignKey.CASCADE, ForeignKey.SET_NULL))
                 : ForeignKey.NONE;
-        return new Schema(server, key, items, follows, !dice.oneIn(3), quirk);
+        return new Schema(server, key, items, follows, !dice.chanceOneIn(3), quirk);
     }
 
     boolean isPostgres() {
@@ -98,7 +101,7 @@ record Schema(ServerKind server, Key key, ForeignKey items, ForeignKey follows, 
     }
 
     boolean hasTenants() {
-        return quirk == Quirk.TENANTS_BY_ROLE || quirk == Quirk.TENANTS_BY_SETTING;
+        return quirk == SpecialFeature.TENANTS_BY_ROLE || quirk == SpecialFeature.TENANTS_BY_SETTING;
     }
 
     /**
@@ -109,40 +112,41 @@ record Schema(ServerKind server, Key key, ForeignKey items, ForeignKey follows, 
         return (items == ForeignKey.CASCADE || items == ForeignKey.RESTRICT) && follows == ForeignKey.NONE;
     }
 
-    boolean keepsRows() {
-        return quirk == Quirk.TRIGGER_KEEPS_ROWS || quirk == Quirk.POLICY_KEEPS_ROWS;
+    boolean preventsSomeDeletes() {
+        return quirk == SpecialFeature.TRIGGER_KEEPS_ROWS || quirk == SpecialFeature.POLICY_KEEPS_ROWS;
     }
 
     /** Returns the SQL statements that create the test tables in an empty database. */
-    List<String> definitions() {
+    List<String> createStatements() {
         String columns = "id int not null, day date not null, stage varchar(9) not null,"
                 + " code varchar(250) not null, n int not null,"
                 + " tenant varchar(20), customer int, shop int, follows int, created date, total int,"
                 + " state varchar(9), mail varchar(%d), times int not null, doubled int";
-        String generated = quirk == Quirk.GENERATED_COLUMN ? " generated always as (total * 2) stored" : "";
+        String generated = quirk == SpecialFeature.GENERATED_COLUMN ? " generated always as (total * 2) stored" : "";
         List<String> statements = new ArrayList<>(List.of(
                 "create table shops (id int primary key, region int, quota int)",
-                "create table orders (" + columns.formatted(20) + generated + key.definition + follows.from("follows")
-                        + ")",
-                "create table items (id int primary key, ordered int, note varchar(9)" + items.from("ordered") + ")",
-                "create table old_orders (" + columns.formatted(quirk == Quirk.NARROW_ARCHIVE ? 2 : 20) + ")",
+                "create table orders (" + columns.formatted(20) + generated + key.definition
+                        + follows.constraintClause("follows") + ")",
+                "create table items (id int primary key, ordered int, note varchar(9)"
+                        + items.constraintClause("ordered") + ")",
+                "create table old_orders (" + columns.formatted(quirk == SpecialFeature.NARROW_ARCHIVE ? 2 : 20) + ")",
                 "create view customers as select customer, count(*) as placed from orders group by customer",
-                function("count_items", "select count(*) from items where ordered = wanted"),
-                function("count_orders", "select count(*) from orders where customer = wanted")));
+                createFunctionStatement("count_items", "select count(*) from items where ordered = wanted"),
+                createFunctionStatement("count_orders", "select count(*) from orders where customer = wanted")));
         if (hasIndexes) {
             statements.add("create index by_created on orders (created)");
             statements.add("create index by_state on orders (state, total)");
         }
-        statements.addAll(quirkDefinitions());
+        statements.addAll(specialFeatureStatements());
         return statements;
     }
 
-    private String function(String name, String query) {
+    private String createFunctionStatement(String name, String query) {
         return "create function " + name + "(wanted int) returns bigint "
                 + (isPostgres() ? "language sql stable as '" + query + "'" : "reads sql data return (" + query + ")");
     }
 
-    private List<String> quirkDefinitions() {
+    private List<String> specialFeatureStatements() {
         String enable = "alter table orders enable row level security";
         return switch (quirk) {
             case NONE, GENERATED_COLUMN, NARROW_ARCHIVE -> List.of();

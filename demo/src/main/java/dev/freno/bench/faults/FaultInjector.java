@@ -1,11 +1,11 @@
 package dev.freno.bench.faults;
 
-import dev.freno.bench.GroupNode;
-import dev.freno.bench.NodeGroup;
-import dev.freno.bench.NodeGroup.ProxyLink;
+import dev.freno.bench.FrenoNodeGroup;
+import dev.freno.bench.FrenoNodeGroup.ProxyLink;
+import dev.freno.bench.FrenoNodeProcess;
 import dev.freno.bench.faults.FaultPlan.Fault;
-import dev.freno.lab.LabCluster;
 import dev.freno.lab.LabException;
+import dev.freno.lab.MariaDbCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,9 +17,9 @@ import java.util.List;
 final class FaultInjector {
     private static final int SHAKY_REPLICA = 1;
 
-    private final NodeGroup group;
-    private final LabCluster lab;
-    private final CallJournal journal;
+    private final FrenoNodeGroup group;
+    private final MariaDbCluster lab;
+    private final RequestJournal journal;
     private boolean hasDatabaseFault;
     private long storeBadFromNanos;
     private List<StallPeriod> stallPeriods = new ArrayList<>();
@@ -33,23 +33,23 @@ final class FaultInjector {
          * Returns true if freno wrongly allowed this check: the check was made during this stall of the replica, after
          * the lag had certainly exceeded the threshold.
          */
-        boolean forbids(Call call) {
-            return call.action() == Action.CHECK_SHAKY
-                    && call.outcome() == Call.Outcome.ALLOWED
+        boolean wasWronglyAllowed(RecordedRequest call) {
+            return call.action() == RequestKind.CHECK_SHAKY
+                    && call.outcome() == RecordedRequest.Outcome.ALLOWED
                     && call.startNanos() > fromNanos + FaultSuite.THRESHOLD.toNanos()
                     && call.endNanos() < untilNanos;
         }
     }
 
-    FaultInjector(NodeGroup group, LabCluster lab, CallJournal journal) {
+    FaultInjector(FrenoNodeGroup group, MariaDbCluster lab, RequestJournal journal) {
         this.group = group;
         this.lab = lab;
         this.journal = journal;
     }
 
     /** Injects a fault, and returns a description that names the fault and the affected node, if any. */
-    String inject(Fault fault) {
-        return fault.kind().isOfStore() ? injectDatabaseFault(fault) : injectNodeFault(fault);
+    String injectFault(Fault fault) {
+        return fault.kind().isDatabaseFault() ? injectDatabaseFault(fault) : injectNodeFault(fault);
     }
 
     private String injectDatabaseFault(Fault fault) {
@@ -61,12 +61,12 @@ final class FaultInjector {
         hasDatabaseFault = true;
         switch (fault.kind()) {
             case FREEZE_STORE -> {
-                lab.freeze(SHAKY_REPLICA);
-                storeBadFromNanos = lab.heartbeat().awaitNext();
+                lab.freezeReplica(SHAKY_REPLICA);
+                storeBadFromNanos = lab.heartbeat().awaitNextHeartbeat();
             }
             case STALL_STORE -> {
-                lab.stallReplica(SHAKY_REPLICA);
-                storeBadFromNanos = lab.heartbeat().awaitNext();
+                lab.stopReplicaSqlThread(SHAKY_REPLICA);
+                storeBadFromNanos = lab.heartbeat().awaitNextHeartbeat();
             }
             case FAIL_OVER_STORE -> {
                 lab.killPrimary();
@@ -82,19 +82,19 @@ final class FaultInjector {
     }
 
     private String injectNodeFault(Fault fault) {
-        List<GroupNode> running = group.nodes().stream()
-                .filter(node -> node.isWanted() && !node.isFrozen())
+        List<FrenoNodeProcess> running = group.nodes().stream()
+                .filter(node -> node.shouldBeRunning() && !node.isFrozen())
                 .toList();
         if (running.isEmpty()) {
             return fault.kind() + " (left out: no node runs)";
         }
-        GroupNode leader = group.leader().filter(running::contains).orElse(running.getFirst());
-        List<GroupNode> followers =
+        FrenoNodeProcess leader = group.leader().filter(running::contains).orElse(running.getFirst());
+        List<FrenoNodeProcess> followers =
                 running.stream().filter(node -> node != leader).toList();
-        GroupNode victim =
+        FrenoNodeProcess victim =
                 fault.leader() || followers.isEmpty() ? leader : followers.get(fault.pick() % followers.size());
-        int number = victim.number();
-        List<ProxyLink> wires = group.wires(number);
+        int number = victim.nodeNumber();
+        List<ProxyLink> wires = group.proxyLinksOf(number);
         // For the faults that break a single network link, pick one peer of the affected node. Both can still reach the
         // third node.
         int other = 1 + (number + fault.pick() % 2) % group.nodes().size();
@@ -103,23 +103,23 @@ final class FaultInjector {
                 .toList();
         Duration delay = Duration.ofMillis(fault.pick() % 300);
         switch (fault.kind()) {
-            case FREEZE -> victim.freeze();
+            case FREEZE -> victim.freezeProcess();
             case KILL -> victim.kill();
-            case RESTART -> victim.end("TERM");
+            case RESTART -> victim.sendShutdownSignal("TERM");
             // Killing all nodes at once simulates a power failure.
-            case KILL_ALL -> group.nodes().forEach(GroupNode::kill);
-            case ISOLATE -> wires.forEach(wire -> wire.proxy().cut());
-            case UNPLUG -> wires.forEach(wire -> wire.proxy().hang());
-            case MUTE -> wires.forEach(wire -> wire.of(number).drop());
-            case DEAFEN -> wires.forEach(wire -> wire.towards(number).drop());
-            case CUT_LINK -> link.forEach(wire -> wire.proxy().cut());
-            case HANG_LINK -> link.forEach(wire -> wire.proxy().hang());
+            case KILL_ALL -> group.nodes().forEach(FrenoNodeProcess::kill);
+            case ISOLATE -> wires.forEach(wire -> wire.proxy().closeAndRefuseConnections());
+            case UNPLUG -> wires.forEach(wire -> wire.proxy().blockTraffic());
+            case MUTE -> wires.forEach(wire -> wire.trafficFrom(number).dropTraffic());
+            case DEAFEN -> wires.forEach(wire -> wire.trafficTo(number).dropTraffic());
+            case CUT_LINK -> link.forEach(wire -> wire.proxy().closeAndRefuseConnections());
+            case HANG_LINK -> link.forEach(wire -> wire.proxy().blockTraffic());
             case SLOW ->
                 wires.forEach(wire -> {
-                    wire.of(number).delay(delay);
-                    wire.towards(number).delay(delay);
+                    wire.trafficFrom(number).setLatency(delay);
+                    wire.trafficTo(number).setLatency(delay);
                 });
-            case RESET -> wires.forEach(wire -> wire.proxy().reset());
+            case RESET -> wires.forEach(wire -> wire.proxy().resetConnections());
             case FREEZE_STORE, STALL_STORE, FAIL_OVER_STORE, SWITCH_OVER_STORE ->
                 throw new IllegalArgumentException("hits no node: " + fault);
         }
@@ -127,19 +127,19 @@ final class FaultInjector {
     }
 
     /** Repairs all injected faults as far as possible. Stopped nodes are restarted, but may not be ready on return. */
-    void healAll() {
-        group.healNetwork();
-        group.nodes().forEach(node -> journal.attempt("thaw " + node.name(), node::thaw));
-        journal.attempt("heal the store", this::healStore);
-        for (GroupNode node : group.nodes()) {
-            if (!node.isWanted()) {
+    void repairAllFaults() {
+        group.clearNetworkFaults();
+        group.nodes().forEach(node -> journal.runSuiteStep("thaw " + node.name(), node::resumeProcess));
+        journal.runSuiteStep("heal the store", this::repairDatabases);
+        for (FrenoNodeProcess node : group.nodes()) {
+            if (!node.shouldBeRunning()) {
                 try {
-                    node.awaitEnd();
+                    node.awaitExit();
                 } catch (LabException e) {
-                    journal.recordViolation(node.name() + " does not end when it is told to", List.of(node.log()));
+                    journal.recordViolation(node.name() + " does not end when it is told to", List.of(node.logTail()));
                 }
             }
-            journal.attempt("start " + node.name(), node::begin);
+            journal.runSuiteStep("start " + node.name(), node::startWithoutWaiting);
         }
     }
 
@@ -147,13 +147,13 @@ final class FaultInjector {
      * Repairs the databases after an injected fault. If the repair throws, they stay marked as faulty, so that the next
      * call tries again.
      */
-    private void healStore() {
+    private void repairDatabases() {
         if (storeBadFromNanos != 0) {
             stallPeriods.add(new StallPeriod(storeBadFromNanos, System.nanoTime()));
             storeBadFromNanos = 0;
         }
         if (hasDatabaseFault) {
-            lab.healAll();
+            lab.repairAllServers();
             hasDatabaseFault = false;
         }
     }

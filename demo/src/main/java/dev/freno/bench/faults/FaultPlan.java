@@ -18,7 +18,7 @@ final class FaultPlan {
     private static final int MAX_QUIET_MILLIS = 1_500;
 
     private final Random random;
-    private final List<Kind> left = new ArrayList<>();
+    private final List<Kind> remainingKinds = new ArrayList<>();
 
     /**
      * The kinds of fault that {@link FaultInjector} implements. The last four affect the databases, not freno's nodes.
@@ -41,7 +41,7 @@ final class FaultPlan {
         FAIL_OVER_STORE,
         SWITCH_OVER_STORE;
 
-        boolean isOfStore() {
+        boolean isDatabaseFault() {
             return compareTo(FREEZE_STORE) >= 0;
         }
 
@@ -61,26 +61,29 @@ final class FaultPlan {
     record Fault(Kind kind, boolean leader, int pick, Duration time) {}
 
     /** One round of the fault suite: one fault or two overlapping faults, and the pause after their repair. */
-    record Round(List<Fault> faults, Duration quiet) {}
+    record Round(List<Fault> faults, Duration pauseAfterRepair) {}
 
     FaultPlan(long seed) {
         random = new Random(seed);
     }
 
-    Round next() {
-        List<Fault> faults = random.nextInt(4) == 0 ? List.of(fault(), fault()) : List.of(fault());
+    Round nextRound() {
+        List<Fault> faults = random.nextInt(4) == 0 ? List.of(nextFault(), nextFault()) : List.of(nextFault());
         return new Round(faults, Duration.ofMillis(random.nextInt(MAX_QUIET_MILLIS)));
     }
 
-    private Fault fault() {
-        if (left.isEmpty()) {
-            left.addAll(List.of(Kind.values()));
-            Collections.shuffle(left, random);
+    private Fault nextFault() {
+        if (remainingKinds.isEmpty()) {
+            remainingKinds.addAll(List.of(Kind.values()));
+            Collections.shuffle(remainingKinds, random);
         }
-        Kind kind = left.removeLast();
-        int least = kind.isOfStore() ? MIN_STORE_MILLIS : MIN_MILLIS;
-        int most = kind.isOfStore() ? MIN_STORE_MILLIS + MIN_MILLIS : MAX_MILLIS;
+        Kind kind = remainingKinds.removeLast();
+        int minMillis = kind.isDatabaseFault() ? MIN_STORE_MILLIS : MIN_MILLIS;
+        int maxMillis = kind.isDatabaseFault() ? MIN_STORE_MILLIS + MIN_MILLIS : MAX_MILLIS;
         return new Fault(
-                kind, random.nextInt(3) > 0, random.nextInt(1_000), Duration.ofMillis(random.nextInt(least, most)));
+                kind,
+                random.nextInt(3) > 0,
+                random.nextInt(1_000),
+                Duration.ofMillis(random.nextInt(minMillis, maxMillis)));
     }
 }

@@ -1,13 +1,13 @@
 package dev.freno.bench.faults;
 
-import dev.freno.bench.GroupNode;
-import dev.freno.bench.NodeClient;
-import dev.freno.bench.NodeGroup;
-import dev.freno.bench.StoresJson;
+import dev.freno.bench.FrenoNodeGroup;
+import dev.freno.bench.FrenoNodeProcess;
+import dev.freno.bench.SimpleHttpClient;
+import dev.freno.bench.StoresConfigJson;
 import dev.freno.lab.Eventually;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.LabServer;
-import dev.freno.lab.TrueLag;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.MariaDbTestServer;
+import dev.freno.lab.TrueLagMonitor;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -47,13 +47,13 @@ public final class FaultSuite implements AutoCloseable {
     private static final Duration TRUTH_INTERVAL = Duration.ofMillis(20);
     private static final Duration RECOVERY_LIMIT = Duration.ofSeconds(90);
 
-    final CallJournal journal;
-    private final LabCluster lab;
+    final RequestJournal journal;
+    private final MariaDbCluster lab;
     private final long seed;
     private final PrintStream out;
-    private final NodeGroup group;
-    private final LeaderWatch watch;
-    private final TrueLag truth;
+    private final FrenoNodeGroup group;
+    private final LeaderMonitor watch;
+    private final TrueLagMonitor trueLag;
     private final FaultInjector injector;
     private int rounds;
     private int clients;
@@ -62,33 +62,33 @@ public final class FaultSuite implements AutoCloseable {
      * Starts the raft group of freno nodes.
      *
      * @param lab a primary with two replicas, which are healthy again after the run
-     * @param serving for each node, the command line that starts it; the path of a configuration file is appended
+     * @param nodeCommands for each node, the command line that starts it; the path of a configuration file is appended
      * @param directory the directory for all files, including {@code calls.log} with the latest requests
      * @param out the stream for progress messages
      */
-    public FaultSuite(LabCluster lab, List<List<String>> serving, long seed, Path directory, PrintStream out)
+    public FaultSuite(MariaDbCluster lab, List<List<String>> nodeCommands, long seed, Path directory, PrintStream out)
             throws IOException {
         this.lab = lab;
         this.seed = seed;
         this.out = out;
         out.println("seed " + seed);
-        journal = new CallJournal(directory.resolve("calls.log"));
-        group = new NodeGroup(serving, stores(lab), directory);
-        watch = new LeaderWatch(group);
-        truth = new TrueLag(lab, TRUTH_INTERVAL);
+        journal = new RequestJournal(directory.resolve("calls.log"));
+        group = new FrenoNodeGroup(nodeCommands, storesJson(lab), directory);
+        watch = new LeaderMonitor(group);
+        trueLag = new TrueLagMonitor(lab, TRUTH_INTERVAL);
         injector = new FaultInjector(group, lab, journal);
     }
 
     /** Returns the JSON configuration of the stores "steady" and "shaky", both with the default lag metric. */
-    public static String stores(LabCluster lab) {
-        List<String> hosts = StoresJson.addresses(lab.replicas());
-        return StoresJson.of(
+    public static String storesJson(MariaDbCluster lab) {
+        List<String> hosts = StoresConfigJson.addresses(lab.replicas());
+        return StoresConfigJson.databaseTypeSection(
                 "MySQL",
                 lab.probeUser(),
                 "\"ThrottleThreshold\": " + THRESHOLD.toSeconds() + ", ",
                 List.of(
-                        StoresJson.store(STEADY, "", List.of(hosts.get(HEALTHY_REPLICA))),
-                        StoresJson.store(SHAKY, "", hosts)));
+                        StoresConfigJson.storeSection(STEADY, "", List.of(hosts.get(HEALTHY_REPLICA))),
+                        StoresConfigJson.storeSection(SHAKY, "", hosts)));
     }
 
     /**
@@ -104,18 +104,18 @@ public final class FaultSuite implements AutoCloseable {
                 working.add(new RuleClient(++clients, seed, group, watch, journal));
             }
             while (shouldContinue(end) && !journal.isFull()) {
-                runRound(plan.next());
+                runRound(plan.nextRound());
             }
             working.forEach(RuleClient::close);
-            compareRules();
+            verifyFinalRules();
             verifyLeadersAndChecks();
-        } while (shouldContinue(end) && liftAllRules());
+        } while (shouldContinue(end) && removeAllRules());
         // A run without an acknowledged command or a leader has tested nothing, and must not pass.
-        if (journal.acknowledged() == 0 || watch.total() == 0) {
+        if (journal.acknowledgedCommandCount() == 0 || watch.claimCount() == 0) {
             journal.recordViolation("nothing to judge: no command acknowledged, or no leader seen", List.of());
         }
-        out.println(
-                rounds + " rounds, " + watch.changes() + " leader changes, " + watch.total() + " answers of leaders");
+        out.println(rounds + " rounds, " + watch.leaderChangeCount() + " leader changes, " + watch.claimCount()
+                + " answers of leaders");
         journal.counts().forEach((what, count) -> out.println("  " + what + ": " + count));
         journal.suiteErrors().forEach(out::println);
         journal.violations().forEach(out::println);
@@ -131,23 +131,23 @@ public final class FaultSuite implements AutoCloseable {
         rounds++;
         List<String> done = new ArrayList<>();
         for (FaultPlan.Fault fault : round.faults()) {
-            journal.attempt(fault.kind().toString(), () -> done.add(injector.inject(fault)));
-            journal.note("# at " + System.nanoTime() / 1e6 + " ms: " + String.join(" + ", done));
+            journal.runSuiteStep(fault.kind().toString(), () -> done.add(injector.injectFault(fault)));
+            journal.appendLine("# at " + System.nanoTime() / 1e6 + " ms: " + String.join(" + ", done));
             LockSupport.parkNanos(fault.time().toNanos());
         }
         reportCrashedNodes();
-        journal.note("# at " + System.nanoTime() / 1e6 + " ms: heal");
+        journal.appendLine("# at " + System.nanoTime() / 1e6 + " ms: heal");
         long healed = System.nanoTime();
-        injector.healAll();
+        injector.repairAllFaults();
         try {
             var _ = group.awaitLeader();
-            group.awaitAll();
+            group.awaitAllNodesReady();
         } catch (AssertionError e) {
-            journal.recordViolation("no recovery after all is healed: " + e.getMessage(), List.of(group.logs()));
+            journal.recordViolation("no recovery after all is healed: " + e.getMessage(), List.of(group.logTails()));
         }
         reportCrashedNodes();
         long recovered = System.nanoTime();
-        LockSupport.parkNanos(round.quiet().toNanos());
+        LockSupport.parkNanos(round.pauseAfterRepair().toNanos());
         verifyLeadersAndChecks();
         out.printf(
                 Locale.ROOT,
@@ -156,16 +156,17 @@ public final class FaultSuite implements AutoCloseable {
                 rounds,
                 String.join(" + ", done),
                 (recovered - healed) / 1_000_000,
-                watch.changes(),
-                journal.acknowledged(),
+                watch.leaderChangeCount(),
+                journal.acknowledgedCommandCount(),
                 journal.violations().size());
     }
 
     /** Records a violation for each node that has exited by itself, because no injected fault justifies a crash. */
     private void reportCrashedNodes() {
         group.nodes().stream()
-                .filter(GroupNode::hasDied)
-                .forEach(node -> journal.recordViolation(node.name() + " has ended by itself", List.of(node.log())));
+                .filter(FrenoNodeProcess::hasDied)
+                .forEach(
+                        node -> journal.recordViolation(node.name() + " has ended by itself", List.of(node.logTail())));
     }
 
     /**
@@ -173,16 +174,16 @@ public final class FaultSuite implements AutoCloseable {
      * by more than the threshold.
      */
     private void verifyLeadersAndChecks() {
-        watch.takeProofs().forEach(proof -> journal.recordViolation("two leaders at once", proof));
+        watch.drainSplitBrainEvidence().forEach(proof -> journal.recordViolation("two leaders at once", proof));
         List<FaultInjector.StallPeriod> stallPeriods = injector.takeStallPeriods();
-        journal.attempt("read the databases", truth::awaitKnown);
-        for (Call call : journal.takeAllowed()) {
+        journal.runSuiteStep("read the databases", trueLag::awaitFreshReadings);
+        for (RecordedRequest call : journal.drainAllowedChecks()) {
             stallPeriods.stream()
-                    .filter(period -> period.forbids(call))
+                    .filter(period -> period.wasWronglyAllowed(call))
                     .forEach(period -> journal.recordViolation("allowed without fresh data", List.of(period, call)));
-            List<LabServer> hosts =
-                    call.action() == Action.CHECK_SHAKY ? lab.replicas() : List.of(lab.replica(HEALTHY_REPLICA));
-            Duration lag = truth.atLeast(hosts, call.startNanos(), call.endNanos());
+            List<MariaDbTestServer> hosts =
+                    call.action() == RequestKind.CHECK_SHAKY ? lab.replicas() : List.of(lab.replica(HEALTHY_REPLICA));
+            Duration lag = trueLag.lagLowerBound(hosts, call.startNanos(), call.endNanos());
             if (lag.compareTo(THRESHOLD) > 0) {
                 journal.recordViolation("allowed while a replica was " + lag + " behind", List.of(call));
             }
@@ -190,22 +191,22 @@ public final class FaultSuite implements AutoCloseable {
     }
 
     /** Verifies that all nodes have the same rules, and that the clients' commands can explain those rules. */
-    private void compareRules() {
+    private void verifyFinalRules() {
         try {
             List<Map<String, Double>> rules = Eventually.eventually(
                     "the same rules on all nodes",
                     RECOVERY_LIMIT,
                     () -> group.nodes().stream()
-                            .map(GroupNode::rules)
+                            .map(FrenoNodeProcess::fetchThrottleRatios)
                             .distinct()
                             .toList(),
                     all -> all.size() == 1);
-            differences(rules.getFirst(), journal.possibleRules())
+            findUnexplainedRules(rules.getFirst(), journal.possibleRules())
                     .forEach(subject -> journal.recordViolation(
                             "at the end " + subject + " is in a state that no order of its calls leads to",
-                            journal.callsOf(subject)));
+                            journal.logLinesFor(subject)));
         } catch (AssertionError | IllegalStateException e) {
-            journal.recordViolation(String.valueOf(e.getMessage()), List.of(group.logs()));
+            journal.recordViolation(String.valueOf(e.getMessage()), List.of(group.logTails()));
         }
     }
 
@@ -215,13 +216,13 @@ public final class FaultSuite implements AutoCloseable {
      * @param ratios the throttle ratio of each rule that the nodes list
      * @param possible the permitted states of each app or host; any other app or host must have no rule
      */
-    static Set<String> differences(Map<String, Double> ratios, Map<String, Set<Action>> possible) {
+    static Set<String> findUnexplainedRules(Map<String, Double> ratios, Map<String, Set<RequestKind>> possible) {
         Set<String> subjects = new TreeSet<>(ratios.keySet());
         subjects.addAll(possible.keySet());
         subjects.removeIf(subject -> {
             Double ratio = ratios.get(subject);
-            Action state = ratio == null ? Action.LIFT : ratio >= 1 ? Action.DENY : Action.ALLOW;
-            return possible.getOrDefault(subject, Set.of(Action.LIFT)).contains(state);
+            RequestKind state = ratio == null ? RequestKind.LIFT : ratio >= 1 ? RequestKind.DENY : RequestKind.ALLOW;
+            return possible.getOrDefault(subject, Set.of(RequestKind.LIFT)).contains(state);
         });
         return subjects;
     }
@@ -230,30 +231,32 @@ public final class FaultSuite implements AutoCloseable {
      * Removes all throttles and skipped hosts from the group, because a node stores at most 10,000 rules. Returns false
      * if the rules could not be removed.
      */
-    private boolean liftAllRules() {
+    private boolean removeAllRules() {
         try {
             Eventually.eventually(RECOVERY_LIMIT, () -> {
-                GroupNode leader = group.awaitLeader();
-                try (NodeClient client = new NodeClient(leader.http(), RECOVERY_LIMIT)) {
-                    leader.rules().keySet().forEach(subject -> client.get(Action.LIFT.path(subject)));
+                FrenoNodeProcess leader = group.awaitLeader();
+                try (SimpleHttpClient client = new SimpleHttpClient(leader.httpAddress(), RECOVERY_LIMIT)) {
+                    leader.fetchThrottleRatios()
+                            .keySet()
+                            .forEach(subject -> client.get(RequestKind.LIFT.urlPath(subject)));
                 }
-                for (GroupNode node : group.nodes()) {
-                    if (!node.rules().isEmpty()) {
+                for (FrenoNodeProcess node : group.nodes()) {
+                    if (!node.fetchThrottleRatios().isEmpty()) {
                         throw new AssertionError(node + " has rules after all were lifted");
                     }
                 }
             });
-            journal.forgetRules();
+            journal.clearRulesAndRotateLog();
             return true;
         } catch (AssertionError e) {
-            journal.recordViolation(String.valueOf(e.getMessage()), List.of(group.logs()));
+            journal.recordViolation(String.valueOf(e.getMessage()), List.of(group.logTails()));
             return false;
         }
     }
 
     @Override
     public void close() throws IOException {
-        truth.close();
+        trueLag.close();
         watch.close();
         group.close();
         journal.close();

@@ -1,8 +1,8 @@
 package dev.freno.bench.faults;
 
-import dev.freno.bench.NodeClient;
-import dev.freno.bench.NodeGroup;
-import dev.freno.bench.faults.Call.Outcome;
+import dev.freno.bench.FrenoNodeGroup;
+import dev.freno.bench.SimpleHttpClient;
+import dev.freno.bench.faults.RecordedRequest.Outcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -22,9 +22,9 @@ final class RuleClient implements AutoCloseable {
     private static final int KEPT_ONE_IN = 10;
 
     private final String name;
-    private final CallJournal journal;
-    private final Caller caller;
-    private final Caller witness;
+    private final RequestJournal journal;
+    private final RandomNodeSender caller;
+    private final RandomNodeSender concurrentChecker;
     private final Thread thread;
     private volatile boolean running = true;
 
@@ -34,11 +34,11 @@ final class RuleClient implements AutoCloseable {
      * @param number a number that is unique among the run's clients, so that they share no app or host names
      * @param seed the random seed of the run
      */
-    RuleClient(int number, long seed, NodeGroup group, LeaderWatch watch, CallJournal journal) {
+    RuleClient(int number, long seed, FrenoNodeGroup group, LeaderMonitor watch, RequestJournal journal) {
         this.name = "c" + number;
         this.journal = journal;
-        this.caller = new Caller(group, watch, new Random(31 * seed + number));
-        this.witness = new Caller(group, watch, new Random(37 * seed + number));
+        this.caller = new RandomNodeSender(group, watch, new Random(31 * seed + number));
+        this.concurrentChecker = new RandomNodeSender(group, watch, new Random(37 * seed + number));
         this.thread = Thread.startVirtualThread(this::run);
     }
 
@@ -46,17 +46,17 @@ final class RuleClient implements AutoCloseable {
      * Sends a fault suite client's requests to randomly chosen freno nodes. Has its own random generator, and is not
      * thread-safe.
      */
-    private static final class Caller {
+    private static final class RandomNodeSender {
         private static final Duration LIMIT = Duration.ofSeconds(4);
         private static final int NEW_CONNECTION_ONE_IN = 10;
 
-        private final List<NodeClient> clients;
-        private final LeaderWatch watch;
+        private final List<SimpleHttpClient> clients;
+        private final LeaderMonitor watch;
         private final Random random;
 
-        Caller(NodeGroup group, LeaderWatch watch, Random random) {
+        RandomNodeSender(FrenoNodeGroup group, LeaderMonitor watch, Random random) {
             this.clients = group.nodes().stream()
-                    .map(node -> new NodeClient(node.http(), LIMIT))
+                    .map(node -> new SimpleHttpClient(node.httpAddress(), LIMIT))
                     .toList();
             this.watch = watch;
             this.random = random;
@@ -66,14 +66,14 @@ final class RuleClient implements AutoCloseable {
          * Sends one request and then pauses briefly. At least half of the requests go to the last known leader, so that
          * the run makes progress whichever node is the leader.
          */
-        Call call(String subject, Action action) {
-            int leader = watch.last();
+        RecordedRequest sendRequest(String subject, RequestKind action) {
+            int leader = watch.lastLeader();
             int node = leader > 0 && random.nextBoolean() ? leader : 1 + random.nextInt(clients.size());
-            NodeClient client = clients.get(node - 1);
+            SimpleHttpClient client = clients.get(node - 1);
             if (random.nextInt(NEW_CONNECTION_ONE_IN) == 0) {
                 client.close();
             }
-            Call call = Call.of(node, subject, action, client.get(action.path(subject)));
+            RecordedRequest call = RecordedRequest.of(node, subject, action, client.get(action.urlPath(subject)));
             LockSupport.parkNanos(random.nextInt(1, MAX_PAUSE_MILLIS) * 1_000_000L);
             return call;
         }
@@ -83,13 +83,16 @@ final class RuleClient implements AutoCloseable {
         try {
             for (int i = 0; running; i++) {
                 boolean isHost = caller.random.nextInt(HOST_ONE_IN) == 0;
-                String subject = (isHost ? Action.HOST_PREFIX : "app-") + name + "-" + i;
-                List<Call> calls = new CopyOnWriteArrayList<>();
-                Thread commanding = Thread.startVirtualThread(() -> command(subject, isHost, calls));
+                String subject = (isHost ? RequestKind.HOST_PREFIX : "app-") + name + "-" + i;
+                List<RecordedRequest> calls = new CopyOnWriteArrayList<>();
+                Thread commanding = Thread.startVirtualThread(() -> sendRandomRequests(subject, isHost, calls));
                 // Only apps are checked concurrently, because a check does not reveal whether a host is skipped.
                 while (commanding.isAlive() && !isHost) {
-                    boolean steady = witness.random.nextBoolean();
-                    record(witness.call(subject, steady ? Action.CHECK_STEADY : Action.CHECK_SHAKY), calls);
+                    boolean steady = concurrentChecker.random.nextBoolean();
+                    recordRequest(
+                            concurrentChecker.sendRequest(
+                                    subject, steady ? RequestKind.CHECK_STEADY : RequestKind.CHECK_SHAKY),
+                            calls);
                 }
                 commanding.join();
                 journal.verifyHistory(subject, calls);
@@ -103,7 +106,7 @@ final class RuleClient implements AutoCloseable {
         }
     }
 
-    private void command(String subject, boolean isHost, List<Call> calls) {
+    private void sendRandomRequests(String subject, boolean isHost, List<RecordedRequest> calls) {
         Random random = caller.random;
         int steps = 2 + random.nextInt(MAX_STEPS - 1);
         for (int step = 0; step < steps; step++) {
@@ -113,25 +116,25 @@ final class RuleClient implements AutoCloseable {
                 break;
             }
             int chance = random.nextInt(10);
-            Action action;
+            RequestKind action;
             if (step > 0 && chance < 3) {
-                action = Action.LIFT;
+                action = RequestKind.LIFT;
             } else if (step > 0 && chance < 6 && !isHost) {
-                action = Action.CHECK_STEADY;
+                action = RequestKind.CHECK_STEADY;
             } else {
-                action = chance == 9 && !isHost ? Action.ALLOW : Action.DENY;
+                action = chance == 9 && !isHost ? RequestKind.ALLOW : RequestKind.DENY;
             }
-            record(caller.call(subject, action), calls);
+            recordRequest(caller.sendRequest(subject, action), calls);
         }
         // Remove most rules again, because a node stores at most 10,000 rules.
         if (random.nextInt(KEPT_ONE_IN) > 0) {
-            record(caller.call(subject, Action.LIFT), calls);
+            recordRequest(caller.sendRequest(subject, RequestKind.LIFT), calls);
         }
     }
 
-    private void record(Call call, List<Call> calls) {
+    private void recordRequest(RecordedRequest call, List<RecordedRequest> calls) {
         calls.add(call);
-        journal.add(call);
+        journal.recordRequest(call);
     }
 
     /** Stops the client, and waits until the requests for the current app or host are finished. */
@@ -143,7 +146,7 @@ final class RuleClient implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        caller.clients.forEach(NodeClient::close);
-        witness.clients.forEach(NodeClient::close);
+        caller.clients.forEach(SimpleHttpClient::close);
+        concurrentChecker.clients.forEach(SimpleHttpClient::close);
     }
 }

@@ -13,9 +13,9 @@ import java.util.stream.Collectors;
 final class EventLog {
     private static final double NANOS = 1e9;
 
-    private final List<Line> lines = new ArrayList<>();
+    private final List<LoggedEvent> lines = new ArrayList<>();
 
-    private record Line(long atNanos, boolean isOfNode, Supplier<String> sentence) {
+    private record LoggedEvent(long atNanos, boolean isOfNode, Supplier<String> sentence) {
         String text() {
             String prefix = isOfNode ? "               the node: " : "";
             return String.format(Locale.ROOT, "%7.3f s  %s%s", atNanos / NANOS - 1, prefix, sentence.get());
@@ -23,20 +23,23 @@ final class EventLog {
     }
 
     void addWorldEvent(long atNanos, String sentence) {
-        lines.add(new Line(atNanos, false, () -> sentence));
+        lines.add(new LoggedEvent(atNanos, false, () -> sentence));
     }
 
     void addNodeEvent(long atNanos, Supplier<String> sentence) {
-        lines.add(new Line(atNanos, true, sentence));
+        lines.add(new LoggedEvent(atNanos, true, sentence));
     }
 
     /** Returns the logged incidents and operator actions, without the events that the freno node itself emitted. */
     List<String> worldEvents() {
-        return lines.stream().filter(line -> !line.isOfNode()).map(Line::text).toList();
+        return lines.stream()
+                .filter(line -> !line.isOfNode())
+                .map(LoggedEvent::text)
+                .toList();
     }
 
     @Override
     public String toString() {
-        return lines.stream().map(Line::text).collect(Collectors.joining(System.lineSeparator()));
+        return lines.stream().map(LoggedEvent::text).collect(Collectors.joining(System.lineSeparator()));
     }
 }

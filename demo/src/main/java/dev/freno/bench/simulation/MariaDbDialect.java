@@ -2,14 +2,14 @@ package dev.freno.bench.simulation;
 
 import dev.freno.core.position.Position;
 import dev.freno.server.stores.mysql.MariaDbPosition;
-import dev.freno.server.stores.topology.LatestWrite;
+import dev.freno.server.stores.topology.WritePosition;
 import java.util.Map;
 
 /**
  * Simulates MariaDB with GTIDs in several replication domains, with {@code log_slave_updates}, and without
  * {@code gtid_strict_mode}.
  */
-final class MariaDbDialect implements Dialect {
+final class MariaDbDialect implements SimulatedDialect {
     private long highestNumber;
 
     @Override
@@ -18,13 +18,13 @@ final class MariaDbDialect implements Dialect {
     }
 
     @Override
-    public String id(Database server) {
+    public String serverId(SimulatedServer server) {
         return server.name.substring(2);
     }
 
     @Override
-    public String writer(Database server, String domain) {
-        return domain + "-" + id(server);
+    public String gtidOrigin(SimulatedServer server, String domain) {
+        return domain + "-" + serverId(server);
     }
 
     /**
@@ -33,7 +33,7 @@ final class MariaDbDialect implements Dialect {
      * that, because freno needs a second to notice that a replica has the lost transaction and not the new one.
      */
     @Override
-    public long nextNumber(Database server, String domain) {
+    public long nextSequenceNumber(SimulatedServer server, String domain) {
         return ++highestNumber;
     }
 
@@ -42,40 +42,48 @@ final class MariaDbDialect implements Dialect {
      * log.
      */
     @Override
-    public boolean canReplicate(Database replica, Database source) {
+    public boolean canReplicate(SimulatedServer replica, SimulatedServer source) {
         return replica.lastApplied.values().stream().allMatch(source::hasExecuted);
     }
 
     @Override
-    public Position position(Database server) {
+    public Position replicaPosition(SimulatedServer server) {
         Position position = server.cachedPosition;
         if (position == null) {
-            position = parse(server.lastApplied, server);
+            position = toPosition(server.lastApplied, server);
             server.cachedPosition = position;
         }
         return position;
     }
 
     @Override
-    public LatestWrite written(Database server) {
+    public WritePosition writePosition(SimulatedServer server) {
         MariaDbPosition logged = server.lastLogged.equals(server.lastApplied)
-                ? (MariaDbPosition) position(server)
-                : parse(server.lastLogged, server);
-        String writer = server.sourceAddress == null ? "" : id(server);
-        return new LatestWrite(
-                new MariaDbPosition(logged.last(), logged.numbers(), false, logged.unsent(), writer, false, null),
+                ? (MariaDbPosition) replicaPosition(server)
+                : toPosition(server.lastLogged, server);
+        String writer = server.sourceAddress == null ? "" : serverId(server);
+        return new WritePosition(
+                new MariaDbPosition(
+                        logged.lastWriterByDomain(),
+                        logged.sequenceNumbers(),
+                        false,
+                        logged.filteredDomains(),
+                        writer,
+                        false,
+                        null),
                 server.isReadOnly);
     }
 
-    private static MariaDbPosition parse(Map<String, Write> lastOfEachDomain, Database server) {
+    private static MariaDbPosition toPosition(
+            Map<String, SimulatedTransaction> lastOfEachDomain, SimulatedServer server) {
         StringBuilder text = new StringBuilder();
-        for (Write last : lastOfEachDomain.values()) {
+        for (SimulatedTransaction last : lastOfEachDomain.values()) {
             text.append(text.isEmpty() ? "" : ",")
                     .append(last.writer())
                     .append('-')
                     .append(last.number());
         }
-        return MariaDbPosition.of(text + ";" + server.ranges.gtidBinlogState(), false);
+        return MariaDbPosition.parse(text + ";" + server.ranges.gtidBinlogState(), false);
     }
 
     @Override

@@ -4,28 +4,29 @@ import dev.freno.core.position.Position;
 import dev.freno.server.stores.mysql.GtidSet;
 
 /** Simulates MySQL replication with GTIDs and auto-positioning. */
-final class MySqlDialect implements Dialect {
+final class MySqlDialect implements SimulatedDialect {
     @Override
-    public String id(Database server) {
+    public String serverId(SimulatedServer server) {
         return "uuid-" + server.uuid;
     }
 
     @Override
-    public String writer(Database server, String domain) {
-        return id(server);
+    public String gtidOrigin(SimulatedServer server, String domain) {
+        return serverId(server);
     }
 
     /** A MySQL source refuses a replica that has more of the source's own transactions than the source itself. */
     @Override
-    public boolean canReplicate(Database replica, Database source) {
-        return replica.ranges.last(id(source)) <= source.ranges.last(id(source));
+    public boolean canReplicate(SimulatedServer replica, SimulatedServer source) {
+        return replica.ranges.highestSequenceNumber(serverId(source))
+                <= source.ranges.highestSequenceNumber(serverId(source));
     }
 
     @Override
-    public Position position(Database server) {
+    public Position replicaPosition(SimulatedServer server) {
         Position position = server.cachedPosition;
         if (position == null) {
-            position = GtidSet.ofMySql(server.ranges.gtidExecuted(), false);
+            position = GtidSet.parse(server.ranges.gtidExecuted(), false);
             server.cachedPosition = position;
         }
         return position;

@@ -12,26 +12,26 @@ import java.util.stream.Collectors;
 final class NeedlessRefusals {
     private static final double NANOS = 1e9;
 
-    private final Map<String, Periods> byIncident = new TreeMap<>();
+    private final Map<String, RefusalPeriods> byIncident = new TreeMap<>();
 
     /**
      * The number, total duration and longest duration of the needless refusals after one kind of incident.
      *
      * @param count the number of periods
      */
-    private record Periods(long count, long totalNanos, long longestNanos) {
-        Periods plus(Periods other) {
-            return new Periods(
+    private record RefusalPeriods(long count, long totalNanos, long longestNanos) {
+        RefusalPeriods plus(RefusalPeriods other) {
+            return new RefusalPeriods(
                     count + other.count, totalNanos + other.totalNanos, Math.max(longestNanos, other.longestNanos));
         }
     }
 
     void add(String incident, long nanos) {
-        byIncident.merge(incident, new Periods(1, nanos, nanos), Periods::plus);
+        byIncident.merge(incident, new RefusalPeriods(1, nanos, nanos), RefusalPeriods::plus);
     }
 
     void add(NeedlessRefusals others) {
-        others.byIncident.forEach((incident, periods) -> byIncident.merge(incident, periods, Periods::plus));
+        others.byIncident.forEach((incident, periods) -> byIncident.merge(incident, periods, RefusalPeriods::plus));
     }
 
     /** Formats the statistics of needless refusals, with one line for each kind of incident. */

@@ -3,21 +3,21 @@ package dev.freno.bench.simulation;
 import dev.freno.core.position.Position;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.stores.postgresql.WalPosition;
-import dev.freno.server.stores.topology.LatestWrite;
-import dev.freno.server.stores.topology.ServerState;
-import dev.freno.server.stores.topology.ServerState.Source;
-import dev.freno.server.stores.topology.ServerState.Term;
+import dev.freno.server.stores.topology.ServerStatus;
+import dev.freno.server.stores.topology.ServerStatus.SourceChannel;
+import dev.freno.server.stores.topology.ServerStatus.Timeline;
+import dev.freno.server.stores.topology.WritePosition;
 import java.util.List;
 
 /**
  * Simulates PostgreSQL with streaming replication: all servers share one WAL, and each promotion starts a new timeline.
  */
-final class PostgresDialect implements Dialect {
+final class PostgresDialect implements SimulatedDialect {
     /** The size in bytes of each simulated transaction in the WAL. */
-    private static final int BYTES = 200;
+    private static final int WAL_BYTES_PER_TRANSACTION = 200;
 
     @Override
-    public String type() {
+    public String storeType() {
         return "postgresql";
     }
 
@@ -27,18 +27,18 @@ final class PostgresDialect implements Dialect {
     }
 
     @Override
-    public String id(Database server) {
-        return server.systemIdentifier + " since " + server.name + " " + server.starts;
+    public String serverId(SimulatedServer server) {
+        return server.systemIdentifier + " since " + server.name + " " + server.restartCount;
     }
 
     @Override
-    public String writer(Database server, String domain) {
+    public String gtidOrigin(SimulatedServer server, String domain) {
         return "";
     }
 
     /** A standby can replicate from a source only if the standby's WAL is a prefix of the source's WAL. */
     @Override
-    public boolean canReplicate(Database standby, Database source) {
+    public boolean canReplicate(SimulatedServer standby, SimulatedServer source) {
         int size = standby.log.size();
         return standby.timeline <= source.timeline
                 && size <= source.log.size()
@@ -48,33 +48,38 @@ final class PostgresDialect implements Dialect {
     }
 
     @Override
-    public Position position(Database server) {
-        return new WalPosition(server.systemIdentifier, server.timeline, BYTES * server.ranges.last(""));
+    public Position replicaPosition(SimulatedServer server) {
+        return new WalPosition(
+                server.systemIdentifier,
+                server.timeline,
+                WAL_BYTES_PER_TRANSACTION * server.ranges.highestSequenceNumber(""));
     }
 
     @Override
-    public ServerState state(Database server) {
-        Position position = position(server);
+    public ServerStatus replicationStatus(SimulatedServer server) {
+        Position position = replicaPosition(server);
         InstanceKey sourceAddress = server.sourceAddress;
         boolean isPrimary = sourceAddress == null;
-        List<Source> sources = sourceAddress == null || server.source == null
+        List<SourceChannel> sources = sourceAddress == null || server.source == null
                 ? List.of()
-                : List.of(new Source(sourceAddress, "", true));
-        return new ServerState(
-                id(server),
+                : List.of(new SourceChannel(sourceAddress, "", true));
+        return new ServerStatus(
+                serverId(server),
                 sources,
                 position,
                 false,
                 null,
                 null,
-                new Term(isPrimary, server.timeline, server.systemIdentifier),
-                isPrimary ? written(server) : null,
+                new Timeline(isPrimary, server.timeline, server.systemIdentifier),
+                isPrimary ? writePosition(server) : null,
                 null);
     }
 
     @Override
-    public LatestWrite written(Database server) {
-        return server.sourceAddress == null ? Dialect.super.written(server) : new LatestWrite(null, true);
+    public WritePosition writePosition(SimulatedServer server) {
+        return server.sourceAddress == null
+                ? SimulatedDialect.super.writePosition(server)
+                : new WritePosition(null, true);
     }
 
     @Override

@@ -10,35 +10,35 @@ import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.Rules;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.core.store.Measure;
 import dev.freno.core.store.MetricSpec;
-import dev.freno.core.store.MetricSpec.Ask;
+import dev.freno.core.store.MetricSpec.ProbeTarget;
+import dev.freno.core.store.QuantityKind;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
-import dev.freno.core.time.Moments;
-import dev.freno.server.config.SourceSettings;
+import dev.freno.core.time.TimeSource;
+import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.config.StoreConfig;
 import dev.freno.server.config.StoreConfig.ProbeSettings;
 import dev.freno.server.events.Event;
 import dev.freno.server.group.CommandResult;
 import dev.freno.server.group.Group;
 import dev.freno.server.group.GroupStatus;
-import dev.freno.server.group.Member;
+import dev.freno.server.group.MemberStatus;
+import dev.freno.server.net.BackgroundWorker;
 import dev.freno.server.net.HttpFetcher;
-import dev.freno.server.net.Worker;
-import dev.freno.server.sources.Inventory;
-import dev.freno.server.stores.GroupToStores;
+import dev.freno.server.sources.HostInventory;
+import dev.freno.server.stores.GroupChangeDispatcher;
 import dev.freno.server.stores.RunningStore;
 import dev.freno.server.stores.RunningStores;
 import dev.freno.server.stores.check.Checker;
-import dev.freno.server.stores.check.Dormancy;
+import dev.freno.server.stores.check.DormancySettings;
 import dev.freno.server.stores.check.LiveStore;
-import dev.freno.server.stores.check.Stores;
+import dev.freno.server.stores.check.StoreRegistry;
 import dev.freno.server.stores.probe.HostCheckObserver;
 import dev.freno.server.stores.probe.ProbeObserver;
-import dev.freno.server.stores.probe.ServerSettings.Lag;
-import dev.freno.server.stores.probe.SteppedThreads;
+import dev.freno.server.stores.probe.ServerSettings.LagMethod;
+import dev.freno.server.stores.probe.SteppedProbeThreads;
 import dev.freno.server.stores.report.StoreListener;
 import dev.freno.server.stores.report.StoreReport;
 import java.net.InetAddress;
@@ -58,12 +58,12 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedNode implements AutoCloseable {
     private static final String NAME = "main";
 
-    private final World world;
-    private final HostDiscovery discovery;
-    private final Settings settings;
+    private final SimulatedCluster world;
+    private final SimulatedHostDiscovery discovery;
+    private final StoreSettings settings;
     private final RandomGenerator random;
     private final HttpFetcher fetcher;
-    private final Moments moments;
+    private final TimeSource moments;
     private final StoreKey key;
     private final CheckRequest request;
     private final long freshnessNanos;
@@ -77,34 +77,34 @@ final class SimulatedNode implements AutoCloseable {
     boolean receivesChecks = true;
 
     /** The randomly chosen configuration of the simulated store. */
-    record Settings(double threshold, Lag lag, ProbeSettings probe, Dormancy dormancy) {
+    record StoreSettings(double currentThreshold, LagMethod lag, ProbeSettings probe, DormancySettings dormancy) {
         static final double SMALLEST_THRESHOLD = 0.2;
 
-        static Settings random(World world) {
-            boolean sleeps = world.chance(3) == 0;
-            return new Settings(
+        static StoreSettings random(SimulatedCluster world) {
+            boolean sleeps = world.randomInt(3) == 0;
+            return new StoreSettings(
                     randomThreshold(world),
-                    world.chance(2) == 0 ? Lag.BY_POSITION : Lag.BY_POSITION_IF_POSSIBLE,
+                    world.randomInt(2) == 0 ? LagMethod.BY_POSITION : LagMethod.BY_POSITION_IF_POSSIBLE,
                     new ProbeSettings(
-                            Duration.ofMillis(20 + world.chance(80)),
+                            Duration.ofMillis(20 + world.randomInt(80)),
                             Duration.ofMillis(500),
                             Duration.ZERO,
                             Duration.ofSeconds(1),
                             Duration.ofSeconds(sleeps ? 3 : 0)),
-                    new Dormancy(Duration.ofSeconds(2), Dormancy.WAKE_LIMIT, false));
+                    new DormancySettings(Duration.ofSeconds(2), DormancySettings.WAKE_LIMIT, false));
         }
 
-        static double randomThreshold(World world) {
-            return (1_000 * SMALLEST_THRESHOLD + world.chance(2_000)) / 1_000;
+        static double randomThreshold(SimulatedCluster world) {
+            return (1_000 * SMALLEST_THRESHOLD + world.randomInt(2_000)) / 1_000;
         }
     }
 
     /** The in-memory state of the freno node, which a simulated restart discards. */
     private final class NodeProcess {
-        final Stores stores = new Stores(Set.of(key.type()), List.of());
-        final GroupToStores group = new GroupToStores(SimulatedNode.this::log, moments);
-        final Checker checker = new Checker(stores, new OneNode(), moments, random);
-        final Inventory inventory;
+        final StoreRegistry stores = new StoreRegistry(Set.of(key.type()), List.of());
+        final GroupChangeDispatcher group = new GroupChangeDispatcher(SimulatedNode.this::logEvent, moments);
+        final Checker checker = new Checker(stores, new SingleNodeGroup(), moments, random);
+        final HostInventory inventory;
         final RunningStores running;
 
         /**
@@ -118,13 +118,13 @@ final class SimulatedNode implements AutoCloseable {
         boolean wasLeading;
 
         NodeProcess() {
-            NodeThreads storeThread = new NodeThreads(world.scheduler, false);
-            inventory = new Inventory(
-                    SimulatedNode.this::log,
+            SimulatedExecutor storeThread = new SimulatedExecutor(world.scheduler, false);
+            inventory = new HostInventory(
+                    SimulatedNode.this::logEvent,
                     moments,
                     random,
-                    new Worker("inventory", moments, new NodeThreads(world.scheduler, false)),
-                    new NodeThreads(world.scheduler, true));
+                    new BackgroundWorker("inventory", moments, new SimulatedExecutor(world.scheduler, false)),
+                    new SimulatedExecutor(world.scheduler, true));
             running = new RunningStores(new RunningStores.Services(
                     stores,
                     settings.dormancy(),
@@ -132,22 +132,22 @@ final class SimulatedNode implements AutoCloseable {
                     source -> discovery,
                     group,
                     new RunningStore.Services(
-                            new Threads(moments),
+                            new SimulatedProbeThreads(moments),
                             ProbeObserver.NONE,
-                            new Uncounted(),
+                            new NoOpHostCheckObserver(),
                             fetcher,
                             storeThread,
                             moments,
                             random,
                             Duration.ofSeconds(1),
-                            store -> StoreListener.all(List.of()),
-                            SimulatedNode.this::log),
+                            store -> StoreListener.combine(List.of()),
+                            SimulatedNode.this::logEvent),
                     storeThread,
                     () -> {}));
-            group.connect(() -> {}, inventory::refreshNow, () -> rules);
+            group.setCallbacks(() -> {}, inventory::refreshNow, () -> rules);
             group.rulesChanged(rules);
             group.leadershipChanged(isLeading);
-            running.start(List.of(configuration()));
+            running.start(List.of(storeConfig()));
             inventory.start();
         }
     }
@@ -157,32 +157,39 @@ final class SimulatedNode implements AutoCloseable {
      *     the incidents, so that a seed produces the same incidents after the code has changed
      */
     SimulatedNode(
-            World world, HostDiscovery discovery, Settings settings, RandomGenerator random, HttpFetcher fetcher) {
+            SimulatedCluster world,
+            SimulatedHostDiscovery discovery,
+            StoreSettings settings,
+            RandomGenerator random,
+            HttpFetcher fetcher) {
         this.world = world;
         this.discovery = discovery;
         this.settings = settings;
         this.random = random;
         this.fetcher = fetcher;
-        this.moments = () -> new Moment(world.scheduler.nowNanos(), world.scheduler.nowNanos() / World.MILLI);
-        this.key = new StoreKey(world.dialect.type(), NAME);
-        this.request = CheckRequest.write("job", key.type(), NAME);
+        this.moments =
+                () -> new Moment(world.scheduler.nowNanos(), world.scheduler.nowNanos() / SimulatedCluster.MILLI);
+        this.key = new StoreKey(world.dialect.storeType(), NAME);
+        this.request = CheckRequest.writeCheck("job", key.type(), NAME);
         this.freshnessNanos = settings.probe().defaultFreshness(true).toNanos();
-        this.configuredThreshold = settings.threshold();
+        this.configuredThreshold = settings.currentThreshold();
         this.process = new NodeProcess();
     }
 
-    private StoreConfig configuration() {
-        MetricSpec lag = new MetricSpec("lag", configuredThreshold, freshnessNanos, Measure.AGE, false, Ask.REPLICAS);
+    private StoreConfig storeConfig() {
+        MetricSpec lag = new MetricSpec(
+                "lag", configuredThreshold, freshnessNanos, QuantityKind.AGE, false, ProbeTarget.REPLICAS);
         return new StoreConfig(
                 new StoreSpec(key, List.of(lag), IgnoreRules.NONE),
-                new Connections(world, random, settings.lag(), settings.probe().deadline()),
+                new SimulatedNetwork(
+                        world, random, settings.lag(), settings.probe().deadline()),
                 settings.probe(),
-                new SourceSettings.Static(List.of()),
+                new HostDiscoverySettings.StaticList(List.of()),
                 List.of(),
                 null);
     }
 
-    private void log(Event event) {
+    private void logEvent(Event event) {
         world.events.addNodeEvent(world.scheduler.nowNanos(), event::text);
     }
 
@@ -196,12 +203,12 @@ final class SimulatedNode implements AutoCloseable {
 
     void reload(double threshold) {
         configuredThreshold = threshold;
-        var _ = process.running.replace(List.of(configuration()));
+        var _ = process.running.reloadStores(List.of(storeConfig()));
     }
 
     void restart() {
         close();
-        discovery.nodeRestarted();
+        discovery.onNodeRestart();
         process = new NodeProcess();
     }
 
@@ -215,29 +222,29 @@ final class SimulatedNode implements AutoCloseable {
      */
     void setLeading(boolean leads) {
         isLeading = leads;
-        world.scheduler.afterInNode(
-                random.nextInt(50) * World.MILLI, false, () -> process.group.leadershipChanged(isLeading));
+        world.scheduler.scheduleNodeTask(
+                random.nextInt(50) * SimulatedCluster.MILLI, false, () -> process.group.leadershipChanged(isLeading));
     }
 
     void skipHost(InstanceKey host) {
         skipped.add(host);
-        apply(new RuleCommand.SkipHost(host.toString(), Expiry.NEVER, origin()));
+        applyRuleCommand(new RuleCommand.SkipHost(host.toString(), Expiry.NEVER, ruleOrigin()));
     }
 
     void recoverHost(InstanceKey host) {
         skipped.remove(host);
-        apply(new RuleCommand.RecoverHost(host.toString(), origin()));
+        applyRuleCommand(new RuleCommand.RecoverHost(host.toString(), ruleOrigin()));
     }
 
     void recoverAllHosts() {
         List.copyOf(skipped).forEach(this::recoverHost);
     }
 
-    private RuleOrigin origin() {
-        return RuleOrigin.at(moments.now().epochMillis());
+    private RuleOrigin ruleOrigin() {
+        return RuleOrigin.ofTime(moments.now().epochMillis());
     }
 
-    private void apply(RuleCommand command) {
+    private void applyRuleCommand(RuleCommand command) {
         rules = rules.apply(command).rules();
         process.group.rulesChanged(rules);
     }
@@ -254,7 +261,7 @@ final class SimulatedNode implements AutoCloseable {
      * Returns the lag threshold that checks use now. After a reload, that is the old threshold until the new store is
      * ready.
      */
-    double threshold() {
+    double currentThreshold() {
         LiveStore served = process.stores.find(key);
         return served == null
                 ? configuredThreshold
@@ -280,7 +287,7 @@ final class SimulatedNode implements AutoCloseable {
     /** Returns freno's answer to a check at this instant; null while the check waits for newer readings. */
     @Nullable Verdict check() {
         if (process.awaitedReadings == null && process.checker.needsNewReadings(request)) {
-            process.awaitedReadings = process.checker.newReadings(request).toCompletableFuture();
+            process.awaitedReadings = process.checker.awaitNewReadings(request).toCompletableFuture();
         }
         if (process.awaitedReadings != null && !process.awaitedReadings.isDone()) {
             return null;
@@ -314,35 +321,35 @@ final class SimulatedNode implements AutoCloseable {
     }
 
     /** Runs the probe loops in simulated time. */
-    private final class Threads extends SteppedThreads {
-        Threads(Moments moments) {
+    private final class SimulatedProbeThreads extends SteppedProbeThreads {
+        SimulatedProbeThreads(TimeSource moments) {
             super(moments);
         }
 
         @Override
-        protected void begin(Loop loop) {
-            world.scheduler.repeat(new Scheduler.Loop() {
+        protected void registerLoop(SteppedLoop loop) {
+            world.scheduler.addRepeatingTask(new SimulationScheduler.RepeatingTask() {
                 @Override
                 public long dueNanos() {
                     return loop.dueNanos();
                 }
 
                 @Override
-                public boolean step() {
-                    return loop.step();
+                public boolean runStep() {
+                    return loop.runStep();
                 }
             });
         }
 
         @Override
-        protected List<InetAddress> find(String name) {
-            Database server = world.addresses.get(new InstanceKey(name, Database.PORT));
+        protected List<InetAddress> lookUpAddresses(String name) {
+            SimulatedServer server = world.addresses.get(new InstanceKey(name, SimulatedServer.PORT));
             return server == null ? List.of() : List.of(server.machine);
         }
     }
 
     /** A group of one freno node, in which the simulation decides whether that node is the leader. */
-    private final class OneNode implements Group {
+    private final class SingleNodeGroup implements Group {
         @Override
         public boolean isLeading() {
             return isLeading;
@@ -364,26 +371,26 @@ final class SimulatedNode implements AutoCloseable {
         }
 
         @Override
-        public List<Member> members() {
+        public List<MemberStatus> members() {
             return List.of();
         }
 
         @Override
-        public void handOver() {}
+        public void handOverLeadership() {}
 
         @Override
         public void close() {}
     }
 
     /** An observer that counts nothing, because the simulated store has no HTTP checks of hosts. */
-    private static final class Uncounted implements HostCheckObserver {
+    private static final class NoOpHostCheckObserver implements HostCheckObserver {
         @Override
-        public void answered(int status) {}
+        public void countAnswered(int status) {}
 
         @Override
-        public void failed() {}
+        public void countFailed() {}
 
         @Override
-        public void skipped(int hosts) {}
+        public void countSkipped(int hosts) {}
     }
 }

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Performs simulation runs ({@link History}) one after another on each processor. The counters can be read from any
+ * Performs simulation runs ({@link SimulationRun}) one after another on each processor. The counters can be read from any
  * thread.
  */
 public final class Simulation implements AutoCloseable {
@@ -23,7 +23,7 @@ public final class Simulation implements AutoCloseable {
     private final AtomicLong next;
     private final AtomicLong done = new AtomicLong();
     private final AtomicLong refusals = new AtomicLong();
-    private final AtomicReference<@Nullable Failure> failure = new AtomicReference<>();
+    private final AtomicReference<@Nullable WrongAnswer> failure = new AtomicReference<>();
     private final NeedlessRefusals needless = new NeedlessRefusals();
     private final double strictness;
 
@@ -33,7 +33,7 @@ public final class Simulation implements AutoCloseable {
      * @param seed the seed that reproduces the run
      * @param events the events of the run, one on each line
      */
-    public record Failure(long seed, String what, String events) {}
+    public record WrongAnswer(long seed, String what, String events) {}
 
     /** @param seed the seed of the first simulation run; each further run uses the next number */
     public Simulation(long seed) {
@@ -47,12 +47,12 @@ public final class Simulation implements AutoCloseable {
     }
 
     /** Returns how many simulation runs have finished. */
-    public long histories() {
+    public long completedRuns() {
         return done.get();
     }
 
     /** Returns how often freno refused a check because a replica lagged by more than the threshold. */
-    public long refusals() {
+    public long correctRefusals() {
         return refusals.get();
     }
 
@@ -60,7 +60,7 @@ public final class Simulation implements AutoCloseable {
      * Returns a table of how long checks were refused although all servers were healthy, with one line for each kind of
      * incident.
      */
-    public String needlessRefusals() {
+    public String describeNeedlessRefusals() {
         synchronized (needless) {
             return needless.toString();
         }
@@ -71,7 +71,7 @@ public final class Simulation implements AutoCloseable {
      *
      * @return the first wrong answer; null if there was none
      */
-    public @Nullable Failure run(long histories, Duration limit) throws InterruptedException {
+    public @Nullable WrongAnswer run(long histories, Duration limit) throws InterruptedException {
         long end = next.get() + histories;
         long endNanos = System.nanoTime() + limit.toNanos();
         Callable<Void> series = () -> {
@@ -94,15 +94,16 @@ public final class Simulation implements AutoCloseable {
     }
 
     private void run(long seed) {
-        History.Result result = History.run(seed, seed, strictness, fetcher);
+        SimulationRun.RunOutcome result = SimulationRun.run(seed, seed, strictness, fetcher);
         done.incrementAndGet();
         refusals.addAndGet(result.refusals());
         synchronized (needless) {
-            needless.add(result.needless());
+            needless.add(result.needlessRefusals());
         }
-        if (result.wrong() != null) {
+        if (result.wrongAnswer() != null) {
             failure.compareAndSet(
-                    null, new Failure(seed, result.wrong(), result.events().toString()));
+                    null,
+                    new WrongAnswer(seed, result.wrongAnswer(), result.events().toString()));
         }
     }
 

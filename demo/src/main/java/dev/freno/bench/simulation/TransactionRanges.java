@@ -20,18 +20,18 @@ final class TransactionRanges {
             index--;
         }
         ranges.add(index, new long[] {number, number});
-        joinWithPrevious(ranges, index + 1);
-        joinWithPrevious(ranges, index);
+        mergeWithPrevious(ranges, index + 1);
+        mergeWithPrevious(ranges, index);
     }
 
-    private static void joinWithPrevious(List<long[]> ranges, int index) {
+    private static void mergeWithPrevious(List<long[]> ranges, int index) {
         if (index > 0 && index < ranges.size() && ranges.get(index - 1)[1] + 1 >= ranges.get(index)[0]) {
             ranges.get(index - 1)[1] = Math.max(ranges.get(index - 1)[1], ranges.remove(index)[1]);
         }
     }
 
     /** Returns the highest sequence number among the transactions of one originating server; 0 if there is none. */
-    long last(String writer) {
+    long highestSequenceNumber(String writer) {
         List<long[]> ranges = rangesByWriter.get(writer);
         return ranges == null ? 0 : ranges.getLast()[1];
     }

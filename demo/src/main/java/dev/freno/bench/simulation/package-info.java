@@ -2,7 +2,7 @@
  * Runs the real code of a freno node against simulated database servers, in simulated time, and compares each answer to
  * a check with the true replication lag.
  *
- * <p>A {@link dev.freno.bench.simulation.History} is one run, which is determined by its random seed. For example, db2
+ * <p>A {@link dev.freno.bench.simulation.SimulationRun} is one run, which is determined by its random seed. For example, db2
  * and db3 replicate from db1, and the threshold is 1 s:
  *
  * <pre>
@@ -13,8 +13,8 @@
  * 14.0 s  everything is repaired              from 19.0 s on, a refusal is wrong
  * </pre>
  *
- * <p>{@link dev.freno.bench.simulation.Incidents} chooses the events, the {@link dev.freno.bench.simulation.World}
- * holds the servers, and the {@link dev.freno.bench.simulation.Oracle} judges the answers. The servers and incidents
+ * <p>{@link dev.freno.bench.simulation.IncidentGenerator} chooses the events, the {@link dev.freno.bench.simulation.SimulatedCluster}
+ * holds the servers, and the {@link dev.freno.bench.simulation.AnswerVerifier} judges the answers. The servers and incidents
  * never depend on what freno does, and have their own random generator. A seed therefore produces the same events after
  * freno's code has changed.
  */

@@ -27,31 +27,31 @@ public abstract sealed class BenchPrimary implements AutoCloseable permits Postg
      * Creates and fills the benchmark's tables. In the scenario {@code READING}, the column in the bulk job's WHERE
      * clause gets no index, so that each chunk scans the whole table.
      */
-    final void fill(LoadScenario scene) {
+    final void createTables(LoadScenario scenario) {
         lab.primary()
                 .execute(
                         "create schema bench",
                         "create table bench.accounts (id int primary key, balance int not null, note varchar(80) not null)"
-                                + storage(),
-                        "insert into bench.accounts select n, 0, repeat('x', 80) from " + numbers(ACCOUNTS),
+                                + tableStorageOptions(),
+                        "insert into bench.accounts select n, 0, repeat('x', 80) from " + numberSeriesSql(ACCOUNTS),
                         "create table bench.old_rows (id int primary key, part int not null, changes int not null,"
                                 + " note varchar(80) not null)"
-                                + storage(),
+                                + tableStorageOptions(),
                         "insert into bench.old_rows select n, floor(n / %d), 0, repeat('x', 80) from %s"
-                                .formatted(ROWS_OF_PART, numbers(PARTS * ROWS_OF_PART)));
+                                .formatted(ROWS_OF_PART, numberSeriesSql(PARTS * ROWS_OF_PART)));
         lab.primary()
                 // An index on the updated column makes the UPDATE as expensive as a typical bulk job.
                 .execute("create index changes on bench.old_rows (changes)");
-        if (scene != LoadScenario.READING) {
+        if (scenario != LoadScenario.READING) {
             lab.primary().execute("create index parts on bench.old_rows (part)");
         }
     }
 
     /** Returns an SQL table expression whose column {@code n} holds the numbers from 0 to {@code count - 1}. */
-    abstract String numbers(int count);
+    abstract String numberSeriesSql(int count);
 
     /** Returns the storage options for {@code CREATE TABLE} that let updated rows stay in their page. */
-    abstract String storage();
+    abstract String tableStorageOptions();
 
     final Connection connect() throws SQLException {
         return lab.primary().connect();
@@ -63,22 +63,22 @@ public abstract sealed class BenchPrimary implements AutoCloseable permits Postg
     }
 
     /** Returns the JSON for the key {@code Stores} of a freno configuration that monitors this database. */
-    public abstract String stores();
+    public abstract String storesJson();
 
     /** Returns the store's type and name as clients use them in a check, such as {@code mysql/lab}. */
-    public abstract String store();
+    public abstract String storeName();
 
     /**
      * Returns a query that counts the active sessions that wait neither for a lock nor for their client. The query
      * excludes its own session and freno's sessions.
      */
-    abstract String busyQuery();
+    abstract String busySessionsQuery();
 
     /** Makes the replica apply changes slowly, until {@link #cleanUpAfterRun} is called. */
-    abstract void slowReplica();
+    abstract void slowDownReplica();
 
     /** Returns the replica's lag in seconds, or 0 if there is no replica. */
-    abstract double lag() throws SQLException;
+    abstract double replicaLagSeconds() throws SQLException;
 
     /** Cleans up after a bulk job, restores the replica's full speed, and waits until the replica has caught up. */
     abstract void cleanUpAfterRun();

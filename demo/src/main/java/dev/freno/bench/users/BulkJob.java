@@ -13,7 +13,7 @@ final class BulkJob {
     private final BenchPrimary primary;
     private final Pacing.Pause pause;
     private final AtomicLong rows = new AtomicLong();
-    private final FutureTask<Void> work = new FutureTask<>(this::work, null);
+    private final FutureTask<Void> work = new FutureTask<>(this::updateChunks, null);
     private final Thread thread = Thread.ofPlatform().daemon().name("job").unstarted(work);
 
     private BulkJob(BenchPrimary primary, Pacing.Pause pause) {
@@ -27,13 +27,13 @@ final class BulkJob {
         return job;
     }
 
-    private void work() {
+    private void updateChunks() {
         try (Connection connection = primary.connect();
                 PreparedStatement change =
                         connection.prepareStatement("update bench.old_rows set changes = changes + 1 where part = ?")) {
             Duration lastChunk = Duration.ZERO;
             for (int part = 0; !Thread.currentThread().isInterrupted(); part = (part + 1) % BenchPrimary.PARTS) {
-                pause.take(lastChunk);
+                pause.awaitNextChunk(lastChunk);
                 long begin = System.nanoTime();
                 change.setInt(1, part);
                 rows.addAndGet(change.executeUpdate());

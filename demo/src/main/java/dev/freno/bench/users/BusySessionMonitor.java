@@ -20,17 +20,17 @@ final class BusySessionMonitor implements AutoCloseable {
 
     private final Connection connection;
     private final String query;
-    private final Thread thread = Thread.ofPlatform().daemon().name("busy").unstarted(this::watch);
+    private final Thread thread = Thread.ofPlatform().daemon().name("busy").unstarted(this::sampleSessions);
     private volatile double average;
     private volatile boolean running = true;
 
     BusySessionMonitor(BenchPrimary primary) throws SQLException {
         connection = primary.connect();
-        query = primary.busyQuery();
+        query = primary.busySessionsQuery();
         thread.start();
     }
 
-    private void watch() {
+    private void sampleSessions() {
         try (Statement statement = connection.createStatement()) {
             double sum = 0;
             while (running) {
@@ -48,7 +48,7 @@ final class BusySessionMonitor implements AutoCloseable {
         }
     }
 
-    double average() {
+    double averageBusySessions() {
         return average;
     }
 

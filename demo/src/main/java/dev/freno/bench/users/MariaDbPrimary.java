@@ -1,9 +1,9 @@
 package dev.freno.bench.users;
 
-import dev.freno.bench.StoresJson;
-import dev.freno.lab.Heartbeat;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.LabConfig;
+import dev.freno.bench.StoresConfigJson;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.PrimaryHeartbeatWriter;
+import dev.freno.lab.TestClusterConfig;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -18,53 +18,53 @@ public final class MariaDbPrimary extends BenchPrimary {
     private static final double SLOW = 0.2;
     private static final Duration HEARTBEAT = Duration.ofMillis(50);
 
-    private final LabCluster lab;
+    private final MariaDbCluster lab;
 
-    private MariaDbPrimary(LabCluster lab) {
+    private MariaDbPrimary(MariaDbCluster lab) {
         super(lab);
         this.lab = lab;
     }
 
-    public static MariaDbPrimary start(LoadScenario scene) {
-        LabCluster lab = LabCluster.start(LabConfig.of(scene.replicas())
-                .with("innodb-buffer-pool-size", "512M")
-                .with("innodb-log-file-size", "2G")
-                .with("max-binlog-size", "1G"));
-        lab.heartbeat().every(HEARTBEAT);
+    public static MariaDbPrimary start(LoadScenario scenario) {
+        MariaDbCluster lab = MariaDbCluster.start(TestClusterConfig.ofReplicas(scenario.replicas())
+                .withSetting("innodb-buffer-pool-size", "512M")
+                .withSetting("innodb-log-file-size", "2G")
+                .withSetting("max-binlog-size", "1G"));
+        lab.heartbeat().setInterval(HEARTBEAT);
         MariaDbPrimary primary = new MariaDbPrimary(lab);
-        primary.fill(scene);
+        primary.createTables(scenario);
         return primary;
     }
 
     @Override
-    String numbers(int count) {
+    String numberSeriesSql(int count) {
         return "(select seq as n from bench.seq_0_to_" + (count - 1) + ") numbers";
     }
 
     @Override
-    String storage() {
+    String tableStorageOptions() {
         return "";
     }
 
     /** Configures a store that measures replication lag or, if there is no replica, {@code Threads_running}. */
     @Override
-    public String stores() {
+    public String storesJson() {
         return lab.replicas().isEmpty()
-                ? StoresJson.alone(
+                ? StoresConfigJson.singleStoreSection(
                         "MySQL",
                         lab.probeUser(),
                         "\"MetricQuery\": \"threads-running\", \"ThrottleThreshold\": 40, ",
                         lab.servers())
-                : StoresJson.lab(lab.probeUser(), 1, lab.servers());
+                : StoresConfigJson.defaultMySqlSection(lab.probeUser(), 1, lab.servers());
     }
 
     @Override
-    public String store() {
-        return "mysql/" + StoresJson.NAME;
+    public String storeName() {
+        return "mysql/" + StoresConfigJson.DEFAULT_STORE;
     }
 
     @Override
-    String busyQuery() {
+    String busySessionsQuery() {
         return """
                 select count(*) from information_schema.processlist
                 where command in ('Query', 'Execute') and user <> 'freno' and id <> connection_id()
@@ -73,18 +73,18 @@ public final class MariaDbPrimary extends BenchPrimary {
     }
 
     @Override
-    void slowReplica() {
-        lab.slowReplica(0, SLOW);
+    void slowDownReplica() {
+        lab.slowDownReplica(0, SLOW);
     }
 
     @Override
-    double lag() throws SQLException {
+    double replicaLagSeconds() throws SQLException {
         if (lab.replicas().isEmpty()) {
             return 0;
         }
         try (Connection connection = lab.replica(0).connect();
                 Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(Heartbeat.LAG_QUERY)) {
+                ResultSet row = statement.executeQuery(PrimaryHeartbeatWriter.LAG_QUERY)) {
             row.next();
             return row.getDouble(1);
         }
@@ -93,7 +93,7 @@ public final class MariaDbPrimary extends BenchPrimary {
     @Override
     void cleanUpAfterRun() {
         for (int replica = 0; replica < lab.replicas().size(); replica++) {
-            lab.heal(replica);
+            lab.repairReplica(replica);
         }
     }
 }

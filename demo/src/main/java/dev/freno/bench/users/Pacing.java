@@ -25,11 +25,11 @@ public record Pacing(String name, Kind kind, Pause pause) {
     /** Blocks until the bulk job may start its next chunk. */
     @FunctionalInterface
     public interface Pause {
-        void take(Duration lastChunk) throws InterruptedException;
+        void awaitNextChunk(Duration lastChunk) throws InterruptedException;
     }
 
     /** Returns a pacing that sleeps for a fixed number of milliseconds before each chunk; 0 means no pause. */
-    public static Pacing sleeping(int millis) {
+    public static Pacing fixedSleep(int millis) {
         return new Pacing(
                 millis == 0 ? "no pause" : "sleep " + millis + " ms", Kind.FIXED_SLEEP, _ -> Thread.sleep(millis));
     }

@@ -1,10 +1,10 @@
 package dev.freno.bench.users;
 
-import dev.freno.bench.StoresJson;
-import dev.freno.lab.LabConfig;
+import dev.freno.bench.StoresConfigJson;
 import dev.freno.lab.PostgresCluster;
+import dev.freno.lab.PostgresReplicationMonitor;
 import dev.freno.lab.PostgresServer;
-import dev.freno.lab.PostgresWatch;
+import dev.freno.lab.TestClusterConfig;
 import java.sql.SQLException;
 import java.time.Duration;
 
@@ -16,32 +16,33 @@ public final class PostgresPrimary extends BenchPrimary {
     private static final double SLOW = 0.05;
 
     private final PostgresCluster lab;
-    private final PostgresWatch watch;
+    private final PostgresReplicationMonitor watch;
 
     private PostgresPrimary(PostgresCluster lab) throws SQLException {
         super(lab);
         this.lab = lab;
-        this.watch = new PostgresWatch(lab);
+        this.watch = new PostgresReplicationMonitor(lab);
     }
 
-    public static PostgresPrimary start(LoadScenario scene) throws SQLException {
-        PostgresPrimary primary = new PostgresPrimary(PostgresCluster.start(LabConfig.of(scene.replicas())
-                .with("shared_buffers", "256MB")
-                .with("synchronous_commit", "off")
+    public static PostgresPrimary start(LoadScenario scenario) throws SQLException {
+        PostgresPrimary primary = new PostgresPrimary(PostgresCluster.start(TestClusterConfig.ofReplicas(
+                        scenario.replicas())
+                .withSetting("shared_buffers", "256MB")
+                .withSetting("synchronous_commit", "off")
                 // Shorten wal_writer_delay: with a longer delay, asynchronous commits would reach the standby late, and
                 // appear as lag.
-                .with("wal_writer_delay", "10ms")
-                .with("max_wal_size", "8GB")
-                .with("checkpoint_timeout", "1h")
+                .withSetting("wal_writer_delay", "10ms")
+                .withSetting("max_wal_size", "8GB")
+                .withSetting("checkpoint_timeout", "1h")
                 // Turn full_page_writes off: they follow each checkpoint, and so would slow down the start of each run.
-                .with("full_page_writes", "off")
-                .with("autovacuum", "off")));
-        primary.fill(scene);
+                .withSetting("full_page_writes", "off")
+                .withSetting("autovacuum", "off")));
+        primary.createTables(scenario);
         return primary;
     }
 
     @Override
-    String numbers(int count) {
+    String numberSeriesSql(int count) {
         return "generate_series(0, " + (count - 1) + ") n";
     }
 
@@ -50,22 +51,22 @@ public final class PostgresPrimary extends BenchPrimary {
      * the users' queries would get slower with each run.
      */
     @Override
-    String storage() {
+    String tableStorageOptions() {
         return " with (fillfactor = 45)";
     }
 
     @Override
-    public String stores() {
-        return StoresJson.alone("PostgreSQL", lab.probeUser(), "", lab.servers());
+    public String storesJson() {
+        return StoresConfigJson.singleStoreSection("PostgreSQL", lab.probeUser(), "", lab.servers());
     }
 
     @Override
-    public String store() {
-        return "postgresql/" + StoresJson.NAME;
+    public String storeName() {
+        return "postgresql/" + StoresConfigJson.DEFAULT_STORE;
     }
 
     @Override
-    String busyQuery() {
+    String busySessionsQuery() {
         return """
                 select count(*) from pg_stat_activity
                 where state = 'active' and backend_type = 'client backend' and usename <> 'freno' and pid <> pg_backend_pid()
@@ -74,18 +75,22 @@ public final class PostgresPrimary extends BenchPrimary {
     }
 
     @Override
-    void slowReplica() {
-        lab.standby(0).slowReplay(SLOW);
+    void slowDownReplica() {
+        lab.standby(0).slowDownReplay(SLOW);
     }
 
     @Override
-    double lag() throws SQLException {
-        return watch.now().lags().stream().mapToDouble(Duration::toNanos).max().orElse(0) / 1e9;
+    double replicaLagSeconds() throws SQLException {
+        return watch.measure().lags().stream()
+                        .mapToDouble(Duration::toNanos)
+                        .max()
+                        .orElse(0)
+                / 1e9;
     }
 
     @Override
     void cleanUpAfterRun() {
-        lab.replicas().forEach(PostgresServer::thaw);
+        lab.replicas().forEach(PostgresServer::resumeProcess);
         lab.primary().execute("vacuum analyze bench.accounts, bench.old_rows");
         lab.checkpoint();
     }

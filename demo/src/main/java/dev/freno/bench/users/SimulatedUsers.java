@@ -22,15 +22,15 @@ final class SimulatedUsers implements AutoCloseable {
     private static final int CONNECTIONS = 16;
 
     /** The rows that each transaction reads. That costs about 1 ms of CPU, like a long listing or a few joins. */
-    private static final int READ = 5_000;
+    private static final int ROWS_READ = 5_000;
 
-    private static final int TRIED = 2_000;
+    private static final int TRIAL_TRANSACTIONS = 2_000;
 
     private final ExecutorService threads = Executors.newFixedThreadPool(CONNECTIONS);
     private final List<Session> sessions = new ArrayList<>();
 
     private record Session(Connection connection, PreparedStatement read, PreparedStatement change)
-            implements OpenLoad.Transaction {
+            implements OpenLoopLoad.Transaction {
         static Session open(BenchPrimary primary) throws SQLException {
             Connection connection = primary.connect();
             connection.setAutoCommit(false);
@@ -42,8 +42,8 @@ final class SimulatedUsers implements AutoCloseable {
 
         @Override
         public void run() throws SQLException {
-            int account = ThreadLocalRandom.current().nextInt(READ, BenchPrimary.ACCOUNTS);
-            read.setInt(1, account - READ);
+            int account = ThreadLocalRandom.current().nextInt(ROWS_READ, BenchPrimary.ACCOUNTS);
+            read.setInt(1, account - ROWS_READ);
             read.setInt(2, account);
             try (ResultSet row = read.executeQuery()) {
                 row.next();
@@ -64,26 +64,26 @@ final class SimulatedUsers implements AutoCloseable {
      * Measures the server's maximum throughput without a bulk job, in transactions per second. Returns the best of
      * several trials, each of which takes about a second.
      */
-    double capacity(int trials) throws InterruptedException, ExecutionException {
+    double measureCapacity(int trials) throws InterruptedException, ExecutionException {
         double best = 0;
         for (int trial = 0; trial < trials; trial++) {
             long begin = System.nanoTime();
             // A schedule of zeros makes all transactions due at once.
-            var _ = run(new long[TRIED]);
-            best = Math.max(best, TRIED * 1e9 / (System.nanoTime() - begin));
+            var _ = run(new long[TRIAL_TRANSACTIONS]);
+            best = Math.max(best, TRIAL_TRANSACTIONS * 1e9 / (System.nanoTime() - begin));
         }
         return best;
     }
 
     /**
-     * Executes all transactions of a {@linkplain OpenLoad#plan schedule}, and returns their latencies in milliseconds.
+     * Executes all transactions of a {@linkplain OpenLoopLoad#generateSchedule schedule}, and returns their latencies in milliseconds.
      */
     Percentiles run(long[] plan) throws InterruptedException, ExecutionException {
-        OpenLoad load = new OpenLoad(plan, OpenLoad.Clock.SYSTEM);
+        OpenLoopLoad load = new OpenLoopLoad(plan, OpenLoopLoad.Clock.SYSTEM);
         List<Callable<Void>> work = new ArrayList<>();
         for (Session session : sessions) {
             work.add(() -> {
-                load.work(session);
+                load.runTransactions(session);
                 return null;
             });
         }

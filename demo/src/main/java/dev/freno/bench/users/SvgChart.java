@@ -20,78 +20,85 @@ final class SvgChart {
     private static final int RIGHT = WIDTH - 40;
     private static final int TOP = 60;
     private static final int BOTTOM = HEIGHT - 50;
-    private static final String QUIET = "#555";
+    private static final String GREY = "#555";
 
     private final List<ChartPoint> points;
-    private final Axis across;
-    private final Axis up;
+    private final ChartAxis xAxis;
+    private final ChartAxis yAxis;
     private final StringBuilder svg = new StringBuilder();
 
     /** The areas of the chart that points and labels already occupy, which further labels avoid. */
     private final List<Box> covered = new ArrayList<>();
 
-    private record Box(int x, int y, int width, int height) {
+    private record Box(int pixelX, int pixelY, int width, int height) {
         boolean overlaps(Box other) {
-            return x < other.x + other.width
-                    && other.x < x + width
-                    && y < other.y + other.height
-                    && other.y < y + height;
+            return pixelX < other.pixelX + other.width
+                    && other.pixelX < pixelX + width
+                    && pixelY < other.pixelY + other.height
+                    && other.pixelY < pixelY + height;
         }
     }
 
     SvgChart(List<ChartPoint> points) {
         this.points = points;
-        this.across =
-                Axis.upTo(points.stream().mapToDouble(ChartPoint::rows).max().orElseThrow(), 0, RIGHT - LEFT);
-        this.up = Axis.upTo(points.stream().mapToDouble(ChartPoint::high).reduce(1.1, Math::max), 1, BOTTOM - TOP);
+        this.xAxis = ChartAxis.covering(
+                points.stream().mapToDouble(ChartPoint::rows).max().orElseThrow(), 0, RIGHT - LEFT);
+        this.yAxis = ChartAxis.covering(
+                points.stream().mapToDouble(ChartPoint::high).reduce(1.1, Math::max), 1, BOTTOM - TOP);
     }
 
     String draw(String title) {
-        text(12, 24, "start", "#111", title);
-        text(12, TOP - 14, "start", QUIET, "users' p95, as a ratio to that without a job");
-        text(RIGHT, BOTTOM + 40, "end", QUIET, "rows a second");
-        for (double value : up.labels()) {
-            int y = BOTTOM - up.at(value);
+        drawText(12, 24, "start", "#111", title);
+        drawText(12, TOP - 14, "start", GREY, "users' p95, as a ratio to that without a job");
+        drawText(RIGHT, BOTTOM + 40, "end", GREY, "rows a second");
+        for (double value : yAxis.labelValues()) {
+            int y = BOTTOM - yAxis.positionOf(value);
             svg.append("<path d='M%d %d H%d' stroke='#ddd'/>\n".formatted(LEFT, y, RIGHT));
-            text(LEFT - 8, y + 4, "end", QUIET, String.format(Locale.ROOT, "× %.3g", value));
+            drawText(LEFT - 8, y + 4, "end", GREY, String.format(Locale.ROOT, "× %.3g", value));
         }
-        for (double value : across.labels()) {
-            text(LEFT + across.at(value), BOTTOM + 20, "middle", QUIET, String.format(Locale.ROOT, "%,.0f", value));
+        for (double value : xAxis.labelValues()) {
+            drawText(
+                    LEFT + xAxis.positionOf(value),
+                    BOTTOM + 20,
+                    "middle",
+                    GREY,
+                    String.format(Locale.ROOT, "%,.0f", value));
         }
-        join(Pacing.Kind.FIXED_SLEEP);
-        join(Pacing.Kind.BUSY);
-        points.forEach(this::mark);
-        points.forEach(this::label);
+        drawConnectingLine(Pacing.Kind.FIXED_SLEEP);
+        drawConnectingLine(Pacing.Kind.BUSY);
+        points.forEach(this::drawMarker);
+        points.forEach(this::drawLabel);
         return svg.toString();
     }
 
-    private int x(ChartPoint point) {
-        return LEFT + across.at(point.rows());
+    private int pixelX(ChartPoint point) {
+        return LEFT + xAxis.positionOf(point.rows());
     }
 
-    private int y(double latency) {
-        return BOTTOM - up.at(latency);
+    private int pixelY(double latency) {
+        return BOTTOM - yAxis.positionOf(latency);
     }
 
     /**
      * Draws a line through the chart points of one kind of pacing, such as all fixed sleeps, from the slowest job to
      * the fastest.
      */
-    private void join(Pacing.Kind kind) {
+    private void drawConnectingLine(Pacing.Kind kind) {
         String line = points.stream()
                 .filter(point -> point.pacing().kind() == kind)
                 .sorted(Comparator.comparingDouble(ChartPoint::rows))
-                .map(point -> x(point) + "," + y(point.latency()))
+                .map(point -> pixelX(point) + "," + pixelY(point.latency()))
                 .collect(Collectors.joining(" "));
         svg.append(
                 "<polyline points='%s' fill='none' stroke='%s' stroke-opacity='0.4'/>\n".formatted(line, colour(kind)));
     }
 
-    private void mark(ChartPoint point) {
-        int x = x(point);
-        int y = y(point.latency());
+    private void drawMarker(ChartPoint point) {
+        int x = pixelX(point);
+        int y = pixelY(point.latency());
         String colour = colour(point.pacing().kind());
-        svg.append("<path d='M%d %d V%d' stroke='%s'/>\n".formatted(x, y(point.low()), y(point.high()), colour));
+        svg.append(
+                "<path d='M%d %d V%d' stroke='%s'/>\n".formatted(x, pixelY(point.low()), pixelY(point.high()), colour));
         svg.append(
                 point.pacing().kind() == Pacing.Kind.BUSY
                         ? "<path d='M%d %d l6 6 l-6 6 l-6 -6 z' fill='%s'/>\n".formatted(x, y - 6, colour)
@@ -100,34 +107,39 @@ final class SvgChart {
     }
 
     /** Draws a point's label in the first free position: to the right, to the left, above or below. */
-    private void label(ChartPoint point) {
+    private void drawLabel(ChartPoint point) {
         String name = point.pacing().name();
         int width = name.length() * FONT * 11 / 20;
-        int x = x(point);
-        int y = y(point.latency());
+        int x = pixelX(point);
+        int y = pixelY(point.latency());
         List<Box> places = List.of(
                 new Box(x + 9, y - 8, width, FONT),
                 new Box(x - 9 - width, y - 8, width, FONT),
                 new Box(x - width / 2, y - 24, width, FONT),
                 new Box(x - width / 2, y + 9, width, FONT));
         Box place = places.stream()
-                .filter(box -> box.x > LEFT && box.x + box.width < WIDTH)
+                .filter(box -> box.pixelX > LEFT && box.pixelX + box.width < WIDTH)
                 .filter(box -> covered.stream().noneMatch(box::overlaps))
                 .findFirst()
                 .orElse(places.getFirst());
         covered.add(place);
-        text(place.x, place.y + FONT - 1, "start", colour(point.pacing().kind()), name);
+        drawText(
+                place.pixelX,
+                place.pixelY + FONT - 1,
+                "start",
+                colour(point.pacing().kind()),
+                name);
     }
 
     private static String colour(Pacing.Kind kind) {
         return switch (kind) {
-            case NO_JOB, OTHER -> QUIET;
+            case NO_JOB, OTHER -> GREY;
             case FIXED_SLEEP -> "#2a4fc4";
             case BUSY -> "#bf2f1c";
         };
     }
 
-    private void text(int x, int y, String anchor, String colour, String text) {
+    private void drawText(int x, int y, String anchor, String colour, String text) {
         String escaped = text.replace("&", "&amp;").replace("<", "&lt;");
         svg.append(
                 "<text x='%d' y='%d' text-anchor='%s' fill='%s'>%s</text>\n".formatted(x, y, anchor, colour, escaped));

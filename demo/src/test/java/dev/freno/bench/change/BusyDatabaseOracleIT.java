@@ -28,11 +28,11 @@ class BusyDatabaseOracleIT {
             for (long seed = 1; seed <= jobs; seed++) {
                 ChangeOracle.Result result = oracle.run(seed);
                 if (result.isViolation()) {
-                    violations.add(result.story());
+                    violations.add(result.formatCaseLog());
                 }
             }
             assertThat(violations).isEmpty();
-            assertThat(oracle.hasExecutedEnough()).as(oracle.summary()).isTrue();
+            assertThat(oracle.haveEnoughJobsFinished()).as(oracle.summary()).isTrue();
         }
     }
 }

@@ -9,21 +9,21 @@ import org.junit.jupiter.api.Test;
 class FaultSuiteTest {
     @Test
     void differences_whenEveryStateIsPossible_areNone() {
-        assertThat(FaultSuite.differences(
+        assertThat(FaultSuite.findUnexplainedRules(
                         Map.of("a", 1.0, "c", 0.0),
                         Map.of(
                                 "a",
-                                Set.of(Action.DENY),
+                                Set.of(RequestKind.DENY),
                                 "b",
-                                Set.of(Action.DENY, Action.LIFT),
+                                Set.of(RequestKind.DENY, RequestKind.LIFT),
                                 "c",
-                                Set.of(Action.ALLOW))))
+                                Set.of(RequestKind.ALLOW))))
                 .isEmpty();
     }
 
     @Test
     void differences_nameLostRulesAndThoseThatAreBack() {
-        assertThat(FaultSuite.differences(Map.of("back", 1.0), Map.of("lost", Set.of(Action.DENY))))
+        assertThat(FaultSuite.findUnexplainedRules(Map.of("back", 1.0), Map.of("lost", Set.of(RequestKind.DENY))))
                 .containsExactly("back", "lost");
     }
 }

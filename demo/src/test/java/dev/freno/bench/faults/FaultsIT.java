@@ -3,7 +3,7 @@ package dev.freno.bench.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.bench.BuiltFreno;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.SharedTestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -26,11 +26,11 @@ class FaultsIT {
     @Test
     void group_whenHurtAgainAndAgain_keepsItsPromises() throws Exception {
         List<List<String>> nodes = Collections.nCopies(3, BuiltFreno.serveCommand());
-        try (FaultSuite suite = new FaultSuite(SharedLab.reset(), nodes, SEED, directory, System.out)) {
+        try (FaultSuite suite = new FaultSuite(SharedTestCluster.reset(), nodes, SEED, directory, System.out)) {
             var _ = suite.run(TIME);
             assertThat(suite.journal.violations()).isEmpty();
             assertThat(suite.journal.suiteErrors()).isEmpty();
-            assertThat(suite.journal.acknowledged()).isPositive();
+            assertThat(suite.journal.acknowledgedCommandCount()).isPositive();
         }
     }
 }

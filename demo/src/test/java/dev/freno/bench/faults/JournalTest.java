@@ -12,8 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class JournalTest {
-    private static final Call THROTTLE = new Call(1, "app", Action.DENY, 0, 1, Call.Outcome.ACKNOWLEDGED, "200 OK");
-    private static final Call ALLOWED = new Call(2, "app", Action.CHECK_STEADY, 2, 3, Call.Outcome.ALLOWED, "200 OK");
+    private static final RecordedRequest THROTTLE =
+            new RecordedRequest(1, "app", RequestKind.DENY, 0, 1, RecordedRequest.Outcome.ACKNOWLEDGED, "200 OK");
+    private static final RecordedRequest ALLOWED =
+            new RecordedRequest(2, "app", RequestKind.CHECK_STEADY, 2, 3, RecordedRequest.Outcome.ALLOWED, "200 OK");
 
     @TempDir
     private Path directory;
@@ -21,44 +23,44 @@ class JournalTest {
     @Test
     void judge_whenAnAcknowledgedRuleIsNotSeen_keepsTheViolationWithItsCalls() throws IOException {
         Path file = directory.resolve("calls.log");
-        try (CallJournal journal = new CallJournal(file)) {
-            List<Call> history = List.of(THROTTLE, ALLOWED);
-            history.forEach(journal::add);
+        try (RequestJournal journal = new RequestJournal(file)) {
+            List<RecordedRequest> history = List.of(THROTTLE, ALLOWED);
+            history.forEach(journal::recordRequest);
             journal.verifyHistory("app", history);
             assertThat(journal.violations())
                     .singleElement()
                     .satisfies(violation -> assertThat(violation.proof()).isEqualTo(history));
-            assertThat(journal.takeAllowed()).containsExactly(ALLOWED);
+            assertThat(journal.drainAllowedChecks()).containsExactly(ALLOWED);
         }
         assertThat(Files.readAllLines(file)).hasSize(2).last().asString().contains("node 2 app", "ALLOWED");
     }
 
     @Test
     void judge_whenARuleStays_remembersWhatMayBeInForce() throws IOException {
-        try (CallJournal journal = new CallJournal(directory.resolve("calls.log"))) {
+        try (RequestJournal journal = new RequestJournal(directory.resolve("calls.log"))) {
             journal.verifyHistory("app", List.of(THROTTLE));
             journal.verifyHistory("gone", List.of());
             assertThat(journal.possibleRules()).containsOnlyKeys("app");
-            assertThat(journal.possibleRules().get("app")).isEqualTo(Set.of(Action.DENY));
+            assertThat(journal.possibleRules().get("app")).isEqualTo(Set.of(RequestKind.DENY));
         }
     }
 
     @Test
     void journal_whenItGoesOnForHours_staysBounded() throws IOException {
         Path file = directory.resolve("calls.log");
-        try (CallJournal journal = new CallJournal(file)) {
+        try (RequestJournal journal = new RequestJournal(file)) {
             for (int i = 0; i < 2_000; i++) {
-                journal.add(THROTTLE);
+                journal.recordRequest(THROTTLE);
                 journal.recordViolation("broken", List.of());
             }
-            assertThat(journal.violations()).hasSize(CallJournal.MAX_KEPT);
+            assertThat(journal.violations()).hasSize(RequestJournal.MAX_KEPT);
             assertThat(journal.counts()).containsEntry("violations", 2_000L);
 
             for (int i = 0; !journal.isFull(); i++) {
                 journal.verifyHistory("app-" + i, List.of(THROTTLE));
             }
-            assertThat(journal.possibleRules()).hasSize(CallJournal.MAX_RULES + 1);
-            journal.forgetRules();
+            assertThat(journal.possibleRules()).hasSize(RequestJournal.MAX_RULES + 1);
+            journal.clearRulesAndRotateLog();
             assertThat(journal.isFull()).isFalse();
         }
         try (Stream<Path> files = Files.list(directory)) {
@@ -68,16 +70,16 @@ class JournalTest {
 
     @Test
     void attempt_whenAToolFailsAgainAndAgain_keepsTheFirstAndCountsTheOthers() throws IOException {
-        try (CallJournal journal = new CallJournal(directory.resolve("calls.log"))) {
-            journal.attempt("do what works", () -> {});
-            for (int i = 0; i < 2 * CallJournal.MAX_KEPT; i++) {
-                journal.attempt("heal the store", () -> {
+        try (RequestJournal journal = new RequestJournal(directory.resolve("calls.log"))) {
+            journal.runSuiteStep("do what works", () -> {});
+            for (int i = 0; i < 2 * RequestJournal.MAX_KEPT; i++) {
+                journal.runSuiteStep("heal the store", () -> {
                     throw new AssertionError("not within 10 s");
                 });
             }
-            assertThat(journal.counts()).containsEntry("troubles of the suite itself", 2L * CallJournal.MAX_KEPT);
+            assertThat(journal.counts()).containsEntry("troubles of the suite itself", 2L * RequestJournal.MAX_KEPT);
             assertThat(journal.suiteErrors())
-                    .hasSize(CallJournal.MAX_KEPT)
+                    .hasSize(RequestJournal.MAX_KEPT)
                     .allMatch(trouble -> trouble.contains("could not heal the store") && trouble.contains("10 s"));
             assertThat(journal.violations()).isEmpty();
         }

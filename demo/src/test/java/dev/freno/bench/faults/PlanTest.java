@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class PlanTest {
     private static List<FaultPlan.Round> plans(long seed, int count) {
-        return Stream.generate(new FaultPlan(seed)::next).limit(count).toList();
+        return Stream.generate(new FaultPlan(seed)::nextRound).limit(count).toList();
     }
 
     @Test

@@ -20,15 +20,15 @@ class SimulationTest {
     /** The node logs a warning for each incident. */
     @BeforeAll
     static void logLittle() {
-        LogLevels.quiet();
+        LogLevels.logErrorsOnly();
     }
 
     @Test
     void run_whateverHappensToTheServers_findsNoWrongAnswer() throws InterruptedException {
         try (Simulation simulation = new Simulation(0)) {
             assertNoWrongAnswer(simulation.run(HISTORIES, NO_LIMIT));
-            assertThat(simulation.histories()).isEqualTo(HISTORIES);
-            assertThat(simulation.refusals()).isGreaterThan(HISTORIES);
+            assertThat(simulation.completedRuns()).isEqualTo(HISTORIES);
+            assertThat(simulation.correctRefusals()).isGreaterThan(HISTORIES);
         }
     }
 
@@ -40,7 +40,7 @@ class SimulationTest {
         }
     }
 
-    private static void assertNoWrongAnswer(Simulation.Failure failure) {
+    private static void assertNoWrongAnswer(Simulation.WrongAnswer failure) {
         assertThat(failure)
                 .withFailMessage(() -> "repeat it with: freno bench simulate --histories 1 --seed " + failure.seed()
                         + "\n" + failure.what() + "\n" + failure.events())
@@ -54,8 +54,8 @@ class SimulationTest {
         List<String> events = new ArrayList<>();
         try (HttpFetcher fetcher = new HttpFetcher(vertx)) {
             for (long seed = 0; seed < 20; seed++) {
-                EventLog one = History.run(seed, seed, 1, fetcher).events();
-                EventLog other = History.run(seed, seed + 1, 1, fetcher).events();
+                EventLog one = SimulationRun.run(seed, seed, 1, fetcher).events();
+                EventLog other = SimulationRun.run(seed, seed + 1, 1, fetcher).events();
                 assertThat(other.worldEvents()).isEqualTo(one.worldEvents());
                 assertThat(other.toString()).as("with the node's events").isNotEqualTo(one.toString());
                 events.addAll(one.worldEvents());
@@ -77,7 +77,7 @@ class SimulationTest {
     /** The oracle must catch a node that reports only three quarters of each lag. */
     @Test
     void run_whenMoreIsDemandedThanTheNodePromises_reportsTheWrongAnswer() throws InterruptedException {
-        Simulation.Failure failure;
+        Simulation.WrongAnswer failure;
         try (Simulation simulation = new Simulation(0, 0.75)) {
             failure = simulation.run(HISTORIES, NO_LIMIT);
         }

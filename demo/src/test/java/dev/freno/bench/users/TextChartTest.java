@@ -7,12 +7,12 @@ import org.junit.jupiter.api.Test;
 
 class TextChartTest {
     private static ChartPoint point(double rows, double latency) {
-        return new ChartPoint(Pacing.sleeping(1), rows, latency, latency, latency);
+        return new ChartPoint(Pacing.fixedSleep(1), rows, latency, latency, latency);
     }
 
     @Test
     void lines_haveALetterForEachWay() {
-        assertThat(TextChart.lines(List.of(point(50_000, 3), point(25_000, 2), point(25_000, 2), point(0, 0.9))))
+        assertThat(TextChart.renderLines(List.of(point(50_000, 3), point(25_000, 2), point(25_000, 2), point(0, 0.9))))
                 .containsExactly(
                         "  × 3.00 │                                                                 a",
                         "         │",

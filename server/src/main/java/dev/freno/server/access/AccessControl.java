@@ -1,6 +1,6 @@
 package dev.freno.server.access;
 
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.AccessLevel;
 import dev.freno.server.config.AccessSettings;
 import dev.freno.server.config.AccessSettings.User;
@@ -23,28 +23,29 @@ public final class AccessControl implements AutoCloseable {
     private static final String BASIC = "Basic ";
     private static final String BEARER = "Bearer ";
 
-    private final PasswordLogins passwords;
+    private final PasswordVerifier passwords;
     private final String localToken = Credentials.newToken(new SecureRandom());
-    private volatile Identities identities;
+    private volatile ConfiguredLogins identities;
 
     public sealed interface LoginResult {
-        record Known(Caller caller) implements LoginResult {}
+        record Authenticated(Caller createCaller) implements LoginResult {}
 
-        record Wrong() implements LoginResult {}
+        record WrongCredentials() implements LoginResult {}
 
         /** The password was not verified, because the client's address has had too many failed logins. */
-        record Limited() implements LoginResult {}
+        record RateLimited() implements LoginResult {}
 
         /** The password was not verified, because too many other logins are waiting for verification. */
-        record Busy() implements LoginResult {}
+        record VerifierBusy() implements LoginResult {}
     }
 
     /** The credentials that a client sends: a user name and a password, or a token, whose name is optional. */
-    private record Login(@Nullable String name, String secret) {
+    private record SentCredentials(@Nullable String name, String secret) {
         /** Reads the value of an {@code Authorization} header (RFC 7617, RFC 6750); null for anything else. */
-        static @Nullable Login parse(String authorization) {
+        static @Nullable SentCredentials parse(String authorization) {
             if (authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
-                return new Login(null, authorization.substring(BEARER.length()).strip());
+                return new SentCredentials(
+                        null, authorization.substring(BEARER.length()).strip());
             }
             if (!authorization.regionMatches(true, 0, BASIC, 0, BASIC.length())) {
                 return null;
@@ -54,7 +55,7 @@ public final class AccessControl implements AutoCloseable {
                         .decode(authorization.substring(BASIC.length()).strip());
                 String text = new String(pair, StandardCharsets.UTF_8);
                 int colon = text.indexOf(':');
-                return colon < 0 ? null : new Login(text.substring(0, colon), text.substring(colon + 1));
+                return colon < 0 ? null : new SentCredentials(text.substring(0, colon), text.substring(colon + 1));
             } catch (IllegalArgumentException e) {
                 return null;
             }
@@ -66,15 +67,15 @@ public final class AccessControl implements AutoCloseable {
         }
     }
 
-    public AccessControl(AccessSettings settings, Moments moments) {
-        this.identities = new Identities(settings, localToken);
-        this.passwords = new PasswordLogins(() -> moments.now().nanos());
+    public AccessControl(AccessSettings settings, TimeSource moments) {
+        this.identities = new ConfiguredLogins(settings, localToken);
+        this.passwords = new PasswordVerifier(() -> moments.now().nanos());
     }
 
     /** Switches to new access settings. Clients are authenticated against the new settings from now on. */
-    public void apply(AccessSettings settings) {
-        identities = new Identities(settings, localToken);
-        passwords.keep(settings.users().keySet());
+    public void applySettings(AccessSettings settings) {
+        identities = new ConfiguredLogins(settings, localToken);
+        passwords.retainUsers(settings.users().keySet());
     }
 
     /**
@@ -85,7 +86,7 @@ public final class AccessControl implements AutoCloseable {
         return localToken;
     }
 
-    public Identities identities() {
+    public ConfiguredLogins identities() {
         return identities;
     }
 
@@ -93,13 +94,15 @@ public final class AccessControl implements AutoCloseable {
      * Returns the {@code Authorization} header, or null if the header is to be ignored. Without configured users and
      * tokens, every header is ignored except one with the {@link #localToken}.
      */
-    public @Nullable String relevant(@Nullable String authorization) {
-        return authorization == null || identities.hasLogins() || known(authorization) != null ? authorization : null;
+    public @Nullable String authorizationToVerify(@Nullable String authorization) {
+        return authorization == null || identities.hasLogins() || authenticateWithoutBlocking(authorization) != null
+                ? authorization
+                : null;
     }
 
     /** Returns the user name in an {@code Authorization} header, or null if the header has none. */
-    public static @Nullable String nameIn(String authorization) {
-        Login login = Login.parse(authorization);
+    public static @Nullable String userNameIn(String authorization) {
+        SentCredentials login = SentCredentials.parse(authorization);
         return login == null ? null : login.name;
     }
 
@@ -107,20 +110,22 @@ public final class AccessControl implements AutoCloseable {
      * Authenticates without blocking, which works for a token and for a password that was verified earlier.
      *
      * @param authorization the value of the {@code Authorization} header
-     * @return null if the credentials are wrong, or need the slow verification of {@link #judge}
+     * @return null if the credentials are wrong, or need the slow verification of {@link #authenticate}
      */
-    public @Nullable Caller known(String authorization) {
-        Login login = Login.parse(authorization);
-        return login == null ? null : known(login, identities);
+    public @Nullable Caller authenticateWithoutBlocking(String authorization) {
+        SentCredentials login = SentCredentials.parse(authorization);
+        return login == null ? null : authenticateWithoutBlocking(login, identities);
     }
 
-    private @Nullable Caller known(Login login, Identities now) {
-        Caller owner = now.token(login.name, login.secret);
-        User user = login.name == null ? null : now.users.get(login.name);
+    private @Nullable Caller authenticateWithoutBlocking(SentCredentials login, ConfiguredLogins current) {
+        Caller owner = current.findTokenOwner(login.name, login.secret);
+        User user = login.name == null ? null : current.users.get(login.name);
         if (owner != null || login.name == null || user == null) {
             return owner;
         }
-        return passwords.isKnown(login.name, login.secret, user) ? now.caller(login.name, user) : null;
+        return passwords.isAlreadyVerified(login.name, login.secret, user)
+                ? current.createCaller(login.name, user)
+                : null;
     }
 
     /**
@@ -129,41 +134,46 @@ public final class AccessControl implements AutoCloseable {
      * @param address the client's IP address, for limiting failed logins
      * @return a future that completes on any thread, and fails only because of a bug
      */
-    public CompletableFuture<LoginResult> judge(String authorization, String address) {
-        Identities now = identities;
-        Login login = Login.parse(authorization);
-        Caller known = login == null ? null : known(login, now);
-        if (known != null) {
-            return CompletableFuture.completedFuture(new LoginResult.Known(known));
+    public CompletableFuture<LoginResult> authenticate(String authorization, String address) {
+        ConfiguredLogins current = identities;
+        SentCredentials login = SentCredentials.parse(authorization);
+        Caller caller = login == null ? null : authenticateWithoutBlocking(login, current);
+        if (caller != null) {
+            return CompletableFuture.completedFuture(new LoginResult.Authenticated(caller));
         }
         if (login == null || login.name == null) {
-            return CompletableFuture.completedFuture(new LoginResult.Wrong());
+            return CompletableFuture.completedFuture(new LoginResult.WrongCredentials());
         }
         String name = login.name;
-        User user = now.users.get(name);
-        String hash = user == null ? now.decoy : user.hash().reveal();
-        return passwords.check(name, login.secret, hash, address).thenApply(outcome -> switch (outcome) {
-            case RIGHT -> user == null ? new LoginResult.Wrong() : new LoginResult.Known(now.caller(name, user));
-            case WRONG -> new LoginResult.Wrong();
-            case TOO_MANY_TRIES -> new LoginResult.Limited();
-            case BUSY -> new LoginResult.Busy();
+        User user = current.users.get(name);
+        String hash = user == null ? current.decoyHash : user.hash().reveal();
+        return passwords.verify(name, login.secret, hash, address).thenApply(outcome -> switch (outcome) {
+            case RIGHT ->
+                user == null
+                        ? new LoginResult.WrongCredentials()
+                        : new LoginResult.Authenticated(current.createCaller(name, user));
+            case WRONG -> new LoginResult.WrongCredentials();
+            case TOO_MANY_TRIES -> new LoginResult.RateLimited();
+            case BUSY -> new LoginResult.VerifierBusy();
         });
     }
 
     /** Returns an event that lists the added, changed and removed logins, or null if no login has changed. */
-    public static Event.@Nullable AccessChanged changes(AccessSettings before, AccessSettings after) {
-        Map<String, Object> old = byName(before);
-        Map<String, Object> now = byName(after);
-        return old.equals(now)
+    public static Event.@Nullable AccessChanged describeChanges(AccessSettings before, AccessSettings after) {
+        Map<String, Object> old = indexLoginsByName(before);
+        Map<String, Object> current = indexLoginsByName(after);
+        return old.equals(current)
                 ? null
                 : new Event.AccessChanged(
-                        names(now, name -> !old.containsKey(name)),
-                        names(now, name -> old.containsKey(name) && !Objects.equals(now.get(name), old.get(name))),
-                        names(old, name -> !now.containsKey(name)));
+                        sortedNames(current, name -> !old.containsKey(name)),
+                        sortedNames(
+                                current,
+                                name -> old.containsKey(name) && !Objects.equals(current.get(name), old.get(name))),
+                        sortedNames(old, name -> !current.containsKey(name)));
     }
 
     /** Indexes all logins by name. A client certificate may share its name with a user, so their entries are merged. */
-    private static Map<String, Object> byName(AccessSettings access) {
+    private static Map<String, Object> indexLoginsByName(AccessSettings access) {
         Map<String, Object> all = new HashMap<>(access.users());
         all.putAll(access.tokens());
         access.certificates().forEach((name, level) -> all.merge(name, level, List::of));
@@ -171,8 +181,8 @@ public final class AccessControl implements AutoCloseable {
         return all;
     }
 
-    private static List<String> names(Map<String, Object> of, Predicate<String> which) {
-        return of.keySet().stream().filter(which).sorted().toList();
+    private static List<String> sortedNames(Map<String, Object> of, Predicate<String> filter) {
+        return of.keySet().stream().filter(filter).sorted().toList();
     }
 
     @Override
@@ -185,7 +195,7 @@ public final class AccessControl implements AutoCloseable {
      *
      * <p>Immutable. A reload creates a new instance, so a caller can detect that a cached access decision is outdated.
      */
-    public static final class Identities {
+    public static final class ConfiguredLogins {
         private final Caller anonymous;
         private final Map<String, User> users;
         private final Map<String, Caller> tokens = new HashMap<>();
@@ -196,32 +206,36 @@ public final class AccessControl implements AutoCloseable {
          * A bcrypt hash that matches no password. Unknown user names are verified against it, so that response times do
          * not reveal which names exist.
          */
-        private final String decoy;
+        private final String decoyHash;
 
-        private Identities(AccessSettings settings, String localToken) {
+        private ConfiguredLogins(AccessSettings settings, String localToken) {
             this.anonymous = Caller.anonymous(settings.anonymous());
             this.users = settings.users();
             this.certificates = settings.certificates();
             this.logins = settings.hasLogins();
-            this.decoy = Credentials.decoy(users.values().stream()
-                    .mapToInt(user -> Credentials.cost(user.hash().reveal()))
+            this.decoyHash = Credentials.decoyHash(users.values().stream()
+                    .mapToInt(user -> Credentials.bcryptCost(user.hash().reveal()))
                     .max()
                     .orElse(Credentials.COST));
             settings.tokens()
-                    .forEach((name, token) -> tokens.put(token.sha256(), caller(name, token.level(), token.apps())));
-            AccessLevel local = caller(null, AccessLevel.OBSERVE, Set.of()).level();
-            tokens.put(Credentials.hashToken(localToken), new Caller(null, local, Set.of(), Caller.Source.LOCAL_TOKEN));
+                    .forEach((name, token) ->
+                            tokens.put(token.sha256(), createCaller(name, token.readLevel(), token.apps())));
+            AccessLevel local =
+                    createCaller(null, AccessLevel.OBSERVE, Set.of()).level();
+            tokens.put(
+                    Credentials.hashToken(localToken),
+                    new Caller(null, local, Set.of(), Caller.AuthenticationSource.LOCAL_TOKEN));
         }
 
-        private Caller caller(@Nullable String name, AccessLevel level, Set<String> apps) {
-            return new Caller(name, anonymous.may(level) ? anonymous.level() : level, apps);
+        private Caller createCaller(@Nullable String name, AccessLevel level, Set<String> apps) {
+            return new Caller(name, anonymous.hasAccessLevel(level) ? anonymous.level() : level, apps);
         }
 
-        private Caller caller(String name, User user) {
-            return caller(name, user.level(), Set.of());
+        private Caller createCaller(String name, User user) {
+            return createCaller(name, user.readLevel(), Set.of());
         }
 
-        public Caller anonymous() {
+        public Caller anonymousCaller() {
             return anonymous;
         }
 
@@ -238,14 +252,14 @@ public final class AccessControl implements AutoCloseable {
          * @param certificate returns the common name of the verified client certificate, or ""; called only if
          *     {@code client_certificates} is configured
          */
-        public Caller certified(Supplier<String> certificate) {
+        public Caller authenticateByCertificate(Supplier<String> certificate) {
             String name = certificates.isEmpty() ? "" : certificate.get();
             AccessLevel level = certificates.get(name);
-            return level == null ? anonymous : caller(name, level, Set.of());
+            return level == null ? anonymous : createCaller(name, level, Set.of());
         }
 
         /** Returns the owner of a token, or null if the token is unknown or was sent with a name other than its own. */
-        private @Nullable Caller token(@Nullable String name, String secret) {
+        private @Nullable Caller findTokenOwner(@Nullable String name, String secret) {
             Caller owner = tokens.get(Credentials.hashToken(secret));
             return owner != null && (name == null || name.equals(owner.name())) ? owner : null;
         }

@@ -2,7 +2,7 @@ package dev.freno.server.access;
 
 import com.fasterxml.jackson.core.JacksonException;
 import dev.freno.server.config.AccessLevel;
-import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonFields;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,9 +25,9 @@ public final class AccessFile {
     private static final String TOKENS = "tokens";
 
     private final Path file;
-    private final Fields content;
+    private final JsonFields content;
 
-    private AccessFile(Path file, Fields content) {
+    private AccessFile(Path file, JsonFields content) {
         this.file = file;
         this.content = content;
     }
@@ -39,11 +39,11 @@ public final class AccessFile {
      */
     public static AccessFile read(Path file) throws IOException {
         try {
-            if (Fields.value(Files.readAllBytes(file)) instanceof Fields object) {
+            if (JsonFields.parseValue(Files.readAllBytes(file)) instanceof JsonFields object) {
                 return new AccessFile(file, object);
             }
         } catch (NoSuchFileException none) {
-            return new AccessFile(file, new Fields());
+            return new AccessFile(file, new JsonFields());
         } catch (JacksonException e) {
             throw new IOException(file + " is not plain JSON, which has no comments: " + e.getOriginalMessage(), e);
         }
@@ -56,7 +56,8 @@ public final class AccessFile {
      * @param hash the result of {@link Credentials#hashPassword}
      */
     public void putUser(String name, String hash, AccessLevel level) {
-        object(USERS).put(name, new JsonObject().put("password", hash).put("level", text(level)));
+        getOrCreateSection(USERS)
+                .put(name, new JsonObject().put("password", hash).put("level", levelName(level)));
     }
 
     /**
@@ -66,40 +67,42 @@ public final class AccessFile {
      * @param apps the only app names that the token may use; empty to allow all
      */
     public void putToken(String name, String hash, AccessLevel level, Collection<String> apps) {
-        JsonObject token = new JsonObject().put("sha256", hash).put("level", text(level));
+        JsonObject token = new JsonObject().put("sha256", hash).put("level", levelName(level));
         if (!apps.isEmpty()) {
             token.put("apps", List.copyOf(apps));
         }
-        object(TOKENS).put(name, token);
+        getOrCreateSection(TOKENS).put(name, token);
     }
 
     /** Removes the user, token or certificate of this name; returns whether there was one. */
     public boolean remove(String name) {
         boolean found = false;
         for (String kind : List.of(USERS, TOKENS, "client_certificates")) {
-            found |= find(kind).map(members -> members.keySet().remove(name)).orElse(false);
+            found |= findSection(kind)
+                    .map(members -> members.keySet().remove(name))
+                    .orElse(false);
         }
         return found;
     }
 
-    private static String text(AccessLevel level) {
+    private static String levelName(AccessLevel level) {
         return level == AccessLevel.OPEN ? "none" : level.text();
     }
 
-    private Fields object(String key) {
-        return find(key).orElseGet(() -> {
-            Fields members = new Fields();
+    private JsonFields getOrCreateSection(String key) {
+        return findSection(key).orElseGet(() -> {
+            JsonFields members = new JsonFields();
             content.put(key, members);
             return members;
         });
     }
 
-    private Optional<Fields> find(String key) {
+    private Optional<JsonFields> findSection(String key) {
         return content.keySet().stream()
                 .filter(name -> name.equalsIgnoreCase(key))
                 .map(content::get)
-                .filter(Fields.class::isInstance)
-                .map(Fields.class::cast)
+                .filter(JsonFields.class::isInstance)
+                .map(JsonFields.class::cast)
                 .findFirst();
     }
 

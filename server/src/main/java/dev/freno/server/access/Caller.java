@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * @param apps the only app names that the client may use, case-folded; empty to allow all
  * @param source how the client was authenticated
  */
-public record Caller(@Nullable String name, AccessLevel level, Set<String> apps, Source source) {
+public record Caller(@Nullable String name, AccessLevel level, Set<String> apps, AuthenticationSource source) {
     /** The way in which a node has established a caller's identity. */
-    public enum Source {
+    public enum AuthenticationSource {
         /** The client has presented a login or a certificate directly, or is anonymous. */
         CLIENT,
         /** An authenticated node of the group has forwarded the request, with the caller's identity. */
@@ -26,11 +26,11 @@ public record Caller(@Nullable String name, AccessLevel level, Set<String> apps,
     }
 
     public Caller {
-        apps = apps.stream().map(AppName::folded).collect(Collectors.toUnmodifiableSet());
+        apps = apps.stream().map(AppName::normalize).collect(Collectors.toUnmodifiableSet());
     }
 
     public Caller(@Nullable String name, AccessLevel level, Set<String> apps) {
-        this(name, level, apps, Source.CLIENT);
+        this(name, level, apps, AuthenticationSource.CLIENT);
     }
 
     public Caller(@Nullable String name, AccessLevel level) {
@@ -41,7 +41,7 @@ public record Caller(@Nullable String name, AccessLevel level, Set<String> apps,
         return new Caller(null, level);
     }
 
-    public boolean may(AccessLevel needed) {
+    public boolean hasAccessLevel(AccessLevel needed) {
         return level.compareTo(needed) >= 0;
     }
 
@@ -52,7 +52,7 @@ public record Caller(@Nullable String name, AccessLevel level, Set<String> apps,
         if (apps.isEmpty()) {
             return true;
         }
-        String folded = AppName.folded(app);
+        String folded = AppName.normalize(app);
         return apps.stream().anyMatch(own -> folded.equals(own) || folded.startsWith(own + ":"));
     }
 }

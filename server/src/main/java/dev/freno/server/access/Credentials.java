@@ -40,18 +40,18 @@ public final class Credentials {
     }
 
     /** Verifies a password against a bcrypt hash, which takes from 100 ms to seconds. */
-    static boolean matches(String password, String hash) {
+    static boolean passwordMatches(String password, String hash) {
         return VERIFIER.verify(password.getBytes(StandardCharsets.UTF_8), hash.getBytes(StandardCharsets.US_ASCII))
                 .verified;
     }
 
     /** Returns the cost of a well-formed bcrypt hash, such as 10 for {@code $2y$10$…}. Each step doubles the time. */
-    static int cost(String hash) {
+    static int bcryptCost(String hash) {
         return Integer.parseInt(hash, 4, 6, 10);
     }
 
     /** Returns a bcrypt hash that matches no password, but takes as long to verify as a real hash of this cost. */
-    static String decoy(int cost) {
+    static String decoyHash(int cost) {
         return String.format(Locale.ROOT, "$2y$%02d$%s", cost, ".".repeat(53));
     }
 

@@ -29,9 +29,9 @@ public record AccessSettings(
      * The default access settings: anonymous clients may throttle apps and skip hosts, as in the original freno, whose
      * clients cannot log in.
      */
-    public static final AccessSettings DEFAULT = everybodyMay(AccessLevel.OPERATE);
+    public static final AccessSettings DEFAULT = withAnonymousLevel(AccessLevel.OPERATE);
 
-    static final String FILE = "AccessFile";
+    static final String ACCESS_FILE_KEY = "AccessFile";
 
     /** The keys that an access file may hold. Write access to that file must not allow other configuration changes. */
     private static final List<String> ACCESS_FILE_KEYS =
@@ -51,7 +51,7 @@ public record AccessSettings(
      *
      * @param hash the bcrypt hash of the password
      */
-    public record User(Secret hash, AccessLevel level) {}
+    public record User(Secret hash, AccessLevel readLevel) {}
 
     /**
      * A long random token with which a program logs in.
@@ -59,7 +59,7 @@ public record AccessSettings(
      * @param sha256 the SHA-256 hash of the token, in lower-case hex
      * @param apps the only app names that the program may use; empty to allow all
      */
-    public record Token(String sha256, AccessLevel level, Set<String> apps) {
+    public record Token(String sha256, AccessLevel readLevel, Set<String> apps) {
         public Token {
             apps = Set.copyOf(apps);
         }
@@ -71,7 +71,7 @@ public record AccessSettings(
         certificates = Map.copyOf(certificates);
     }
 
-    public static AccessSettings everybodyMay(AccessLevel anonymous) {
+    public static AccessSettings withAnonymousLevel(AccessLevel anonymous) {
         return new AccessSettings(anonymous, Map.of(), Map.of(), Map.of(), null);
     }
 
@@ -81,77 +81,79 @@ public record AccessSettings(
     }
 
     /** Reads the {@code AccessFile}. Returns null if none is configured, or after reporting that it cannot be read. */
-    static @Nullable Json source(Section root) {
-        Path file = root.file(FILE);
-        Json source = file == null ? null : JsonFile.read(file, true, root.context());
-        for (Json member : source == null ? List.<Json>of() : source.members()) {
+    static @Nullable ConfigValue readAccessFile(ConfigSection root) {
+        Path file = root.readConfigRelativePath(ACCESS_FILE_KEY);
+        ConfigValue source = file == null ? null : JsonFile.read(file, true, root.context());
+        for (ConfigValue member : source == null ? List.<ConfigValue>of() : source.members()) {
             if (!ACCESS_FILE_KEYS.contains(member.name().toLowerCase(Locale.ROOT))) {
                 String text = "has no place in an access file, which may hold " + String.join(", ", ACCESS_FILE_KEYS);
-                root.context().problem(member.place(), text);
+                root.context().reportError(member.place(), text);
             }
         }
         return source;
     }
 
-    static AccessSettings read(Section root) {
+    static AccessSettings read(ConfigSection root) {
         Map<String, User> users =
-                read(root.members("basic_auth_users", null, PASSWORD), (name, user) -> readUser(user));
+                read(root.namedSubsections("basic_auth_users", null, PASSWORD), (name, user) -> readUser(user));
         Set<String> hashes = new HashSet<>();
-        Map<String, Token> tokens = read(root.members("tokens", null, SHA256), (name, section) -> {
+        Map<String, Token> tokens = read(root.namedSubsections("tokens", null, SHA256), (name, section) -> {
             Token token = readToken(section);
             if (users.containsKey(name)) {
-                section.problem("is the name of a user, too");
+                section.reportError("is the name of a user, too");
             } else if (HASH.matcher(token.sha256()).matches() && !hashes.add(token.sha256())) {
-                section.problem("is the same token as another one");
+                section.reportError("is the same token as another one");
             }
             return token;
         });
         return new AccessSettings(
-                root.parsed("Anonymous", DEFAULT.anonymous(), AccessLevel::parse),
+                root.parseValue("Anonymous", DEFAULT.anonymous(), AccessLevel::parse),
                 users,
                 tokens,
                 read(
-                        root.members("client_certificates", null, "level"),
-                        (name, certificate) -> level(certificate, AccessLevel.ASK)),
-                root.file(FILE));
+                        root.namedSubsections("client_certificates", null, "level"),
+                        (name, certificate) -> readLevel(certificate, AccessLevel.ASK)),
+                root.readConfigRelativePath(ACCESS_FILE_KEY));
     }
 
-    private static <T> Map<String, T> read(Map<String, Section> members, BiFunction<String, Section, T> reader) {
+    private static <T> Map<String, T> read(
+            Map<String, ConfigSection> members, BiFunction<String, ConfigSection, T> reader) {
         Map<String, T> read = new HashMap<>();
         members.forEach((name, section) -> {
             read.put(name, reader.apply(name, section));
             if (name.isBlank() || name.length() > MAX_NAME_LENGTH || name.matches("(?s).*[:\\p{Cc}\\p{Zl}\\p{Zp}].*")) {
-                section.problem("is no name: 1 to " + MAX_NAME_LENGTH + " characters, no colon among them");
+                section.reportError("is no name: 1 to " + MAX_NAME_LENGTH + " characters, no colon among them");
             }
         });
         return read;
     }
 
-    private static User readUser(Section user) {
-        Secret hash = user.secret(PASSWORD);
+    private static User readUser(ConfigSection user) {
+        Secret hash = user.readSecret(PASSWORD);
         Matcher parts = BCRYPT.matcher(hash.reveal());
         if (!parts.matches()) {
-            user.problem(
+            user.reportError(
                     PASSWORD, "not the bcrypt hash of a password, as freno access add-user or htpasswd -B make it");
         } else if (Integer.parseInt(parts.group(1)) > MAX_COST) {
-            user.problem(PASSWORD, "costs " + parts.group(1) + ": more than " + MAX_COST + " takes too long to check");
+            user.reportError(
+                    PASSWORD, "costs " + parts.group(1) + ": more than " + MAX_COST + " takes too long to check");
         }
-        return new User(hash, level(user, AccessLevel.OPERATE));
+        return new User(hash, readLevel(user, AccessLevel.OPERATE));
     }
 
-    private static Token readToken(Section token) {
-        Set<String> apps = Set.copyOf(token.items("apps", text -> text));
-        String hash = token.secret(SHA256).reveal().toLowerCase(Locale.ROOT);
-        if (apps.contains("") || (apps.isEmpty() && token.find("apps") != null)) {
-            token.problem("apps", "names no app: leave the key out for all apps");
+    private static Token readToken(ConfigSection token) {
+        Set<String> apps = Set.copyOf(token.readList("apps", text -> text));
+        String hash = token.readSecret(SHA256).reveal().toLowerCase(Locale.ROOT);
+        if (apps.contains("") || (apps.isEmpty() && token.findValue("apps") != null)) {
+            token.reportError("apps", "names no app: leave the key out for all apps");
         }
         if (!HASH.matcher(hash).matches()) {
-            token.problem(SHA256, "not the SHA-256 of a token in hex, as freno access add-token makes it");
+            token.reportError(SHA256, "not the SHA-256 of a token in hex, as freno access add-token makes it");
         }
-        return new Token(hash, level(token, AccessLevel.ASK), apps);
+        return new Token(hash, readLevel(token, AccessLevel.ASK), apps);
     }
 
-    private static AccessLevel level(Section member, AccessLevel byDefault) {
-        return member.parsed("level", byDefault, AccessLevel::parse);
+    private static AccessLevel readLevel(ConfigSection member, AccessLevel byDefault) {
+        return member.parseValue("level", byDefault, AccessLevel::parse);
     }
 }

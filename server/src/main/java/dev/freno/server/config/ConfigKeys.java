@@ -1,6 +1,6 @@
 package dev.freno.server.config;
 
-import dev.freno.server.config.Problem.Place;
+import dev.freno.server.config.ConfigProblem.ConfigLocation;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.Comparator;
@@ -17,9 +17,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The catalog of all configuration keys, including the keys that features add. {@link Section} takes types, bounds and
+ * The catalog of all configuration keys, including the keys that features add. {@link ConfigSection} takes types, bounds and
  * defaults from this catalog. The tables of {@code docs/configuration.md} and the migration notes of
- * {@link OriginalNotes} are derived from it, too.
+ * {@link MigrationNotes} are derived from it, too.
  */
 public final class ConfigKeys {
     /**
@@ -35,8 +35,8 @@ public final class ConfigKeys {
      *       error, but only in the JSON object that can contain the key.
      * </ul>
      */
-    private static final List<Table> CORE_TABLES = List.of(
-            table("node", "", """
+    private static final List<KeyTable> CORE_TABLES = List.of(
+            parseTable("node", "", """
                 ListenPort | integer, 0–65535 | 8087 | original | TCP port of the HTTP API. With 0, the operating system picks a free port, which is meant for a node without a group
                 ListenHost | string | "" | protects | address on which the HTTP API listens; empty for all interfaces
                 HttpAdvertise | string: `host`, `host:port` | "" | | address at which other nodes reach this node's HTTP API; by default the host of `RaftBind`, or with a MySQL backend the machine's host name
@@ -46,7 +46,7 @@ public final class ConfigKeys {
                 HistoryHours | integer, 0–8784 | 48 | | how long the [recorded history](#the-recorded-past) is kept. With 0, the node keeps only events, in memory, for an hour
                 EnableProfiling | boolean | false | original | accepted for compatibility with the original freno; has no effect
                 """),
-            table("access", "", """
+            parseTable("access", "", """
                 Anonymous | `none`, `ask`, `observe`, `operate`, `administer` | "operate" | live, protects | access level of clients that do not log in
                 AccessFile | string | "" | live, protects | path of a separate file with the next three keys and `tls_server_config`, relative to the file that sets `AccessFile`
                 basic_auth_users | object | | live | logins of people, by user name. Each is a bcrypt hash of the password, or an object with `password` and `level` (default "operate")
@@ -62,7 +62,7 @@ public final class ConfigKeys {
                 MutatingGet | boolean | true | protects | whether commands can be sent with GET and HEAD, as clients of the original freno do, or only with [POST and DELETE](http.md#control)
                 TrustedProxies | list of strings | [] | | addresses and networks, such as `10.0.0.0/8`, of proxies whose `X-Forwarded-For` header freno trusts. `/recent-apps` shows that header from any client
                 """),
-            table("group", "", """
+            parseTable("group", "", """
                 RaftDataDir | string | | original | directory in which the node stores throttles and other rules. Only freno's user should have access; in a container, use a volume. By default `$XDG_STATE_HOME/freno`, `~/.local/state/freno`, or for root `/var/lib/freno`. The systemd unit can write to another directory only if `ReadWritePaths=` names it
                 RaftBind | string: `host:port` | "127.0.0.1:10008" | original | raft address of this node, which is also the node's name in the group
                 RaftNodes | list of strings | [] | original | raft addresses of all members of the group, including this node, at most 15; empty for a single node
@@ -87,7 +87,7 @@ public final class ConfigKeys {
                 Domain | string | | original | with a MySQL backend, the nodes that have the same `Domain` form a group and elect a leader. Up to 32 characters; by default `<DataCenter>:<Environment>`
                 ShareDomain | string | "" | original | with a MySQL backend, groups that have the same `ShareDomain` [refuse checks of a store that one of them reports as unhealthy](mysql-backend.md#share-domains); up to 32 characters
                 """),
-            table("stores", "Stores.MySQL", """
+            parseTable("stores", "Stores.MySQL", """
                 User | string | "" | original | freno's account on the database servers
                 Password | string | "" | original | password of `User`
                 Port | integer, 0–65535 | 3306 | original | port of hosts that are listed without a port
@@ -120,11 +120,11 @@ public final class ConfigKeys {
                 VitessCells | list of strings | [] | original | default for `VitessSettings.Cells`
                 FallbackCluster | string | "" | original | cluster that answers `/check` and `/check-read` for store names that are not configured. Set this key next to `Clusters`, not inside a cluster
                 """),
-            table("postgresql", "Stores.PostgreSQL", """
+            parseTable("postgresql", "Stores.PostgreSQL", """
                 Database | string | "postgres" | | the database that jobs write to. freno connects to this database, and so notices [if it is read-only](postgresql.md#a-read-only-database)
                 SlotMegabytes | integer, 1–1000000000 | 10240 | | how much WAL a [replication slot](postgresql.md#what-freno-watches) may retain if the server sets no limit (`max_slot_wal_keep_size`)
                 """),
-            table("signals", "Stores.MySQL.Clusters.<name>.Metrics.<name>", """
+            parseTable("signals", "Stores.MySQL.Clusters.<name>.Metrics.<name>", """
                 Prometheus.URL | string | | | required: URL of the Prometheus server, including any path that comes before `/api/v1`
                 Prometheus.Query | string | | | required: a PromQL query that returns one number, or one number for each series
                 Prometheus.Token | string | "" | | bearer token. A user name and password can be put in the URL instead
@@ -134,17 +134,17 @@ public final class ConfigKeys {
                 Json.Value | string | | | required: JSON Pointer to the number in the document, such as `/queue/waiting`
                 Json.Token | string | "" | | bearer token
                 """),
-            table("policy", "Stores.MySQL.Clusters.<name>", """
+            parseTable("policy", "Stores.MySQL.Clusters.<name>", """
                 RequiredClusters | list of strings | [] | original, guards | other clusters that must also be healthy before apps may write to this cluster; each is compared with its own thresholds
                 RecoveryDurationMillis | integer, 0–86400000 | 0 | original, guards | how long a cluster that refused writes must stay healthy before freno allows writes again
                 RecoveryThreshold | number from 0 | | original, guards | the highest value of the cluster's first metric that counts as healthy during recovery. That metric's `ThrottleThreshold` is both the default and the maximum
                 FailOnNoHosts | boolean | true | original, guards | accepted for compatibility with the original freno; has no effect
                 """),
-            table("connections", "Stores.MySQL.TLS", """
+            parseTable("connections", "Stores.MySQL.TLS", """
                 Mode | `disabled`, `required`, `verify-ca`, `verify-full` | "disabled" | protects | `required` encrypts the connection, but accepts any server certificate; `verify-ca` also checks that a trusted CA signed the certificate; `verify-full` also checks the host name
                 CA | string | "" | | PEM file with the CAs to trust; empty for Java's default trust store
                 """),
-            table("sources", "Stores.MySQL.Clusters.<name>", """
+            parseTable("sources", "Stores.MySQL.Clusters.<name>", """
                 HAProxySettings.Host | string | "" | | host of HAProxy's statistics page, without a port
                 HAProxySettings.Port | integer, 1–65535 | | | port of the statistics page; required with `Host`
                 HAProxySettings.Addresses | string | "" | | several statistics pages, instead of `Host` and `Port`: a comma-separated list of `host`, `host:port` or URLs
@@ -173,24 +173,24 @@ public final class ConfigKeys {
     /** The catalog of the server's own configuration keys, without the keys that optional features add. */
     static final ConfigKeys CORE = new ConfigKeys(List.of());
 
-    private final List<Table> tables;
-    private final Map<String, Key> byName;
-    private final Map<String, List<String>> within;
+    private final List<KeyTable> tables;
+    private final Map<String, KeyDescription> byName;
+    private final Map<String, List<String>> keysByObject;
     private final List<String> clusterOnlyKeys;
-    private final List<String> guards;
-    private final List<String> protecting;
+    private final List<String> safetyKeys;
+    private final List<String> securityKeys;
 
     /** The warning for an unknown configuration key that is safe to ignore. */
     private static final String UNKNOWN = "unknown key";
 
-    private static final String OF_CLUSTERS = "has no effect here: it belongs to a cluster";
+    private static final String CLUSTER_ONLY_MESSAGE = "has no effect here: it belongs to a cluster";
 
     private static final String UNPROTECTED = "unknown key, which protects nothing: did you mean ";
 
     private static final String RISK = "unknown key, without which writes could be allowed that should not be: ";
 
     /** Matches key names that resemble a safety setting, such as a threshold. An unknown one in a store is an error. */
-    private static final Pattern LIKE_GUARDS = Pattern.compile("(required|fail|recovery|max).*|.*threshold");
+    private static final Pattern LIKE_SAFETY_KEY = Pattern.compile("(required|fail|recovery|max).*|.*threshold");
 
     private static final Pattern STORE_KEY =
             Pattern.compile("(?i)clusters?|hosts|(haproxy|proxysql|vitess|patroni|dns|statichosts)settings");
@@ -207,21 +207,21 @@ public final class ConfigKeys {
     /** The largest edit distance at which an unknown key counts as a misspelling of a known key. */
     private static final int MAX_TYPO_DISTANCE = 2;
 
-    public ConfigKeys(Collection<FeatureKeys> features) {
-        Map<String, Table> all = new LinkedHashMap<>();
+    public ConfigKeys(Collection<FeatureConfigReader> features) {
+        Map<String, KeyTable> all = new LinkedHashMap<>();
         CORE_TABLES.forEach(table -> all.put(table.name(), table));
-        for (FeatureKeys feature : features) {
-            feature.keys().forEach((name, lines) -> {
+        for (FeatureConfigReader feature : features) {
+            feature.keyDescriptions().forEach((name, lines) -> {
                 String[] own = name.split(" ", 2);
-                Table known = all.get(own[0]);
-                all.put(own[0], (known == null ? new Table(own[0], own[1], List.of()) : known).with(lines));
+                KeyTable known = all.get(own[0]);
+                all.put(own[0], (known == null ? new KeyTable(own[0], own[1], List.of()) : known).withKeys(lines));
             });
         }
         tables = List.copyOf(all.values());
         byName = tables.stream()
                 .flatMap(table -> table.keys().stream())
-                .collect(Collectors.toUnmodifiableMap(Key::name, key -> key));
-        within = byName.keySet().stream()
+                .collect(Collectors.toUnmodifiableMap(KeyDescription::name, key -> key));
+        keysByObject = byName.keySet().stream()
                 .filter(name -> name.contains("."))
                 .collect(Collectors.groupingBy(
                         name -> name.substring(0, name.indexOf('.')),
@@ -229,17 +229,17 @@ public final class ConfigKeys {
         clusterOnlyKeys = tables.stream()
                 .filter(table -> table.name().equals("policy"))
                 .flatMap(table -> table.keys().stream())
-                .map(Key::name)
+                .map(KeyDescription::name)
                 .toList();
-        guards = Stream.concat(marked("guards").stream(), Stream.of("Prometheus"))
+        safetyKeys = Stream.concat(keysWithMark("guards").stream(), Stream.of("Prometheus"))
                 .toList();
-        protecting = Stream.concat(
-                        marked("protects").stream().map(name -> name.substring(name.lastIndexOf('.') + 1)),
+        securityKeys = Stream.concat(
+                        keysWithMark("protects").stream().map(name -> name.substring(name.lastIndexOf('.') + 1)),
                         Stream.of("apps", "level")) // The two keys that restrict what a user or a token may do.
                 .toList();
     }
 
-    public List<Table> tables() {
+    public List<KeyTable> tables() {
         return tables;
     }
 
@@ -249,12 +249,13 @@ public final class ConfigKeys {
      * @param name identifies the table's place in the manual
      * @param path the JSON path of the object that contains the keys; empty for the top level
      */
-    public record Table(String name, String path, List<Key> keys) {
-        private Table with(String lines) {
-            return new Table(
+    public record KeyTable(String name, String path, List<KeyDescription> keys) {
+        private KeyTable withKeys(String lines) {
+            return new KeyTable(
                     name,
                     path,
-                    Stream.concat(keys.stream(), lines.lines().map(Key::parse)).toList());
+                    Stream.concat(keys.stream(), lines.lines().map(KeyDescription::parse))
+                            .toList());
         }
     }
 
@@ -262,29 +263,35 @@ public final class ConfigKeys {
      * The description of one configuration key.
      *
      * @param name the key's path, relative to the path of its table
-     * @param takes the type and bounds, such as {@code integer, 1–60}, or the list of allowed values
-     * @param byDefault the default as JSON; empty if the key has no fixed default
-     * @param meaning the description for the manual, in Markdown
+     * @param typeAndBounds the type and bounds, such as {@code integer, 1–60}, or the list of allowed values
+     * @param defaultValue the default as JSON; empty if the key has no fixed default
+     * @param description the description for the manual, in Markdown
      */
-    public record Key(
-            String name, String takes, String byDefault, List<String> marks, String meaning, double min, double max) {
+    public record KeyDescription(
+            String name,
+            String typeAndBounds,
+            String defaultValue,
+            List<String> marks,
+            String description,
+            double min,
+            double max) {
         private static final Pattern RANGE = Pattern.compile("(?:integer|number),? (?:from )?(-?\\d+)(?:–(\\d+))?");
 
-        private static Key parse(String line) {
+        private static KeyDescription parse(String line) {
             List<String> cells =
                     Stream.of(line.split("\\|", -1)).map(String::strip).toList();
-            String takes = cells.get(1);
-            Matcher range = RANGE.matcher(takes);
+            String typeAndBounds = cells.get(1);
+            Matcher range = RANGE.matcher(typeAndBounds);
             boolean isBounded = range.matches();
-            double most = takes.startsWith("integer") ? Integer.MAX_VALUE : Double.MAX_VALUE;
-            return new Key(
+            double typeMaximum = typeAndBounds.startsWith("integer") ? Integer.MAX_VALUE : Double.MAX_VALUE;
+            return new KeyDescription(
                     cells.get(0),
-                    takes,
+                    typeAndBounds,
                     cells.get(2),
                     List.of(cells.get(3).split(", ", -1)),
                     cells.get(4),
-                    isBounded ? Double.parseDouble(range.group(1)) : -most,
-                    isBounded && range.group(2) != null ? Double.parseDouble(range.group(2)) : most);
+                    isBounded ? Double.parseDouble(range.group(1)) : -typeMaximum,
+                    isBounded && range.group(2) != null ? Double.parseDouble(range.group(2)) : typeMaximum);
         }
 
         /**
@@ -302,17 +309,17 @@ public final class ConfigKeys {
         }
 
         String defaultText() {
-            return byDefault.replace("\"", "");
+            return defaultValue.replace("\"", "");
         }
 
         /** Returns the key's default as a number, or 0 if the key has no default. */
         double defaultNumber() {
-            return byDefault.isEmpty() ? 0 : Double.parseDouble(byDefault);
+            return defaultValue.isEmpty() ? 0 : Double.parseDouble(defaultValue);
         }
 
         /** Returns the allowed values of a key that takes one of a fixed list. */
-        List<String> choices() {
-            return List.of(takes.replace("`", "").split(", "));
+        List<String> allowedValues() {
+            return List.of(typeAndBounds.replace("`", "").split(", "));
         }
     }
 
@@ -322,8 +329,8 @@ public final class ConfigKeys {
      * @param object the key of the enclosing JSON object; empty at the top level, and if the user chooses the object's
      *     name, as for a cluster
      */
-    Key of(String object, String key) {
-        Key found = byName.getOrDefault(object + "." + key, byName.get(key));
+    KeyDescription descriptionOf(String object, String key) {
+        KeyDescription found = byName.getOrDefault(object + "." + key, byName.get(key));
         if (found == null) {
             throw new IllegalArgumentException("no line in ConfigKeys for " + key);
         }
@@ -335,20 +342,20 @@ public final class ConfigKeys {
         return clusterOnlyKeys.contains(key);
     }
 
-    List<String> marked(String mark) {
+    List<String> keysWithMark(String mark) {
         return tables.stream()
                 .flatMap(table -> table.keys().stream())
                 .filter(key -> key.marks().contains(mark))
-                .map(Key::name)
+                .map(KeyDescription::name)
                 .toList();
     }
 
-    List<String> within(String object) {
-        return within.getOrDefault(object, List.of());
+    List<String> keysInObject(String object) {
+        return keysByObject.getOrDefault(object, List.of());
     }
 
-    private static Table table(String name, String path, String text) {
-        return new Table(name, path, List.of()).with(text);
+    private static KeyTable parseTable(String name, String path, String text) {
+        return new KeyTable(name, path, List.of()).withKeys(text);
     }
 
     /**
@@ -356,65 +363,65 @@ public final class ConfigKeys {
      * safety or security setting is an error, because the operator would wrongly believe that the setting is in effect.
      *
      * @param member the unknown key with its value
-     * @param known the valid keys of the enclosing object, in lower case
+     * @param validKeys the valid keys of the enclosing object, in lower case
      */
-    void reportUnknown(Json member, Set<String> known, Context context) {
+    void reportUnknownKey(ConfigValue member, Set<String> validKeys, ConfigReadContext context) {
         String key = member.name().toLowerCase(Locale.ROOT);
-        Place place = member.place();
-        boolean isStoreSection = known.contains("throttlethreshold");
+        ConfigLocation place = member.place();
+        boolean isStoreSection = validKeys.contains("throttlethreshold");
         // The original freno had this key for a short time, so explain what replaces it.
         if (isStoreSection && key.equals("proxysqlcapacitysettings")) {
-            context.problem(
+            context.reportError(
                     place,
                     "is not known, nor to the original any more: to spare a primary, give a cluster MetricQuery"
                             + " \"threads-running\" and Ask \"primary\", and name it in RequiredClusters");
             return;
         }
         if (isStoreSection && (key.equals("metrics") || key.equals("prometheus"))) {
-            context.warning(place, OF_CLUSTERS);
+            context.reportWarning(place, CLUSTER_ONLY_MESSAGE);
             return;
         }
-        for (String guard : isStoreSection ? guards : List.<String>of()) {
+        for (String guard : isStoreSection ? safetyKeys : List.<String>of()) {
             if (key.equalsIgnoreCase(guard)) {
-                context.problem(place, OF_CLUSTERS);
+                context.reportError(place, CLUSTER_ONLY_MESSAGE);
                 return;
             }
-            if (distance(key, guard.toLowerCase(Locale.ROOT)) <= MAX_TYPO_DISTANCE) {
-                context.problem(place, RISK + "did you mean " + guard + "?");
+            if (editDistance(key, guard.toLowerCase(Locale.ROOT)) <= MAX_TYPO_DISTANCE) {
+                context.reportError(place, RISK + "did you mean " + guard + "?");
                 return;
             }
         }
         // Some users disable a key by prefixing its name with _, # or //, which earlier versions accepted.
-        boolean isSetAside = key.startsWith("_") || key.startsWith("#") || key.startsWith("//");
+        boolean isCommentedOut = key.startsWith("_") || key.startsWith("#") || key.startsWith("//");
         // max_version is a valid key of Prometheus' TLS settings, so it must not be reported as a typo of min_version.
         boolean isPrometheusKey = key.equals("max_version");
-        for (String name : isStoreSection || isSetAside || isPrometheusKey ? List.<String>of() : protecting) {
+        for (String name : isStoreSection || isCommentedOut || isPrometheusKey ? List.<String>of() : securityKeys) {
             String lower = name.toLowerCase(Locale.ROOT);
             int maxDistance = Math.min(MAX_TYPO_DISTANCE, name.length() / 3);
-            if (known.contains(lower) && (key.contains(lower) || distance(key, lower) <= maxDistance)) {
-                context.problem(place, UNPROTECTED + name + "?");
+            if (validKeys.contains(lower) && (key.contains(lower) || editDistance(key, lower) <= maxDistance)) {
+                context.reportError(place, UNPROTECTED + name + "?");
                 return;
             }
         }
-        if (isStoreSection && LIKE_GUARDS.matcher(key).matches()) {
-            context.problem(place, RISK + "correct or remove it");
-        } else if (isSetAside) {
-            context.warning(place, UNKNOWN);
+        if (isStoreSection && LIKE_SAFETY_KEY.matcher(key).matches()) {
+            context.reportError(place, RISK + "correct or remove it");
+        } else if (isCommentedOut) {
+            context.reportWarning(place, UNKNOWN);
         } else if (describesStore(member)) {
-            context.ignored(
+            context.reportIgnoredSetting(
                     place,
                     UNKNOWN + ", so the stores in it are ignored. A store belongs in Stores.MySQL.Clusters.NAME or"
                             + " Stores.PostgreSQL.Clusters.NAME. To set a key aside, begin its name with _");
         } else if ((TLS_KEY.matcher(member.name()).matches() && !member.isEmpty())
                 || INSIDE_TLS.matcher(place.path()).matches()) {
-            context.ignored(
+            context.reportIgnoredSetting(
                     place,
                     "this TLS setting is ignored: its name or value is not known here, or another key overrides it."
                             + (isStoreSection
                                     ? " Write \"TLS\": {\"Mode\": \"verify-full\", \"CA\": FILE}"
-                                    : suggestKey(key, known, " Did you mean ")));
+                                    : suggestKey(key, validKeys, " Did you mean ")));
         } else {
-            context.warning(place, UNKNOWN + suggestKey(key, known, ": did you mean "));
+            context.reportWarning(place, UNKNOWN + suggestKey(key, validKeys, ": did you mean "));
         }
     }
 
@@ -422,7 +429,7 @@ public final class ConfigKeys {
      * Returns whether an unknown configuration key seems to define stores, which would then be ignored: the key is a
      * section of {@code Stores}, or contains clusters or hosts outside of a known cluster.
      */
-    private static boolean describesStore(Json member) {
+    private static boolean describesStore(ConfigValue member) {
         String path = member.place().path();
         if (path.equals("Stores." + member.name())) {
             return (member.isObject() || member.isList()) && !member.isEmpty();
@@ -430,22 +437,22 @@ public final class ConfigKeys {
         return !path.contains(".Clusters.") && containsStoreKey(member);
     }
 
-    private static boolean containsStoreKey(Json value) {
+    private static boolean containsStoreKey(ConfigValue value) {
         return (STORE_KEY.matcher(value.name()).matches() && !value.isEmpty())
-                || value.parts().stream().anyMatch(ConfigKeys::containsStoreKey);
+                || value.children().stream().anyMatch(ConfigKeys::containsStoreKey);
     }
 
     /**
      * Returns a "did you mean" hint with the valid configuration key that is closest to a mistyped key, or "" if no key
      * is close enough.
      */
-    private String suggestKey(String key, Set<String> known, String introduction) {
+    private String suggestKey(String key, Set<String> validKeys, String introduction) {
         return byName.keySet().stream()
                 .map(name -> name.substring(name.lastIndexOf('.') + 1))
-                .filter(name -> known.contains(name.toLowerCase(Locale.ROOT)))
-                .filter(name ->
-                        distance(key, name.toLowerCase(Locale.ROOT)) <= Math.min(MAX_TYPO_DISTANCE, name.length() / 4))
-                .min(Comparator.comparingInt((String name) -> distance(key, name.toLowerCase(Locale.ROOT)))
+                .filter(name -> validKeys.contains(name.toLowerCase(Locale.ROOT)))
+                .filter(name -> editDistance(key, name.toLowerCase(Locale.ROOT))
+                        <= Math.min(MAX_TYPO_DISTANCE, name.length() / 4))
+                .min(Comparator.comparingInt((String name) -> editDistance(key, name.toLowerCase(Locale.ROOT)))
                         .thenComparing(Comparator.naturalOrder()))
                 .map(name -> introduction + name + "?")
                 .orElse("");
@@ -455,7 +462,7 @@ public final class ConfigKeys {
      * Returns the Levenshtein distance: the number of letters to add, remove or replace to turn one word into the
      * other.
      */
-    public static int distance(String one, String other) {
+    public static int editDistance(String one, String other) {
         int[] row = IntStream.rangeClosed(0, other.length()).toArray();
         for (int i = 1; i <= one.length(); i++) {
             int diagonal = row[0];

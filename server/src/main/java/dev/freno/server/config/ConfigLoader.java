@@ -1,7 +1,7 @@
 package dev.freno.server.config;
 
+import dev.freno.server.config.ConfigProblem.ConfigLocation;
 import dev.freno.server.config.NodeConfig.WebSettings;
-import dev.freno.server.config.Problem.Place;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -33,22 +33,24 @@ public final class ConfigLoader {
      * @param plugins the kinds of stores and the features, which add configuration keys
      */
     public static ConfigResult load(
-            ConfigSources from, Overrides flags, Map<String, String> environment, Plugins plugins) {
-        Context context = new Context(environment, from.stateDirectory(), new ConfigKeys(plugins.features()));
-        List<Json> sources = files(from, context);
+            ConfigSources from, FlagOverrides flags, Map<String, String> environment, Plugins plugins) {
+        ConfigReadContext context =
+                new ConfigReadContext(environment, from.stateDirectory(), new ConfigKeys(plugins.features()));
+        List<ConfigValue> sources = readConfigFiles(from, context);
         if (!context.problems().isEmpty()) {
             return new ConfigResult.Invalid(context.problems(), context.warnings());
         }
         String name =
                 sources.isEmpty() ? "configuration" : sources.getFirst().place().source();
         if (sources.isEmpty()) {
-            String looked = from.files().stream().map(Path::toString).collect(Collectors.joining(", "));
-            context.warning(new Place(name, 0, ""), "no file found, looked for " + looked);
+            String searchedPaths =
+                    from.readConfigFiles().stream().map(Path::toString).collect(Collectors.joining(", "));
+            context.reportWarning(new ConfigLocation(name, 0, ""), "no file found, looked for " + searchedPaths);
         }
         addAccessFile(sources, context);
-        sources.addAll(flags.sources(context));
+        sources.addAll(flags.toJsonSources(context));
 
-        Section root = Section.root(sources, name, context);
+        ConfigSection root = ConfigSection.root(sources, name, context);
         NodeConfig config = NodeConfig.read(root, plugins, GroupSettings::read);
         root.warnOfUnknownKeys();
         return context.problems().isEmpty()
@@ -63,13 +65,13 @@ public final class ConfigLoader {
      * @param host the address for HTTP
      * @throws IllegalArgumentException naming the flag, if the port is not valid
      */
-    public static NodeConfig inMemory(String host, int port, Plugins plugins) {
-        Context context = new Context(Map.of(), null, new ConfigKeys(plugins.features()));
-        List<Json> flags = List.of(
-                Overrides.flag(context, "--http-host", "ListenHost", host),
-                Overrides.flag(context, "--http-port", "ListenPort", port));
+    public static NodeConfig inMemoryConfig(String host, int port, Plugins plugins) {
+        ConfigReadContext context = new ConfigReadContext(Map.of(), null, new ConfigKeys(plugins.features()));
+        List<ConfigValue> flags = List.of(
+                FlagOverrides.flagAsJson(context, "--http-host", "ListenHost", host),
+                FlagOverrides.flagAsJson(context, "--http-port", "ListenPort", port));
         NodeConfig config = NodeConfig.read(
-                Section.root(flags, "configuration", context), plugins, (_, _) -> new GroupSettings.InMemory());
+                ConfigSection.root(flags, "configuration", context), plugins, (_, _) -> new GroupSettings.InMemory());
         if (!context.problems().isEmpty()) {
             throw new IllegalArgumentException(context.problems().getFirst().toString());
         }
@@ -83,16 +85,17 @@ public final class ConfigLoader {
      * @param variables the values for <code>${NAME}</code>, so that the text need not contain passwords
      * @throws IllegalArgumentException listing all errors in the text
      */
-    public static List<StoreConfig> stores(String text, Map<String, String> variables, Plugins plugins) {
-        Context context = new Context(variables, null, ConfigKeys.CORE);
+    public static List<StoreConfig> parseStores(String text, Map<String, String> variables, Plugins plugins) {
+        ConfigReadContext context = new ConfigReadContext(variables, null, ConfigKeys.CORE);
         String name = "stores";
         try {
-            Json stores = JsonFile.parse(text.getBytes(StandardCharsets.UTF_8), new Place(name, 0, ""), context);
+            ConfigValue stores =
+                    JsonFile.parse(text.getBytes(StandardCharsets.UTF_8), new ConfigLocation(name, 0, ""), context);
             List<StoreConfig> read = stores == null
                     ? List.of()
-                    : StoreReader.readAll(
-                            Section.root(List.of(stores.as("Stores")), name, context)
-                                    .section("Stores"),
+                    : StoreConfigReader.readAll(
+                            ConfigSection.root(List.of(stores.wrapInObject("Stores")), name, context)
+                                    .subsection("Stores"),
                             plugins);
             if (context.problems().isEmpty()) {
                 return read;
@@ -109,50 +112,51 @@ public final class ConfigLoader {
      * Returns the path in {@code AccessFile}, or null if that key is not set. The file need not exist, and errors in
      * the configuration are ignored.
      */
-    public static @Nullable Path accessFile(ConfigSources from, Map<String, String> environment) {
-        Context context = new Context(environment, null, ConfigKeys.CORE);
-        return Section.root(files(from, context), "", context).file(AccessSettings.FILE);
+    public static @Nullable Path findAccessFile(ConfigSources from, Map<String, String> environment) {
+        ConfigReadContext context = new ConfigReadContext(environment, null, ConfigKeys.CORE);
+        return ConfigSection.root(readConfigFiles(from, context), "", context)
+                .readConfigRelativePath(AccessSettings.ACCESS_FILE_KEY);
     }
 
     /** Returns the logins of a configuration and its {@code AccessFile}, ignoring all errors in these files. */
-    public static AccessSettings access(ConfigSources from, Map<String, String> environment) {
-        Context context = new Context(environment, null, ConfigKeys.CORE);
-        List<Json> sources = files(from, context);
+    public static AccessSettings loadAccessSettings(ConfigSources from, Map<String, String> environment) {
+        ConfigReadContext context = new ConfigReadContext(environment, null, ConfigKeys.CORE);
+        List<ConfigValue> sources = readConfigFiles(from, context);
         addAccessFile(sources, context);
-        return AccessSettings.read(Section.root(sources, "", context));
+        return AccessSettings.read(ConfigSection.root(sources, "", context));
     }
 
     /**
      * Returns the settings that a local command needs to reach the node, even if the configuration is invalid or partly
      * unreadable.
      */
-    public static LocalSettings local(ConfigSources from, Map<String, String> environment) {
-        Context context = new Context(environment, from.stateDirectory(), ConfigKeys.CORE);
-        List<Json> sources = files(from, context);
+    public static LocalSettings loadLocalSettings(ConfigSources from, Map<String, String> environment) {
+        ConfigReadContext context = new ConfigReadContext(environment, from.stateDirectory(), ConfigKeys.CORE);
+        List<ConfigValue> sources = readConfigFiles(from, context);
         String name = sources.isEmpty() ? "" : sources.getLast().place().source();
-        List<Problem> unreadable = context.problems();
+        List<ConfigProblem> unreadable = context.problems();
         // The access file can configure TLS, which determines whether the node's URL uses https.
         addAccessFile(sources, context);
-        Section root = Section.root(sources, name, context);
-        String file = root.at("ListenPort").source();
+        ConfigSection root = ConfigSection.root(sources, name, context);
+        String file = root.locationOf("ListenPort").source();
         return new LocalSettings(
                 file.isEmpty() ? null : Path.of(file),
                 unreadable.isEmpty() ? null : unreadable.getFirst(),
                 WebSettings.read(root),
-                root.integer("ListenPort"),
+                root.readInt("ListenPort"),
                 NodeConfig.stateDirectory(root));
     }
 
-    private static List<Json> files(ConfigSources from, Context context) {
-        return from.files().stream()
+    private static List<ConfigValue> readConfigFiles(ConfigSources from, ConfigReadContext context) {
+        return from.readConfigFiles().stream()
                 .map(file -> JsonFile.read(file, from.mustExist(), context))
                 .filter(Objects::nonNull)
                 .map(TlsAliases::translate)
                 .collect(Collectors.toCollection(ArrayList::new));
     }
 
-    private static void addAccessFile(List<Json> sources, Context context) {
-        Json access = AccessSettings.source(Section.root(sources, "", context));
+    private static void addAccessFile(List<ConfigValue> sources, ConfigReadContext context) {
+        ConfigValue access = AccessSettings.readAccessFile(ConfigSection.root(sources, "", context));
         if (access != null) {
             sources.add(access);
         }
@@ -161,30 +165,32 @@ public final class ConfigLoader {
     /**
      * The configuration files to read, and the default state directory of this machine.
      *
-     * @param files a later file overrides the keys of an earlier file
+     * @param readConfigFiles a later file overrides the keys of an earlier file
      * @param mustExist true if a missing file is an error; false to skip it
      * @param stateDirectory the default for {@code RaftDataDir}; null if that key is required
      */
     public record ConfigSources(
-            List<Path> files, boolean mustExist, @Nullable Path stateDirectory) {
+            List<Path> readConfigFiles,
+            boolean mustExist,
+            @Nullable Path stateDirectory) {
         /** The configuration files that freno reads if the command line names none. */
-        public static final ConfigSources USUAL =
+        public static final ConfigSources DEFAULT =
                 new ConfigSources(List.of(Path.of("/etc/freno.conf.json"), Path.of("conf/freno.conf.json")), false);
 
         public ConfigSources {
-            files = List.copyOf(files);
+            readConfigFiles = List.copyOf(readConfigFiles);
         }
 
         public ConfigSources(List<Path> files, boolean mustExist) {
             this(files, mustExist, null);
         }
 
-        public static ConfigSources only(Path file) {
+        public static ConfigSources singleFile(Path file) {
             return new ConfigSources(List.of(file), true);
         }
 
-        public ConfigSources withState(@Nullable Path directory) {
-            return new ConfigSources(files, mustExist, directory);
+        public ConfigSources withStateDirectory(@Nullable Path directory) {
+            return new ConfigSources(readConfigFiles, mustExist, directory);
         }
     }
 
@@ -194,52 +200,53 @@ public final class ConfigLoader {
      *
      * @param raftNodes the raft addresses, separated by commas
      */
-    public record Overrides(
+    public record FlagOverrides(
             @Nullable Integer httpPort,
             @Nullable String raftDataDir,
             @Nullable String raftBind,
             @Nullable String raftNodes,
             boolean forceLeadership) {
-        public static final Overrides NONE = new Overrides(null, null, null, null, false);
+        public static final FlagOverrides NONE = new FlagOverrides(null, null, null, null, false);
 
         /**
          * Converts each flag that is set into a JSON object with one key, so that it is merged like a configuration
          * file.
          */
-        private List<Json> sources(Context context) {
+        private List<ConfigValue> toJsonSources(ConfigReadContext context) {
             List<String> nodes = Stream.of(raftNodes == null ? new String[0] : raftNodes.split(","))
                     .map(String::strip)
                     .filter(node -> !node.isEmpty())
                     .toList();
             return Stream.of(
-                            flag(context, "--http-port", "ListenPort", httpPort),
-                            flag(context, "--raft-datadir", "RaftDataDir", raftDataDir),
-                            flag(context, "--raft-bind", "RaftBind", raftBind),
-                            flag(context, "--raft-nodes", "RaftNodes", nodes),
-                            flag(context, "--force-leadership", "ForceLeadership", forceLeadership))
+                            flagAsJson(context, "--http-port", "ListenPort", httpPort),
+                            flagAsJson(context, "--raft-datadir", "RaftDataDir", raftDataDir),
+                            flagAsJson(context, "--raft-bind", "RaftBind", raftBind),
+                            flagAsJson(context, "--raft-nodes", "RaftNodes", nodes),
+                            flagAsJson(context, "--force-leadership", "ForceLeadership", forceLeadership))
                     .filter(flag -> !flag.isEmpty())
                     .toList();
         }
 
-        private static Json flag(Context context, String flag, String key, @Nullable Object value) {
-            return Json.of(context, new Place(flag, 0, ""), value == null ? "" : value)
-                    .as(key);
+        private static ConfigValue flagAsJson(
+                ConfigReadContext context, String flag, String key, @Nullable Object value) {
+            return ConfigValue.of(context, new ConfigLocation(flag, 0, ""), value == null ? "" : value)
+                    .wrapInObject(key);
         }
     }
 
     /** The result of loading the configuration. Problems and warnings are ordered by file and line. */
     public sealed interface ConfigResult {
-        List<Problem> warnings();
+        List<ConfigProblem> warnings();
 
         /**
          * Returns the warnings about configured stores and TLS settings that freno ignores, such as a store in a
          * misspelled section.
          */
-        default List<Problem> ignoredSettings() {
-            return warnings().stream().filter(Problem::isIgnoredSetting).toList();
+        default List<ConfigProblem> ignoredSettings() {
+            return warnings().stream().filter(ConfigProblem::isIgnoredSetting).toList();
         }
 
-        record Loaded(NodeConfig config, List<Problem> warnings) implements ConfigResult {
+        record Loaded(NodeConfig config, List<ConfigProblem> warnings) implements ConfigResult {
             public Loaded {
                 warnings = List.copyOf(warnings);
             }
@@ -250,7 +257,7 @@ public final class ConfigLoader {
          *
          * @param problems all errors; at least one
          */
-        record Invalid(List<Problem> problems, List<Problem> warnings) implements ConfigResult {
+        record Invalid(List<ConfigProblem> problems, List<ConfigProblem> warnings) implements ConfigResult {
             public Invalid {
                 problems = List.copyOf(problems);
                 warnings = List.copyOf(warnings);
@@ -267,7 +274,7 @@ public final class ConfigLoader {
      */
     public record LocalSettings(
             @Nullable Path file,
-            @Nullable Problem unreadable,
+            @Nullable ConfigProblem unreadable,
             WebSettings web,
             int port,
             @Nullable Path dataDirectory) {}
@@ -305,34 +312,34 @@ public final class ConfigLoader {
     /**
      * Reports whether the running node's configuration matches its configuration files.
      *
-     * @param files the paths that the node reads, including missing files
+     * @param readConfigFiles the paths that the node reads, including missing files
      * @param readMillis the wall-clock time of the last reload; 0 if there was none since the start
      * @param sinceMillis the wall-clock time since which the node differs from the files; null while they match
-     * @param refused the errors that made the node keep its previous configuration; empty if the files are valid
-     * @param afterRestart the changed keys that take effect only after a restart
+     * @param errors the errors that made the node keep its previous configuration; empty if the files are valid
+     * @param keysNeedingRestart the changed keys that take effect only after a restart
      */
     public record ConfigStatus(
-            List<Path> files,
+            List<Path> readConfigFiles,
             long readMillis,
             @Nullable Long sinceMillis,
-            List<String> refused,
-            List<String> afterRestart) {
+            List<String> errors,
+            List<String> keysNeedingRestart) {
         public ConfigStatus {
-            files = List.copyOf(files);
-            refused = List.copyOf(refused);
-            afterRestart = List.copyOf(afterRestart);
+            readConfigFiles = List.copyOf(readConfigFiles);
+            errors = List.copyOf(errors);
+            keysNeedingRestart = List.copyOf(keysNeedingRestart);
         }
 
         /** Returns the status of a node that has not reloaded its configuration since it started. */
-        public static ConfigStatus started(List<Path> files) {
+        public static ConfigStatus atStartup(List<Path> files) {
             return new ConfigStatus(files.stream().map(Path::toAbsolutePath).toList(), 0, null, List.of(), List.of());
         }
 
-        public ConfigStatus read(long atMillis, List<String> nowRefused, List<String> nowAfterRestart) {
+        public ConfigStatus afterReload(long atMillis, List<String> nowRefused, List<String> nowAfterRestart) {
             boolean matchesFiles = nowRefused.isEmpty() && nowAfterRestart.isEmpty();
-            boolean isNewMismatch = sinceMillis == null || (refused.isEmpty() && !nowRefused.isEmpty());
+            boolean isNewMismatch = sinceMillis == null || (errors.isEmpty() && !nowRefused.isEmpty());
             Long since = matchesFiles ? null : isNewMismatch ? Long.valueOf(atMillis) : sinceMillis;
-            return new ConfigStatus(files, atMillis, since, nowRefused, nowAfterRestart);
+            return new ConfigStatus(readConfigFiles, atMillis, since, nowRefused, nowAfterRestart);
         }
     }
 }

@@ -42,27 +42,28 @@ public sealed interface GroupSettings {
      */
     List<GroupSecret> secrets();
 
-    static GroupSettings read(Section root, NodeConfig.Identity identity) {
-        String host = root.text("BackendMySQLHost");
-        Json named = root.find("BackendMySQLHost");
+    static GroupSettings read(ConfigSection root, NodeConfig.NodeIdentity identity) {
+        String host = root.readString("BackendMySQLHost");
+        ConfigValue configuredValue = root.findValue("BackendMySQLHost");
         // An invalid BackendMySQLHost is already reported, and must not cause further errors about missing raft keys.
-        boolean isRaft = host.isEmpty() && (named == null || named.read(Json::text) != null);
-        List<GroupSecret> secrets = root.read("GroupSecret", GroupSettings::secrets, List.of());
+        boolean isRaft = host.isEmpty()
+                && (configuredValue == null || configuredValue.convertOrReport(ConfigValue::asString) != null);
+        List<GroupSecret> secrets = root.readValue("GroupSecret", GroupSettings::secrets, List.of());
         GroupSettings backend = MySqlBackend.read(root, host, identity, secrets);
         GroupSettings raft = Raft.read(root, isRaft, secrets);
-        if (!host.isEmpty() && root.find("RaftTLS") != null) {
-            root.ignored(
+        if (!host.isEmpty() && root.findValue("RaftTLS") != null) {
+            root.reportIgnoredSetting(
                     "RaftTLS",
                     "has no effect with a MySQL backend: protect the connections between nodes with GroupSecret");
         }
         return isRaft ? raft : backend;
     }
 
-    private static List<GroupSecret> secrets(Json value) {
-        List<Json> texts = value.isList() ? value.items() : List.of(value);
+    private static List<GroupSecret> secrets(ConfigValue value) {
+        List<ConfigValue> texts = value.isList() ? value.items() : List.of(value);
         List<GroupSecret> secrets = texts.stream()
-                .map(text ->
-                        text.read(secret -> GroupSecret.parse(secret.secret().reveal())))
+                .map(text -> text.convertOrReport(
+                        secret -> GroupSecret.parse(secret.asSecret().reveal())))
                 .filter(Objects::nonNull)
                 .toList();
         if (texts.isEmpty() || texts.size() > 2) {
@@ -72,7 +73,7 @@ public sealed interface GroupSettings {
     }
 
     /**
-     * A single node that keeps its rules only in memory. No file can configure it: see {@link ConfigLoader#inMemory}.
+     * A single node that keeps its rules only in memory. No file can configure it: see {@link ConfigLoader#inMemoryConfig}.
      */
     record InMemory() implements GroupSettings {
         @Override
@@ -118,58 +119,61 @@ public sealed interface GroupSettings {
         }
 
         /** Reads the raft keys. Their types are always checked, but their consistency only if the node uses raft. */
-        private static Raft read(Section root, boolean needed, List<GroupSecret> secrets) {
+        private static Raft read(ConfigSection root, boolean usesRaft, List<GroupSecret> secrets) {
             // An invalid DefaultRaftPort is already reported. Use 1, to avoid a second error for each address.
-            int defaultPort = Math.max(root.integer("DefaultRaftPort"), root.isSet("DefaultRaftPort") ? 1 : 0);
+            int defaultPort =
+                    Math.max(root.readInt("DefaultRaftPort"), root.hasNonEmptyValue("DefaultRaftPort") ? 1 : 0);
             Function<String, String> member = text -> {
-                if (needed && defaultPort == 0 && !HAS_PORT.matcher(text).matches()) {
+                if (usesRaft && defaultPort == 0 && !HAS_PORT.matcher(text).matches()) {
                     throw new IllegalArgumentException("'" + text + "' has no port, and DefaultRaftPort is not set");
                 }
-                return needed
+                return usesRaft
                         ? InstanceKey.parse(text, Math.max(1, defaultPort)).toString()
                         : text;
             };
-            String bind = root.isGiven("RaftBind") ? root.parsed("RaftBind", member) : root.text("RaftBind");
+            String bind = root.hasOwnOrInheritedValue("RaftBind")
+                    ? root.parseValue("RaftBind", member)
+                    : root.readString("RaftBind");
             Set<String> seen = new HashSet<>();
-            List<String> nodes = root.items("RaftNodes", text -> {
+            List<String> nodes = root.readList("RaftNodes", text -> {
                 String node = member.apply(text);
-                if (!seen.add(node) && needed) {
+                if (!seen.add(node) && usesRaft) {
                     throw new IllegalArgumentException("'" + node + "' is named twice");
                 }
                 return node;
             });
-            RaftTls tls = RaftTls.read(root, needed);
-            boolean force = root.flag("ForceLeadership");
-            boolean insecure = root.flag("RaftInsecure");
+            RaftTls tls = RaftTls.read(root, usesRaft);
+            boolean force = root.readBoolean("ForceLeadership");
+            boolean insecure = root.readBoolean("RaftInsecure");
             Path dataDir = NodeConfig.stateDirectory(root);
-            Json named = root.find("RaftNodes");
-            int count = named == null ? 0 : named.parts().size();
-            if (needed && count > MAX_NODES) {
-                root.problem("RaftNodes", count + " nodes, at most " + MAX_NODES + " are possible");
+            ConfigValue configuredValue = root.findValue("RaftNodes");
+            int count = configuredValue == null ? 0 : configuredValue.children().size();
+            if (usesRaft && count > MAX_NODES) {
+                root.reportError("RaftNodes", count + " nodes, at most " + MAX_NODES + " are possible");
             }
-            if (needed && dataDir == null) {
-                root.required("RaftDataDir", "either RaftDataDir or BackendMySQLHost must be set");
+            if (usesRaft && dataDir == null) {
+                root.readRequired("RaftDataDir", "either RaftDataDir or BackendMySQLHost must be set");
             }
-            if (!needed || bind == null || dataDir == null || nodes.size() < count) {
+            if (!usesRaft || bind == null || dataDir == null || nodes.size() < count) {
                 return new Raft("", List.of(), Path.of(""), false);
             }
             List<String> all = nodes.isEmpty() ? List.of(bind) : nodes;
             Raft raft = new Raft(bind, all, dataDir, force, tls, secrets, insecure);
-            raft.check(root);
+            raft.validate(root);
             return raft;
         }
 
-        private void check(Section root) {
+        private void validate(ConfigSection root) {
             if (nodes.size() > 1
-                    && NodeConfig.isEveryInterface(InstanceKey.parse(bind, 1).host())) {
+                    && NodeConfig.isWildcardAddress(InstanceKey.parse(bind, 1).host())) {
                 String why =
                         "' is every interface of a machine: a group of several nodes needs the address at which the"
                                 + " others reach this one";
-                root.problem("RaftBind", "'" + bind + why);
+                root.reportError("RaftBind", "'" + bind + why);
             }
             if (!nodes.contains(bind)) {
                 String both = "RaftBind is " + bind + ", the nodes are " + String.join(", ", nodes);
-                root.problem("RaftNodes", "this node is not among them: " + both);
+                root.reportError("RaftNodes", "this node is not among them: " + both);
             }
             // A raft port that other machines can reach must be authenticated, unless RaftInsecure is set.
             if (insecure
@@ -181,9 +185,9 @@ public sealed interface GroupSettings {
             String controls = "whoever reaches the raft port controls the group. ";
             String otherwise = ". Or, where nobody but the nodes can reach it, add \"RaftInsecure\": true";
             if (tls != null && !tls.mutual()) {
-                root.problem("RaftTLS", "with Mutual false " + controls + "Leave it out" + otherwise);
-            } else if (tls == null && nodes.size() > 1 && root.find("GroupSecret") == null) {
-                root.problem("RaftNodes", controls + GroupSecret.HOW_TO_ADD + otherwise);
+                root.reportError("RaftTLS", "with Mutual false " + controls + "Leave it out" + otherwise);
+            } else if (tls == null && nodes.size() > 1 && root.findValue("GroupSecret") == null) {
+                root.reportError("RaftNodes", controls + GroupSecret.HOW_TO_ADD + otherwise);
             }
         }
 
@@ -202,32 +206,32 @@ public sealed interface GroupSettings {
          * Reads {@code RaftTLS}. Returns null if it is absent, or after reporting a missing key. A section without
          * files is an error, because its author expects encrypted connections.
          *
-         * @param needed whether the node uses raft; only then are the PEM files parsed
+         * @param usesRaft whether the node uses raft; only then are the PEM files parsed
          */
-        private static @Nullable RaftTls read(Section root, boolean needed) {
-            if (root.find("RaftTLS") == null) {
+        private static @Nullable RaftTls read(ConfigSection root, boolean usesRaft) {
+            if (root.findValue("RaftTLS") == null) {
                 return null;
             }
-            Section tls = root.section("RaftTLS");
-            Path certificate = readable(tls, "Certificate");
-            Path key = readable(tls, "Key");
-            Path ca = readable(tls, "CA");
-            boolean mutual = tls.flag("Mutual");
+            ConfigSection tls = root.subsection("RaftTLS");
+            Path certificate = readablePath(tls, "Certificate");
+            Path key = readablePath(tls, "Key");
+            Path ca = readablePath(tls, "CA");
+            boolean mutual = tls.readBoolean("Mutual");
             if (certificate == null || key == null || ca == null) {
-                tls.problem("TLS between nodes needs Certificate, Key and CA");
+                tls.reportError("TLS between nodes needs Certificate, Key and CA");
                 return null;
             }
-            if (needed && Stream.of(certificate, key, ca).allMatch(Files::isReadable)) {
-                PemFiles.check(tls, "Certificate", () -> PemFiles.keys(certificate, key));
-                PemFiles.check(tls, "CA", () -> PemFiles.trust(ca));
+            if (usesRaft && Stream.of(certificate, key, ca).allMatch(Files::isReadable)) {
+                PemFiles.reportIfUnusable(tls, "Certificate", () -> PemFiles.createKeyManager(certificate, key));
+                PemFiles.reportIfUnusable(tls, "CA", () -> PemFiles.createTrustManager(ca));
             }
             return new RaftTls(certificate, key, ca, mutual);
         }
 
-        private static @Nullable Path readable(Section tls, String key) {
-            Path path = tls.path(key);
+        private static @Nullable Path readablePath(ConfigSection tls, String key) {
+            Path path = tls.readPath(key);
             if (path != null && !Files.isReadable(path)) {
-                tls.problem(key, "'" + path + "' is not a readable file");
+                tls.reportError(key, "'" + path + "' is not a readable file");
             }
             return path;
         }
@@ -241,7 +245,7 @@ public sealed interface GroupSettings {
             String user,
             Secret password,
             String collation,
-            Tls tls,
+            TlsSettings tls,
             boolean forceLeadership,
             List<GroupSecret> secrets)
             implements GroupSettings {
@@ -253,20 +257,20 @@ public sealed interface GroupSettings {
         }
 
         private static MySqlBackend read(
-                Section root, String host, NodeConfig.Identity identity, List<GroupSecret> secrets) {
-            Section protection = root.section("BackendMySQLTLS");
-            Tls tls = Tls.read(protection);
-            root.context().remember("BackendMySQLTLS", tls);
+                ConfigSection root, String host, NodeConfig.NodeIdentity identity, List<GroupSecret> secrets) {
+            ConfigSection protection = root.subsection("BackendMySQLTLS");
+            TlsSettings tls = TlsSettings.read(protection);
+            root.context().recordRestartOnlyValue("BackendMySQLTLS", tls);
             String address = host;
             if (!host.isEmpty()) {
-                Path ca = tls.authorities();
+                Path ca = tls.trustedCaFile();
                 if (ca != null && Files.isReadable(ca)) {
-                    PemFiles.check(protection, "CA", () -> PemFiles.trust(ca));
+                    PemFiles.reportIfUnusable(protection, "CA", () -> PemFiles.createTrustManager(ca));
                 }
-                checkDomain(root, "Domain", identity.domain());
-                checkDomain(root, "ShareDomain", identity.shareDomain());
-                root.required("BackendMySQLSchema", "required where BackendMySQLHost is set");
-                address = root.parsed("BackendMySQLHost", host, text -> {
+                checkDomainLength(root, "Domain", identity.domain());
+                checkDomainLength(root, "ShareDomain", identity.shareDomain());
+                root.readRequired("BackendMySQLSchema", "required where BackendMySQLHost is set");
+                address = root.parseValue("BackendMySQLHost", host, text -> {
                     if (Raft.HAS_PORT.matcher(text).matches()) {
                         throw new IllegalArgumentException(
                                 "'" + text + "' names a port, which belongs into BackendMySQLPort");
@@ -276,20 +280,20 @@ public sealed interface GroupSettings {
             }
             return new MySqlBackend(
                     address,
-                    root.integer("BackendMySQLPort"),
-                    root.text("BackendMySQLSchema"),
-                    root.text("BackendMySQLUser"),
-                    root.secret("BackendMySQLPassword"),
-                    root.collation("BackendMySQLCollation"),
+                    root.readInt("BackendMySQLPort"),
+                    root.readString("BackendMySQLSchema"),
+                    root.readString("BackendMySQLUser"),
+                    root.readSecret("BackendMySQLPassword"),
+                    root.readCollation("BackendMySQLCollation"),
                     tls,
-                    root.flag("ForceLeadership"),
+                    root.readBoolean("ForceLeadership"),
                     secrets);
         }
 
-        private static void checkDomain(Section root, String key, String domain) {
+        private static void checkDomainLength(ConfigSection root, String key, String domain) {
             int length = domain.codePointCount(0, domain.length());
             if (length > MAX_DOMAIN) {
-                root.problem(
+                root.reportError(
                         key, "'" + domain + "' has " + length + " characters, a MySQL backend holds " + MAX_DOMAIN);
             }
         }

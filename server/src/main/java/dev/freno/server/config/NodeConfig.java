@@ -22,31 +22,31 @@ import org.jspecify.annotations.Nullable;
  * @param defaultThrottleTtl how long a throttle without a TTL lasts; zero means forever
  * @param stateDirectory the directory for the node's data, including the raft log. The directory and its parents need
  *     not exist; null to keep everything in memory
- * @param keptPast how long events and metric history are retained ({@code HistoryHours})
- * @param features the settings of features, see {@link #settings}
- * @param untilRestart the values of all keys that take effect only after a restart, by key path
+ * @param historyRetention how long events and metric history are retained ({@code HistoryHours})
+ * @param features the settings of features, see {@link #featureSettings}
+ * @param restartOnlyValues the values of all keys that take effect only after a restart, by key path
  */
 public record NodeConfig(
         int listenPort,
         @Nullable InstanceKey httpAdvertise,
         WebSettings web,
-        BrowserSettings browsers,
+        BrowserProtection browsers,
         AccessSettings access,
         TrustedProxies proxies,
-        Identity identity,
+        NodeIdentity identity,
         GroupSettings group,
         List<StoreConfig> stores,
-        Following following,
+        FollowerSettings followerSettings,
         Duration defaultThrottleTtl,
         @Nullable Path stateDirectory,
-        Duration keptPast,
+        Duration historyRetention,
         List<FeatureSettings> features,
-        Map<String, Object> untilRestart) {
+        Map<String, Object> restartOnlyValues) {
 
     public NodeConfig {
         stores = List.copyOf(stores);
         features = List.copyOf(features);
-        untilRestart = Collections.unmodifiableMap(new LinkedHashMap<>(untilRestart));
+        restartOnlyValues = Collections.unmodifiableMap(new LinkedHashMap<>(restartOnlyValues));
     }
 
     /**
@@ -54,30 +54,33 @@ public record NodeConfig(
      *
      * @param groupReader returns the settings of the node's group
      */
-    static NodeConfig read(Section root, Plugins plugins, BiFunction<Section, Identity, GroupSettings> groupReader) {
-        int port = root.integer("ListenPort");
-        Identity identity = Identity.read(root);
+    static NodeConfig read(
+            ConfigSection root, Plugins plugins, BiFunction<ConfigSection, NodeIdentity, GroupSettings> groupReader) {
+        int port = root.readInt("ListenPort");
+        NodeIdentity identity = NodeIdentity.read(root);
         // EnableProfiling is a key of the original freno. It has no effect here, but its type is checked.
-        root.flag("EnableProfiling");
+        root.readBoolean("EnableProfiling");
         return new NodeConfig(
                 port,
-                root.maybe(
+                root.parseOptional(
                         "HttpAdvertise", text -> requireReachableAddress(InstanceKey.parse(text, Math.max(1, port)))),
                 WebSettings.read(root),
-                new BrowserSettings(
-                        Set.copyOf(root.items("Hosts", NodeConfig::parseHostWithoutPort)), root.flag("MutatingGet")),
+                new BrowserProtection(
+                        Set.copyOf(root.readList("Hosts", NodeConfig::parseHostWithoutPort)),
+                        root.readBoolean("MutatingGet")),
                 AccessSettings.read(root),
-                new TrustedProxies(root.items("TrustedProxies", Network::parse)),
+                new TrustedProxies(root.readList("TrustedProxies", Network::parse)),
                 identity,
                 groupReader.apply(root, identity),
-                StoreReader.readAll(root.section("Stores"), plugins),
-                new Following(
-                        root.millis("StandbyProbeMillis"), root.choice("FollowerRequests", FollowerRequests.class)),
-                Duration.ofMinutes(root.integer("DefaultThrottleTTLMinutes")),
+                StoreConfigReader.readAll(root.subsection("Stores"), plugins),
+                new FollowerSettings(
+                        root.readMillis("StandbyProbeMillis"),
+                        root.readEnum("FollowerRequests", FollowerRequestMode.class)),
+                Duration.ofMinutes(root.readInt("DefaultThrottleTTLMinutes")),
                 stateDirectory(root),
-                Duration.ofHours(root.integer("HistoryHours")),
-                plugins.read(feature -> feature.read(root)),
-                root.context().untilRestart());
+                Duration.ofHours(root.readInt("HistoryHours")),
+                plugins.readFeatureSettings(feature -> feature.readNodeSettings(root)),
+                root.context().restartOnlyValues());
     }
 
     /** Returns the same configuration with other stores, which must be ordered by key. */
@@ -92,29 +95,29 @@ public record NodeConfig(
                 identity,
                 group,
                 others,
-                following,
+                followerSettings,
                 defaultThrottleTtl,
                 stateDirectory,
-                keptPast,
+                historyRetention,
                 features,
-                untilRestart);
+                restartOnlyValues);
     }
 
     /** Returns the settings of the feature that uses this settings class. */
-    public <T> T settings(Class<T> type) {
-        return Plugins.find(features, type);
+    public <T> T featureSettings(Class<T> type) {
+        return Plugins.findFeatureSettings(features, type);
     }
 
     /** Rejects a wildcard such as 0.0.0.0 as advertised address: a follower would forward requests to itself. */
     private static InstanceKey requireReachableAddress(InstanceKey address) {
-        if (isEveryInterface(address.host())) {
+        if (isWildcardAddress(address.host())) {
             throw new IllegalArgumentException(
                     "'" + address + "' is where to listen on all interfaces, and nothing that other nodes can reach");
         }
         return address;
     }
 
-    static boolean isEveryInterface(String host) {
+    static boolean isWildcardAddress(String host) {
         return Set.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0").contains(host);
     }
 
@@ -126,27 +129,27 @@ public record NodeConfig(
     }
 
     /** Returns {@code RaftDataDir} or the machine's default state directory, or null if there is neither. */
-    static @Nullable Path stateDirectory(Section root) {
-        Path configured = root.path("RaftDataDir");
+    static @Nullable Path stateDirectory(ConfigSection root) {
+        Path configured = root.readPath("RaftDataDir");
         return configured == null ? root.context().stateDirectory() : configured;
     }
 
     /** Returns the keys that have changed since the node started, and that take effect only after a restart. */
-    public List<String> waitingForRestart(NodeConfig started) {
-        return Stream.concat(untilRestart.keySet().stream(), started.untilRestart.keySet().stream())
-                .filter(path -> !Objects.equals(untilRestart.get(path), started.untilRestart.get(path)))
+    public List<String> keysNeedingRestart(NodeConfig started) {
+        return Stream.concat(restartOnlyValues.keySet().stream(), started.restartOnlyValues.keySet().stream())
+                .filter(path -> !Objects.equals(restartOnlyValues.get(path), started.restartOnlyValues.get(path)))
                 .map(path -> path.split("\\.", 2)[0])
                 .distinct()
                 .toList();
     }
 
     /** Returns a warning if anonymous clients on other machines may throttle apps and skip hosts; otherwise null. */
-    public @Nullable String openAccess() {
-        return openAccess(access.anonymous());
+    public @Nullable String openAccessWarning() {
+        return openAccessWarning(access.anonymous());
     }
 
     /** Returns a warning if this level for anonymous clients would let other machines give commands; otherwise null. */
-    public @Nullable String openAccess(AccessLevel anonymous) {
+    public @Nullable String openAccessWarning(AccessLevel anonymous) {
         return anonymous.compareTo(AccessLevel.OPERATE) < 0 || GroupSettings.isLoopback(web.host())
                 ? null
                 : "everybody who reaches this node may throttle apps and skip hosts: \"Anonymous\": \"ask\" in the"
@@ -158,17 +161,17 @@ public record NodeConfig(
      *
      * @param tls null for plain HTTP
      */
-    public record WebSettings(String host, @Nullable WebTls tls) {
+    public record WebSettings(String host, @Nullable HttpServerTls tls) {
         /** Plain HTTP on all interfaces, as in the original freno. */
         public static final WebSettings DEFAULT = new WebSettings("", null);
 
-        static WebSettings read(Section root) {
-            return new WebSettings(root.text("ListenHost"), WebTls.read(root));
+        static WebSettings read(ConfigSection root) {
+            return new WebSettings(root.readString("ListenHost"), HttpServerTls.read(root));
         }
 
         /** Returns the node's base URL for clients on the same machine. The URL is invalid if {@code ListenHost} is. */
         public String localUrl(int port) {
-            boolean isAnywhere = host.isEmpty() || isEveryInterface(host);
+            boolean isAnywhere = host.isEmpty() || isWildcardAddress(host);
             String shown = host.contains(":") ? "[" + host + "]" : host;
             return (tls == null ? "http://" : "https://") + (isAnywhere ? "localhost" : shown) + ":" + port;
         }
@@ -179,9 +182,9 @@ public record NodeConfig(
      *
      * @param hosts the allowed names in the {@code Host} header, in lower case and without ports; empty to allow all
      */
-    public record BrowserSettings(Set<String> hosts, boolean mutatingGet) {
+    public record BrowserProtection(Set<String> hosts, boolean mutatingGet) {
         /** Accepts every host name, and commands sent with GET, as the original freno does. */
-        public static final BrowserSettings DEFAULT = new BrowserSettings(Set.of(), true);
+        public static final BrowserProtection DEFAULT = new BrowserProtection(Set.of(), true);
     }
 
     /**
@@ -189,21 +192,22 @@ public record NodeConfig(
      *
      * @param domain the name of the node's group; by default {@code <dataCenter>:<environment>}
      */
-    public record Identity(String dataCenter, String environment, String domain, String shareDomain) {
-        private static Identity read(Section root) {
-            String dataCenter = root.text("DataCenter");
-            String environment = root.text("Environment");
-            String domain = root.text("Domain");
+    public record NodeIdentity(String dataCenter, String environment, String domain, String shareDomain) {
+        private static NodeIdentity read(ConfigSection root) {
+            String dataCenter = root.readString("DataCenter");
+            String environment = root.readString("Environment");
+            String domain = root.readString("Domain");
             String usual = dataCenter + ":" + environment;
-            return new Identity(dataCenter, environment, domain.isEmpty() ? usual : domain, root.text("ShareDomain"));
+            return new NodeIdentity(
+                    dataCenter, environment, domain.isEmpty() ? usual : domain, root.readString("ShareDomain"));
         }
     }
 
     /** The probe interval and the handling of requests while this node is a follower. */
-    public record Following(Duration probeInterval, FollowerRequests requests) {}
+    public record FollowerSettings(Duration probeInterval, FollowerRequestMode requests) {}
 
     /** Selects how a follower node handles checks and commands. */
-    public enum FollowerRequests {
+    public enum FollowerRequestMode {
         /** Forwards the request to the leader, and returns the leader's response. */
         FORWARD,
         /** Refuses the request, because this node is not the leader. */

@@ -45,17 +45,17 @@ public final class PemFiles {
 
     private PemFiles() {}
 
-    /** An action that reads PEM files, run by {@link #check} to validate them. */
-    interface Reader {
+    /** An action that reads PEM files, run by {@link #reportIfUnusable} to validate them. */
+    interface PemReadAction {
         Object read() throws PemException;
     }
 
     /** Reads the PEM files that a configuration key names, and reports a failure as a problem of that key. */
-    static void check(Section section, String key, Reader files) {
+    static void reportIfUnusable(ConfigSection section, String key, PemReadAction files) {
         try {
             files.read();
         } catch (PemException e) {
-            section.problem(key, String.valueOf(e.getMessage()));
+            section.reportError(key, String.valueOf(e.getMessage()));
         }
     }
 
@@ -64,24 +64,24 @@ public final class PemFiles {
      *
      * @throws PemException if a file cannot be used, or the private key does not match the certificate
      */
-    public static X509KeyManager keys(Path certificate, Path key) throws PemException {
-        List<Certificate> chain = certificates(certificate);
-        PrivateKey privateKey = privateKey(key);
+    public static X509KeyManager createKeyManager(Path certificate, Path key) throws PemException {
+        List<Certificate> chain = readCertificates(certificate);
+        PrivateKey privateKey = readPrivateKey(key);
         try {
             if (!isKeyPair(chain.getFirst().getPublicKey(), privateKey)) {
                 throw new PemException(
                         "the key in " + key + " does not belong to the first certificate in " + certificate);
             }
-            return keys(privateKey, chain.toArray(new Certificate[0]));
+            return createKeyManager(privateKey, chain.toArray(new Certificate[0]));
         } catch (GeneralSecurityException | IOException e) {
             throw new PemException("cannot use the certificate in " + certificate + ": " + e.getMessage(), e);
         }
     }
 
     /** Creates a key manager that presents a certificate chain held in memory. */
-    public static X509KeyManager keys(PrivateKey key, Certificate... chain)
+    public static X509KeyManager createKeyManager(PrivateKey key, Certificate... chain)
             throws GeneralSecurityException, IOException {
-        KeyStore store = emptyStore();
+        KeyStore store = emptyKeyStore();
         store.setKeyEntry(ALIAS, key, NO_PASSWORD, chain);
         KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
         factory.init(store, NO_PASSWORD);
@@ -93,14 +93,14 @@ public final class PemFiles {
      *
      * @throws PemException if the file cannot be used
      */
-    public static X509ExtendedTrustManager trust(Path authorities) throws PemException {
-        List<Certificate> trusted = certificates(authorities);
+    public static X509ExtendedTrustManager createTrustManager(Path authorities) throws PemException {
+        List<Certificate> trusted = readCertificates(authorities);
         try {
-            KeyStore store = emptyStore();
+            KeyStore store = emptyKeyStore();
             for (Certificate authority : trusted) {
                 store.setCertificateEntry("authority" + store.size(), authority);
             }
-            return trust(store);
+            return createTrustManager(store);
         } catch (GeneralSecurityException | IOException e) {
             throw new PemException("cannot use the authorities in " + authorities + ": " + e.getMessage(), e);
         }
@@ -109,19 +109,20 @@ public final class PemFiles {
     /** Creates a trust manager that accepts certificates signed by the JVM's default CAs. */
     public static X509ExtendedTrustManager defaultTrustManager() {
         try {
-            return trust((KeyStore) null);
+            return createTrustManager((KeyStore) null);
         } catch (GeneralSecurityException broken) {
             throw new IllegalStateException("the authorities of this Java cannot be read", broken);
         }
     }
 
-    private static X509ExtendedTrustManager trust(@Nullable KeyStore authorities) throws GeneralSecurityException {
+    private static X509ExtendedTrustManager createTrustManager(@Nullable KeyStore authorities)
+            throws GeneralSecurityException {
         TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         factory.init(authorities);
         return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
     }
 
-    private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
+    private static KeyStore emptyKeyStore() throws GeneralSecurityException, IOException {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, NO_PASSWORD);
         return store;
@@ -132,8 +133,8 @@ public final class PemFiles {
      *
      * @throws PemException if the file cannot be used
      */
-    public static Instant expiry(Path certificates) throws PemException {
-        return certificates(certificates).stream()
+    public static Instant earliestExpiry(Path certificates) throws PemException {
+        return readCertificates(certificates).stream()
                 .map(certificate ->
                         ((X509Certificate) certificate).getNotAfter().toInstant())
                 .min(Comparator.naturalOrder())
@@ -145,7 +146,7 @@ public final class PemFiles {
      *
      * @throws PemException if the file cannot be used
      */
-    public static List<Certificate> certificates(Path file) throws PemException {
+    public static List<Certificate> readCertificates(Path file) throws PemException {
         // A file can hold the private key, too, on which the JDK's parser would fail.
         byte[] content = ANY_KEY.matcher(new String(read(file), StandardCharsets.ISO_8859_1))
                 .replaceAll("")
@@ -162,7 +163,7 @@ public final class PemFiles {
         throw new PemException(file + " holds no certificate");
     }
 
-    private static PrivateKey privateKey(Path file) throws PemException {
+    private static PrivateKey readPrivateKey(Path file) throws PemException {
         Matcher pem = KEY.matcher(new String(read(file), StandardCharsets.ISO_8859_1));
         if (!pem.find()) {
             throw new PemException(
@@ -199,7 +200,7 @@ public final class PemFiles {
         try {
             return Files.readAllBytes(file);
         } catch (IOException e) {
-            throw new PemException("cannot read " + file + ": " + Context.why(e), e);
+            throw new PemException("cannot read " + file + ": " + ConfigReadContext.describeReadFailure(e), e);
         }
     }
 

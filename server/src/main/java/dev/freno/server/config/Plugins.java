@@ -6,16 +6,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The kinds of stores and the features, which add their own keys to the configuration. */
-public record Plugins(List<StoreKind> kinds, List<FeatureKeys> features) {
+public record Plugins(List<StoreKind> kinds, List<FeatureConfigReader> features) {
     public Plugins {
         kinds = List.copyOf(kinds);
         features = List.copyOf(features);
     }
 
     /** Reads the settings of each feature, omitting features that have none. */
-    List<FeatureSettings> read(Function<FeatureKeys, @Nullable FeatureSettings> reader) {
+    List<FeatureSettings> readFeatureSettings(Function<FeatureConfigReader, @Nullable FeatureSettings> reader) {
         List<FeatureSettings> settings = new ArrayList<>();
-        for (FeatureKeys feature : features) {
+        for (FeatureConfigReader feature : features) {
             FeatureSettings featureSettings = reader.apply(feature);
             if (featureSettings != null) {
                 settings.add(featureSettings);
@@ -25,7 +25,7 @@ public record Plugins(List<StoreKind> kinds, List<FeatureKeys> features) {
     }
 
     /** Returns the feature settings of the given class, and throws if no feature has read such settings. */
-    static <T> T find(List<FeatureSettings> settings, Class<T> type) {
+    static <T> T findFeatureSettings(List<FeatureSettings> settings, Class<T> type) {
         return settings.stream()
                 .filter(type::isInstance)
                 .map(type::cast)

@@ -3,7 +3,7 @@ package dev.freno.server.config;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreSpec;
-import dev.freno.server.config.StoreKind.KindSettings;
+import dev.freno.server.config.StoreKind.DatabaseSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -13,17 +13,17 @@ import org.jspecify.annotations.Nullable;
  * The configuration of one store.
  *
  * @param httpCheck the HTTP check that can exclude a host; null for none
- * @param signals the metrics that are fetched over HTTP instead of from the store's servers, by metric name
- * @param features the settings of features, see {@link #settings}
+ * @param httpMetrics the metrics that are fetched over HTTP instead of from the store's servers, by metric name
+ * @param features the settings of features, see {@link #featureSettings}
  */
 public record StoreConfig(
         StoreSpec spec,
-        KindSettings kind,
+        DatabaseSettings kind,
         ProbeSettings probe,
-        SourceSettings source,
+        HostDiscoverySettings source,
         List<String> ignoredHosts,
         @Nullable HttpCheck httpCheck,
-        Map<String, SignalSettings> signals,
+        Map<String, HttpMetricSettings> httpMetrics,
         List<FeatureSettings> features) {
     /** The prefix of an {@code IgnoreHosts} entry that must match a whole host name, instead of a substring. */
     private static final String EXACT_MATCH_PREFIX = "=";
@@ -31,9 +31,9 @@ public record StoreConfig(
     /** Creates a store configuration without HTTP metrics and without settings of features. */
     public StoreConfig(
             StoreSpec spec,
-            KindSettings kind,
+            DatabaseSettings kind,
             ProbeSettings probe,
-            SourceSettings source,
+            HostDiscoverySettings source,
             List<String> ignoredHosts,
             @Nullable HttpCheck httpCheck) {
         this(spec, kind, probe, source, ignoredHosts, httpCheck, Map.of(), List.of());
@@ -41,36 +41,36 @@ public record StoreConfig(
 
     public StoreConfig {
         ignoredHosts = List.copyOf(ignoredHosts);
-        signals = Map.copyOf(signals);
+        httpMetrics = Map.copyOf(httpMetrics);
         features = List.copyOf(features);
     }
 
     /** Returns the metrics that are probed on the store's database servers. These precede the HTTP metrics. */
     public List<MetricSpec> databaseMetrics() {
-        return spec.metrics().subList(0, spec.metrics().size() - signals.size());
+        return spec.metrics().subList(0, spec.metrics().size() - httpMetrics.size());
     }
 
     /** Returns this store's settings for the feature that uses this settings class. */
-    public <T> T settings(Class<T> type) {
-        return Plugins.find(features, type);
+    public <T> T featureSettings(Class<T> type) {
+        return Plugins.findFeatureSettings(features, type);
     }
 
     /** Returns a copy of this store configuration with another host discovery. */
-    public StoreConfig withSource(SourceSettings other) {
-        return new StoreConfig(spec, kind, probe, other, ignoredHosts, httpCheck, signals, features);
+    public StoreConfig withHostDiscovery(HostDiscoverySettings other) {
+        return new StoreConfig(spec, kind, probe, other, ignoredHosts, httpCheck, httpMetrics, features);
     }
 
     /**
      * Returns why freno cannot monitor a replica that its primary lists, for example because the replica refuses the
      * login. Returns null for a host that freno connects to.
      */
-    public @Nullable String whyUnwatchable(InstanceKey host) {
-        return source instanceof SourceSettings.Static fixed
+    public @Nullable String unmonitoredReason(InstanceKey host) {
+        return source instanceof HostDiscoverySettings.StaticList fixed
                 ? fixed.unwatchable().get(host)
                 : null;
     }
 
-    public boolean ignores(InstanceKey host) {
+    public boolean ignoresHost(InstanceKey host) {
         String name = host.toString();
         return ignoredHosts.stream()
                 .anyMatch(ignored -> ignored.startsWith(EXACT_MATCH_PREFIX)
@@ -87,7 +87,7 @@ public record StoreConfig(
 
     /** The probe intervals, cache time and probe deadline of a store, for any kind of database. */
     public record ProbeSettings(
-            Duration interval, Duration longest, Duration cache, Duration deadline, Duration dormant) {
+            Duration interval, Duration maxInterval, Duration cache, Duration deadline, Duration dormantInterval) {
         public static final Duration DEFAULT_DEADLINE = Duration.ofSeconds(1);
 
         /**
@@ -103,7 +103,7 @@ public record StoreConfig(
          * lag, {@code MaxProbeMillis} is added, because a host with little lag is probed less often.
          */
         public Duration defaultFreshness(boolean isAge) {
-            return interval.multipliedBy(4).plusSeconds(1).plus(cache).plus(isAge ? longest : Duration.ZERO);
+            return interval.multipliedBy(4).plusSeconds(1).plus(cache).plus(isAge ? maxInterval : Duration.ZERO);
         }
     }
 }

@@ -1,8 +1,8 @@
 package dev.freno.server.config;
 
-import dev.freno.core.store.Measure;
 import dev.freno.core.store.MetricSpec;
-import dev.freno.core.store.MetricSpec.Ask;
+import dev.freno.core.store.MetricSpec.ProbeTarget;
+import dev.freno.core.store.QuantityKind;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +22,7 @@ public interface StoreKind {
     String type();
 
     /** Returns the key under {@code Stores} in the configuration for this kind of database, such as {@code MySQL}. */
-    String section();
+    String sectionName();
 
     /**
      * Returns an alternative section name, such as {@code MariaDB}. Stores in that section have the same {@link #type}.
@@ -30,7 +30,7 @@ public interface StoreKind {
     String sectionAlias();
 
     /** Returns the port, 1 to 65535, for hosts that are configured without a port. */
-    int port(Section store);
+    int defaultPort(ConfigSection store);
 
     /**
      * Reads the keys that are specific to this kind of database. Errors are reported to the section, and make the
@@ -39,14 +39,14 @@ public interface StoreKind {
      *
      * @param metrics the section of each metric by name, in the store's order; each inherits from the store
      */
-    KindSettings read(Section store, Map<String, Section> metrics);
+    DatabaseSettings readSettings(ConfigSection store, Map<String, ConfigSection> metrics);
 
     /**
      * Returns the sections of a store's metrics in order. A store without {@code Metrics} has one default metric.
      *
      * @param named the metrics that the configuration lists
      */
-    default Map<String, Section> metrics(Section store, Map<String, Section> named) {
+    default Map<String, ConfigSection> metricSections(ConfigSection store, Map<String, ConfigSection> named) {
         return named.isEmpty() ? Map.of(MetricSpec.DEFAULT_NAME, store) : named;
     }
 
@@ -54,15 +54,15 @@ public interface StoreKind {
      * The database-specific settings of a store: how to connect, and the query for each metric. Other code passes them
      * on unchanged. Implementations are records, so that a reload can compare them.
      */
-    interface KindSettings {
+    interface DatabaseSettings {
         /** Returns the files, such as a CA certificate, whose change triggers a reload of the configuration. */
         default List<Path> files() {
             return List.of();
         }
 
         /** Returns the defaults for the metric at this index in the store's list of metrics. */
-        default KindMetric metric(int place) {
-            return KindMetric.of(Measure.NUMBER, Ask.ALL);
+        default MetricDefaults metricDefaults(int index) {
+            return MetricDefaults.of(QuantityKind.NUMBER, ProbeTarget.ALL);
         }
     }
 
@@ -70,19 +70,19 @@ public interface StoreKind {
      * The defaults that a kind of database supplies for a metric.
      *
      * @param threshold the default threshold; NaN if the metric has none of its own
-     * @param pause the minimum time between two probes, whatever is configured
-     * @param counts when the metric can refuse writes, unless {@code Watch} is configured
+     * @param minProbeInterval the minimum time between two probes, whatever is configured
+     * @param refusalPolicy when the metric can refuse writes, unless {@code Watch} is configured
      * @param warning a warning for the operator about the threshold; null for none
      */
-    record KindMetric(
-            Measure measure,
-            Ask ask,
+    record MetricDefaults(
+            QuantityKind measure,
+            ProbeTarget ask,
             double threshold,
-            Duration pause,
-            Counts counts,
+            Duration minProbeInterval,
+            RefusalPolicy refusalPolicy,
             @Nullable String warning) {
         /** Selects when a metric can refuse writes, instead of only being shown and recorded. */
-        public enum Counts {
+        public enum RefusalPolicy {
             ALWAYS,
             /** The metric refuses writes only if a threshold is configured, because no default suits every server. */
             WITH_THRESHOLD,
@@ -90,8 +90,8 @@ public interface StoreKind {
         }
 
         /** Returns the defaults for a metric that has no default threshold of its own. */
-        public static KindMetric of(Measure measure, Ask ask) {
-            return new KindMetric(measure, ask, Double.NaN, Duration.ZERO, Counts.ALWAYS, null);
+        public static MetricDefaults of(QuantityKind measure, ProbeTarget ask) {
+            return new MetricDefaults(measure, ask, Double.NaN, Duration.ZERO, RefusalPolicy.ALWAYS, null);
         }
     }
 }

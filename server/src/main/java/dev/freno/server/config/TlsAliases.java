@@ -41,64 +41,64 @@ final class TlsAliases {
     private TlsAliases() {}
 
     /** Returns a file's content with the aliases translated in each section of {@code Stores} and in each cluster. */
-    static Json translate(Json file) {
-        return mapChildren(file, "Stores", TlsAliases::translateKind);
+    static ConfigValue translate(ConfigValue file) {
+        return mapChildren(file, "Stores", TlsAliases::translateDatabaseSection);
     }
 
-    private static Json translateKind(Json kind) {
+    private static ConfigValue translateDatabaseSection(ConfigValue kind) {
         return mapChildren(translateKeys(kind), "Clusters", TlsAliases::translateKeys);
     }
 
     /** Applies a function to each JSON object under the given key, such as each cluster under {@code Clusters}. */
-    private static Json mapChildren(Json object, String name, UnaryOperator<Json> function) {
-        return object.withParts(object.parts().stream()
+    private static ConfigValue mapChildren(ConfigValue object, String name, UnaryOperator<ConfigValue> function) {
+        return object.withMembers(object.children().stream()
                 .map(member -> member.name().equalsIgnoreCase(name) && member.isObject()
-                        ? member.withParts(member.parts().stream()
+                        ? member.withMembers(member.children().stream()
                                 .map(child -> child.isObject() ? function.apply(child) : child)
                                 .toList())
                         : member)
                 .toList());
     }
 
-    private static Json translateKeys(Json store) {
-        Json tls = store.parts().stream()
+    private static ConfigValue translateKeys(ConfigValue store) {
+        ConfigValue tls = store.children().stream()
                 .filter(member -> member.name().equalsIgnoreCase("TLS"))
                 .findFirst()
                 .orElse(null);
         if (tls != null && !tls.isObject()) {
             return store;
         }
-        List<Json> tlsKeys = new ArrayList<>(tls == null ? List.of() : tls.parts());
-        List<Json> storeKeys = new ArrayList<>();
-        for (Json member : store.parts()) {
+        List<ConfigValue> tlsKeys = new ArrayList<>(tls == null ? List.of() : tls.children());
+        List<ConfigValue> storeKeys = new ArrayList<>();
+        for (ConfigValue member : store.children()) {
             if (member.name().equalsIgnoreCase("SSL") && member.isObject()) {
-                List<Json> untranslated = new ArrayList<>(member.parts());
+                List<ConfigValue> untranslated = new ArrayList<>(member.children());
                 untranslated.removeIf(inner -> addTranslation("ssl" + inner.name(), inner, tlsKeys));
                 if (!untranslated.isEmpty()) {
-                    storeKeys.add(member.withParts(untranslated));
+                    storeKeys.add(member.withMembers(untranslated));
                 }
             } else if (!addTranslation(member.name(), member, tlsKeys)) {
                 storeKeys.add(member);
             }
         }
         if (tls != null) {
-            storeKeys.set(storeKeys.indexOf(tls), tls.withParts(tlsKeys));
+            storeKeys.set(storeKeys.indexOf(tls), tls.withMembers(tlsKeys));
         } else if (!tlsKeys.isEmpty()) {
-            storeKeys.add(
-                    new Json(store.context(), "TLS", tlsKeys.getFirst().place(), JsonToken.START_OBJECT, "", tlsKeys));
+            storeKeys.add(new ConfigValue(
+                    store.context(), "TLS", tlsKeys.getFirst().place(), JsonToken.START_OBJECT, "", tlsKeys));
         }
-        return store.withParts(storeKeys);
+        return store.withMembers(storeKeys);
     }
 
     /**
      * Translates an alias such as {@code SSLMode}, and adds the result to the keys of the {@code TLS} object. Returns
      * false if the alias or its value is not recognized, or if {@code TLS} already has that key.
      */
-    private static boolean addTranslation(String alias, Json value, List<Json> tlsKeys) {
+    private static boolean addTranslation(String alias, ConfigValue value, List<ConfigValue> tlsKeys) {
         String key = KEYS.get(normalize(alias));
-        boolean isSetAside = alias.startsWith("_");
+        boolean isCommentedOut = alias.startsWith("_");
         if (key == null
-                || isSetAside
+                || isCommentedOut
                 || tlsKeys.stream().anyMatch(given -> given.name().equalsIgnoreCase(key))) {
             return false;
         }
@@ -106,12 +106,12 @@ final class TlsAliases {
         if (literal == null) {
             return false;
         }
-        tlsKeys.add(new Json(value.context(), key, value.place(), JsonToken.VALUE_STRING, literal, List.of()));
+        tlsKeys.add(new ConfigValue(value.context(), key, value.place(), JsonToken.VALUE_STRING, literal, List.of()));
         return true;
     }
 
-    private static @Nullable String translatedValue(String key, Json value) {
-        String text = value.isText() ? value.context().expandIfSet(value.literal()) : null;
+    private static @Nullable String translatedValue(String key, ConfigValue value) {
+        String text = value.isText() ? value.context().expandVariablesIfSet(value.literal()) : null;
         if (text == null) {
             return null;
         }

@@ -26,9 +26,9 @@ public record TrustedProxies(List<Network> networks) {
      * @param peerIsTrusted true to trust the peer whatever its address
      * @param forwardedFor the values of {@code X-Forwarded-For}, the farthest hop first
      */
-    public String client(String peer, boolean peerIsTrusted, List<String> forwardedFor) {
+    public String findClientAddress(String peer, boolean peerIsTrusted, List<String> forwardedFor) {
         String client = peer;
-        boolean isTrusted = peerIsTrusted || trusts(peer);
+        boolean isTrusted = peerIsTrusted || isTrustedProxy(peer);
         List<String> named = forwardedFor.stream()
                 .flatMap(value -> Stream.of(value.split(",")))
                 .map(text -> withoutPort(text.strip()))
@@ -38,7 +38,7 @@ public record TrustedProxies(List<Network> networks) {
                 return client;
             }
             client = next;
-            isTrusted = trusts(client);
+            isTrusted = isTrustedProxy(client);
         }
         return client;
     }
@@ -48,7 +48,7 @@ public record TrustedProxies(List<Network> networks) {
         return !parts.matches() ? address : parts.group(1) == null ? parts.group(2) : parts.group(1);
     }
 
-    private boolean trusts(String text) {
+    private boolean isTrustedProxy(String text) {
         InetAddress address = parseAddress(text);
         return address != null && networks.stream().anyMatch(network -> network.contains(address));
     }

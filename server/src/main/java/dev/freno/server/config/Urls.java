@@ -9,13 +9,13 @@ import java.util.List;
  */
 public final class Urls {
     /** The placeholder for a URL that was reported as missing or invalid. */
-    static final URI NOWHERE = URI.create("http://localhost");
+    static final URI PLACEHOLDER = URI.create("http://localhost");
 
     private static final int HTTP_PORT = 80;
 
     private Urls() {}
 
-    public static URI url(String text) {
+    public static URI parseHttpUrl(String text) {
         URI url;
         try {
             url = URI.create(text);
@@ -36,9 +36,9 @@ public final class Urls {
     }
 
     /** Parses a URL, {@code host:port} or a bare host name, which gets the given default port. */
-    static URI page(String text, int port) {
+    static URI parseUrlOrHost(String text, int port) {
         if (text.contains("://")) {
-            return url(text);
+            return parseHttpUrl(text);
         }
         try {
             return URI.create("http://" + InstanceKey.parse(text, port));
@@ -48,7 +48,7 @@ public final class Urls {
     }
 
     /** Appends a suffix such as {@code /api} to a URL's path, unless the path already ends with the suffix. */
-    static URI ending(URI url, String end) {
+    static URI withPathSuffix(URI url, String end) {
         if (url.getRawQuery() != null) {
             throw invalidUrl(url.toString(), "URL without a query");
         }
@@ -58,14 +58,14 @@ public final class Urls {
     }
 
     private static IllegalArgumentException invalidUrl(String text, String expected) {
-        return new IllegalArgumentException("'" + withoutAccount(text) + "' is not a " + expected);
+        return new IllegalArgumentException("'" + redactCredentials(text) + "' is not a " + expected);
     }
 
-    static List<String> shown(List<URI> urls) {
-        return urls.stream().map(url -> withoutAccount(url.toString())).toList();
+    static List<String> redactAll(List<URI> urls) {
+        return urls.stream().map(url -> redactCredentials(url.toString())).toList();
     }
 
-    static String withoutAccount(String text) {
+    static String redactCredentials(String text) {
         return text.contains("//") ? text.replaceFirst("//.*@", "//***@") : text.replaceFirst("^.*@", "***@");
     }
 }

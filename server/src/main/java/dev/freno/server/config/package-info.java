@@ -4,7 +4,7 @@
  * each key, and each settings record reads its own keys.
  *
  * <p>For example, {@code Stores.MySQL.Port} is 3307, and the cluster {@code main} sets no port. Reading {@code Port}
- * from the cluster's {@link dev.freno.server.config.Section} then returns the inherited 3307. A value of 70000 would be
+ * from the cluster's {@link dev.freno.server.config.ConfigSection} then returns the inherited 3307. A value of 70000 would be
  * reported with its file, line and key path, and reading would continue with the default.
  *
  * <p>So one pass finds all errors, and any error makes the whole configuration invalid. The caller passes in the

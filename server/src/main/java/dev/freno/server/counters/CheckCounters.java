@@ -1,11 +1,11 @@
 package dev.freno.server.counters;
 
+import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.CheckRequest;
-import dev.freno.core.check.Reason;
 import dev.freno.core.check.Verdict;
 import dev.freno.core.store.StoreKey;
 import dev.freno.server.stores.check.LiveStore;
-import dev.freno.server.stores.check.Stores;
+import dev.freno.server.stores.check.StoreRegistry;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Counts every check by app, store and reason. Clients choose app and store names freely, so the number of counters is
  * limited. Apps beyond {@link #MAX_APPS}, and app-store pairs beyond {@link #MAX_PAIRS}, are counted as the app
  * {@code other}. Stores that are not configured are counted as {@code unknown}. At the limit, apps without a check for
- * {@link #SILENT} are evicted.
+ * {@link #MIN_IDLE_TIME} are evicted.
  *
  * <p>The counts of evicted apps and removed stores stay in the totals, so that no total ever decreases.
  *
@@ -40,15 +40,15 @@ public final class CheckCounters {
     public static final int MAX_PAIRS = 5_000;
 
     /** The minimum time without a check before an app's counters can be evicted. */
-    static final Duration SILENT = Duration.ofMinutes(10);
+    static final Duration MIN_IDLE_TIME = Duration.ofMinutes(10);
 
-    /** How often {@link #review} must be called to evict the counters of idle apps. */
-    public static final Duration REVIEW = Duration.ofMinutes(1);
+    /** How often {@link #evictIdleApps} must be called to evict the counters of idle apps. */
+    public static final Duration EVICTION_INTERVAL = Duration.ofMinutes(1);
 
     private static final String OTHER = "other";
     private static final String UNKNOWN = "unknown";
     private static final String ANY = "any";
-    private static final String GONE = "";
+    private static final String EVICTED_APPS = "";
 
     /**
      * A placeholder store under which the check counts of removed stores are kept, so that they are not added to the
@@ -56,30 +56,30 @@ public final class CheckCounters {
      */
     private static final StoreKey REMOVED = new StoreKey("removed", "removed");
 
-    private static final Reason[] REASONS = Reason.values();
+    private static final CheckReason[] REASONS = CheckReason.values();
 
-    private final Stores stores;
-    private final Map<Pair, Tally> tallies = new ConcurrentHashMap<>();
+    private final StoreRegistry stores;
+    private final Map<AppAndStore, CountsByReason> tallies = new ConcurrentHashMap<>();
 
     /**
      * The check counts that remain in the totals after a store was removed or an idle app was evicted. Removed stores
-     * are kept by app, and all evicted apps together under {@link #GONE}.
+     * are kept by app, and all evicted apps together under {@link #EVICTED_APPS}.
      */
-    private final Map<Pair, Tally> retired = new HashMap<>();
+    private final Map<AppAndStore, CountsByReason> retired = new HashMap<>();
 
     /** The apps that have their own check counters, excluding {@code other}. */
-    private final Map<String, Activity> apps = new ConcurrentHashMap<>();
+    private final Map<String, AppActivity> apps = new ConcurrentHashMap<>();
 
     private volatile int pairs;
 
     /** The app and the store by which checks are counted. The store is null for all stores that are not configured. */
-    record Pair(String app, @Nullable StoreKey store) {}
+    record AppAndStore(String app, @Nullable StoreKey store) {}
 
     /** An app's total number of checks, and the time at which that number was last seen to change. */
-    private record Activity(long checks, long atNanos) {}
+    private record AppActivity(long checks, long atNanos) {}
 
     /** The coarse result of a check, as counted for each app and store. */
-    private enum Outcome {
+    private enum CheckOutcome {
         ALLOWED,
         /** The check was refused, for example by a rule, a threshold, or because the request is invalid. */
         REFUSED,
@@ -90,7 +90,7 @@ public final class CheckCounters {
          * Maps a check's reason to its coarse outcome. An unknown store counts as refused here, so callers must treat
          * an allowed check of an unknown store separately.
          */
-        private static Outcome of(Reason reason) {
+        private static CheckOutcome of(CheckReason reason) {
             return switch (reason) {
                 case OK, EXEMPT -> ALLOWED;
                 case NO_SUCH_STORE,
@@ -110,8 +110,8 @@ public final class CheckCounters {
     }
 
     /** The check counts of one app and one store (or all unknown stores together), by reason. Thread-safe. */
-    public static final class Tally {
-        private final Counts<Reason> counts = new Counts<>(Reason.class);
+    public static final class CountsByReason {
+        private final EnumCounter<CheckReason> counts = new EnumCounter<>(CheckReason.class);
 
         /**
          * Counts checks of an unknown store that were allowed at the client's request, as with
@@ -121,15 +121,15 @@ public final class CheckCounters {
 
         /** Counts one answered check. */
         public void add(Verdict verdict) {
-            if (verdict.reason() == Reason.NO_SUCH_STORE && verdict.allows()) {
+            if (verdict.reason() == CheckReason.NO_SUCH_STORE && verdict.allows()) {
                 allowedUnknownStore.increment();
             } else {
                 counts.add(verdict.reason(), 1);
             }
         }
 
-        private void add(Tally other) {
-            for (Reason reason : REASONS) {
+        private void add(CountsByReason other) {
+            for (CheckReason reason : REASONS) {
                 counts.add(reason, other.counts.get(reason));
             }
             allowedUnknownStore.add(other.allowedUnknownStore.sum());
@@ -139,19 +139,19 @@ public final class CheckCounters {
             return counts.sum() + allowedUnknownStore.sum();
         }
 
-        private long count(Reason reason) {
-            return counts.get(reason) + (reason == Reason.NO_SUCH_STORE ? allowedUnknownStore.sum() : 0);
+        private long count(CheckReason reason) {
+            return counts.get(reason) + (reason == CheckReason.NO_SUCH_STORE ? allowedUnknownStore.sum() : 0);
         }
 
-        /** Returns the count for a reason, with allowed checks of unknown stores counted as {@link Reason#OK}. */
-        private long countByEffect(Reason reason) {
-            return counts.get(reason) + (reason == Reason.OK ? allowedUnknownStore.sum() : 0);
+        /** Returns the count for a reason, with allowed checks of unknown stores counted as {@link CheckReason#OK}. */
+        private long effectiveCount(CheckReason reason) {
+            return counts.get(reason) + (reason == CheckReason.OK ? allowedUnknownStore.sum() : 0);
         }
 
-        private long count(Outcome outcome) {
+        private long count(CheckOutcome outcome) {
             return Arrays.stream(REASONS)
-                    .filter(reason -> Outcome.of(reason) == outcome)
-                    .mapToLong(this::countByEffect)
+                    .filter(reason -> CheckOutcome.of(reason) == outcome)
+                    .mapToLong(this::effectiveCount)
                     .sum();
         }
     }
@@ -160,47 +160,47 @@ public final class CheckCounters {
     @FunctionalInterface
     public interface CheckCountConsumer {
         /** Receives the number of new checks of one app. The store is null for all stores that are not configured. */
-        void take(String app, @Nullable StoreKey store, Reason reason, long checks);
+        void acceptCount(String app, @Nullable StoreKey store, CheckReason reason, long checks);
     }
 
-    public CheckCounters(Stores stores) {
+    public CheckCounters(StoreRegistry stores) {
         this.stores = stores;
-        tallies.put(new Pair(OTHER, null), new Tally());
+        tallies.put(new AppAndStore(OTHER, null), new CountsByReason());
     }
 
     /** Counts one answered check. */
     public void count(CheckRequest request, Verdict verdict) {
-        tally(request).add(verdict);
+        countersFor(request).add(verdict);
     }
 
     /** Returns the counters for this check's app and store. Callers may cache the result for at most a second. */
-    public Tally tally(CheckRequest request) {
+    public CountsByReason countersFor(CheckRequest request) {
         LiveStore store = stores.find(request.storeType(), request.storeName());
         StoreKey key = store == null ? null : store.key();
-        Tally existing = tallies.get(new Pair(request.app(), key));
-        if (existing == null && !hasRoom(request.app(), key)) {
-            existing = tallies.get(new Pair(OTHER, key));
+        CountsByReason existing = tallies.get(new AppAndStore(request.app(), key));
+        if (existing == null && !hasRoomForCounters(request.app(), key)) {
+            existing = tallies.get(new AppAndStore(OTHER, key));
         }
-        return existing == null ? newTally(request.app(), key) : existing;
+        return existing == null ? createCounters(request.app(), key) : existing;
     }
 
     /** Returns true if the limits allow separate counters for this app and store. */
-    private boolean hasRoom(String app, @Nullable StoreKey store) {
+    private boolean hasRoomForCounters(String app, @Nullable StoreKey store) {
         return !app.isEmpty()
                 && !app.equals(OTHER)
                 && (store == null || pairs < MAX_PAIRS)
                 && (apps.size() < MAX_APPS || apps.containsKey(app));
     }
 
-    private synchronized Tally newTally(String app, @Nullable StoreKey store) {
-        boolean hasOwnCounters = hasRoom(app, store);
+    private synchronized CountsByReason createCounters(String app, @Nullable StoreKey store) {
+        boolean hasOwnCounters = hasRoomForCounters(app, store);
         // Start the app's check count at -1, which differs from every real count, so that the next search for idle apps
         // records this app as active.
-        if (hasOwnCounters && apps.putIfAbsent(app, new Activity(-1, 0)) == null) {
-            tallies.put(new Pair(app, null), new Tally());
+        if (hasOwnCounters && apps.putIfAbsent(app, new AppActivity(-1, 0)) == null) {
+            tallies.put(new AppAndStore(app, null), new CountsByReason());
         }
-        Tally added = new Tally();
-        Tally existing = tallies.putIfAbsent(new Pair(hasOwnCounters ? app : OTHER, store), added);
+        CountsByReason added = new CountsByReason();
+        CountsByReason existing = tallies.putIfAbsent(new AppAndStore(hasOwnCounters ? app : OTHER, store), added);
         if (existing == null && hasOwnCounters) {
             pairs++;
         }
@@ -208,36 +208,39 @@ public final class CheckCounters {
     }
 
     /** Removes the check counters of stores that a reload has removed. Their counts stay in the totals. */
-    public synchronized void storesChanged() {
-        retire(pair -> pair.store != null && stores.find(pair.store) == null, pair -> new Pair(pair.app, REMOVED));
+    public synchronized void onStoresChanged() {
+        retireCounters(
+                pair -> pair.store != null && stores.find(pair.store) == null,
+                pair -> new AppAndStore(pair.app, REMOVED));
     }
 
     /**
      * Records which apps are active, and evicts idle apps if the counter limits are reached. Takes milliseconds at
      * most.
      */
-    public synchronized void review(long nowNanos) {
+    public synchronized void evictIdleApps(long nowNanos) {
         Map<String, Long> checks = new HashMap<>();
         tallies.forEach((pair, tally) -> checks.merge(pair.app, tally.count(), Long::sum));
         apps.replaceAll((app, last) -> {
             long count = checks.getOrDefault(app, 0L);
-            return count == last.checks ? last : new Activity(count, nowNanos);
+            return count == last.checks ? last : new AppActivity(count, nowNanos);
         });
         if (apps.size() >= MAX_APPS || pairs >= MAX_PAIRS) {
-            apps.values().removeIf(last -> nowNanos - last.atNanos >= SILENT.toNanos());
-            retire(
-                    pair -> !apps.containsKey(pair.app) && !Set.of(OTHER, GONE).contains(pair.app),
-                    pair -> new Pair(GONE, pair.store));
+            apps.values().removeIf(last -> nowNanos - last.atNanos >= MIN_IDLE_TIME.toNanos());
+            retireCounters(
+                    pair -> !apps.containsKey(pair.app)
+                            && !Set.of(OTHER, EVICTED_APPS).contains(pair.app),
+                    pair -> new AppAndStore(EVICTED_APPS, pair.store));
         }
     }
 
     /** Moves the counts of evicted apps or removed stores into the retired totals, so that no total decreases. */
-    private void retire(Predicate<Pair> isGone, UnaryOperator<Pair> retiredKey) {
-        for (Map<Pair, Tally> all : List.of(tallies, retired)) {
-            for (Map.Entry<Pair, Tally> each : List.copyOf(all.entrySet())) {
+    private void retireCounters(Predicate<AppAndStore> isGone, UnaryOperator<AppAndStore> retiredKey) {
+        for (Map<AppAndStore, CountsByReason> all : List.of(tallies, retired)) {
+            for (Map.Entry<AppAndStore, CountsByReason> each : List.copyOf(all.entrySet())) {
                 if (isGone.test(each.getKey())) {
                     all.remove(each.getKey());
-                    retired.computeIfAbsent(retiredKey.apply(each.getKey()), added -> new Tally())
+                    retired.computeIfAbsent(retiredKey.apply(each.getKey()), added -> new CountsByReason())
                             .add(each.getValue());
                 }
             }
@@ -248,7 +251,7 @@ public final class CheckCounters {
     }
 
     /** Returns the current check counters of each app and store, including those of the app {@code other}. */
-    synchronized Map<Pair, Tally> tallies() {
+    synchronized Map<AppAndStore, CountsByReason> countersByAppAndStore() {
         return Map.copyOf(tallies);
     }
 
@@ -256,17 +259,17 @@ public final class CheckCounters {
      * Creates a reader that, at each call, reports the checks counted since its previous call or its creation. Readers
      * add no cost to counting, and a call takes at most a millisecond. Each reader is confined to one thread.
      */
-    public Consumer<CheckCountConsumer> reader() {
-        Map<Tally, long[]> read = new HashMap<>();
-        Consumer<CheckCountConsumer> reader = taker -> {
-            Map<Pair, Tally> present = tallies();
+    public Consumer<CheckCountConsumer> newDeltaReader() {
+        Map<CountsByReason, long[]> read = new HashMap<>();
+        Consumer<CheckCountConsumer> reader = consumer -> {
+            Map<AppAndStore, CountsByReason> present = countersByAppAndStore();
             read.keySet().retainAll(Set.copyOf(present.values()));
             present.forEach((pair, tally) -> {
                 long[] before = read.computeIfAbsent(tally, added -> new long[REASONS.length]);
                 for (int i = 0; i < REASONS.length; i++) {
-                    long now = tally.countByEffect(REASONS[i]);
+                    long now = tally.effectiveCount(REASONS[i]);
                     if (now > before[i]) {
-                        taker.take(pair.app, pair.store, REASONS[i], now - before[i]);
+                        consumer.acceptCount(pair.app, pair.store, REASONS[i], now - before[i]);
                         before[i] = now;
                     }
                 }
@@ -276,15 +279,15 @@ public final class CheckCounters {
         return reader;
     }
 
-    public synchronized void addTo(MetricWriter metrics) {
+    public synchronized void writeMetrics(MetricWriter metrics) {
         tallies.forEach((pair, tally) -> {
             String store = pair.store == null ? UNKNOWN : pair.store.toString();
-            for (Outcome outcome : Outcome.values()) {
+            for (CheckOutcome outcome : CheckOutcome.values()) {
                 String name = outcome.name().toLowerCase(Locale.ROOT);
                 metrics.add("freno_checks_total", tally.count(outcome), pair.app, store, name);
             }
         });
-        for (Reason reason : REASONS) {
+        for (CheckReason reason : REASONS) {
             long count = Stream.concat(tallies.values().stream(), retired.values().stream())
                     .mapToLong(tally -> tally.count(reason))
                     .sum();
@@ -296,12 +299,12 @@ public final class CheckCounters {
      * Adds the variables {@code check.<app>.total}, {@code .error} and {@code .internal-error}: per app and store, per
      * app, and in total.
      */
-    public synchronized void addTo(Map<String, Number> vars) {
-        for (Map<Pair, Tally> all : List.of(tallies, retired)) {
+    public synchronized void writeMetrics(Map<String, Number> vars) {
+        for (Map<AppAndStore, CountsByReason> all : List.of(tallies, retired)) {
             all.forEach((pair, tally) -> {
                 // The variable check.any is the total over all apps. If a client names its app "any", add its checks
                 // only once.
-                boolean isTotal = pair.app.equals(GONE) || (pair.app + ".").startsWith(ANY + ".");
+                boolean isTotal = pair.app.equals(EVICTED_APPS) || (pair.app + ".").startsWith(ANY + ".");
                 for (String app : isTotal ? List.of(ANY) : List.of(ANY, pair.app)) {
                     add(vars, "check." + app, tally);
                     if (pair.store == null) {
@@ -314,15 +317,15 @@ public final class CheckCounters {
         }
     }
 
-    private static void add(Map<String, Number> vars, String key, Tally tally) {
-        long failures = tally.count(Outcome.FAILED);
-        long errors = tally.count(Outcome.REFUSED) + failures;
-        vars.merge(key + ".total", tally.count(Outcome.ALLOWED) + errors, CheckCounters::plus);
-        vars.merge(key + ".error", errors, CheckCounters::plus);
-        vars.merge(key + ".internal-error", failures, CheckCounters::plus);
+    private static void add(Map<String, Number> vars, String key, CountsByReason tally) {
+        long failures = tally.count(CheckOutcome.FAILED);
+        long errors = tally.count(CheckOutcome.REFUSED) + failures;
+        vars.merge(key + ".total", tally.count(CheckOutcome.ALLOWED) + errors, CheckCounters::sum);
+        vars.merge(key + ".error", errors, CheckCounters::sum);
+        vars.merge(key + ".internal-error", failures, CheckCounters::sum);
     }
 
-    private static Number plus(Number one, Number other) {
+    private static Number sum(Number one, Number other) {
         return one.longValue() + other.longValue();
     }
 }

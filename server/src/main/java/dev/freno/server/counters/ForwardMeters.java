@@ -4,18 +4,18 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** Counts the requests that a follower forwards to the leader, by outcome. Thread-safe. */
 public final class ForwardMeters {
-    private final Counts<Outcome> checks = new Counts<>(Outcome.class);
-    private final Counts<Outcome> commands = new Counts<>(Outcome.class);
+    private final EnumCounter<ForwardOutcome> checks = new EnumCounter<>(ForwardOutcome.class);
+    private final EnumCounter<ForwardOutcome> commands = new EnumCounter<>(ForwardOutcome.class);
     private final LongAdder pending = new LongAdder();
 
     /** The type of a request that is forwarded to the leader. */
-    public enum Kind {
+    public enum ForwardedRequestKind {
         CHECK,
         COMMAND
     }
 
     /** The result of forwarding a request to the leader. */
-    public enum Outcome {
+    public enum ForwardOutcome {
         /** The leader has responded to the forwarded request. */
         ANSWERED,
         /** This node became the leader in the meantime, and handled the request itself. */
@@ -28,21 +28,21 @@ public final class ForwardMeters {
         UNKNOWN
     }
 
-    public void began() {
+    public void incrementPending() {
         pending.increment();
     }
 
-    public void ended() {
+    public void decrementPending() {
         pending.decrement();
     }
 
-    public void count(Kind kind, Outcome outcome) {
-        (kind == Kind.CHECK ? checks : commands).add(outcome, 1);
+    public void count(ForwardedRequestKind kind, ForwardOutcome outcome) {
+        (kind == ForwardedRequestKind.CHECK ? checks : commands).add(outcome, 1);
     }
 
-    public void addTo(MetricWriter metrics) {
-        checks.addTo(metrics, "freno_forwarded_requests_total", "check");
-        commands.addTo(metrics, "freno_forwarded_requests_total", "command");
+    public void writeMetrics(MetricWriter metrics) {
+        checks.writeMetrics(metrics, "freno_forwarded_requests_total", "check");
+        commands.writeMetrics(metrics, "freno_forwarded_requests_total", "command");
         metrics.add("freno_forwarded_pending", pending.sum());
     }
 }

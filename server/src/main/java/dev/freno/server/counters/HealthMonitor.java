@@ -1,14 +1,14 @@
 package dev.freno.server.counters;
 
+import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.CheckRequest;
-import dev.freno.core.check.Reason;
 import dev.freno.core.check.Verdict;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.Moment;
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import dev.freno.server.stores.check.Checker;
 import dev.freno.server.stores.check.LiveStore;
-import dev.freno.server.stores.check.Stores;
+import dev.freno.server.stores.check.StoreRegistry;
 import java.time.Duration;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -23,35 +23,35 @@ import java.util.stream.Collectors;
  * <p>A follower cannot answer checks, so it judges health by its own probes, and counts nothing. Otherwise a new leader
  * would report healthy stores as long unhealthy. Checks that find a dormant store stale are not counted either.
  *
- * <p>Only one thread may call {@link #tick}; reading is thread-safe.
+ * <p>Only one thread may call {@link #checkAllStores}; reading is thread-safe.
  */
 public final class HealthMonitor {
     /** The interval between two internal health checks of a store. */
     public static final Duration INTERVAL = Duration.ofMillis(250);
 
-    private final Stores stores;
+    private final StoreRegistry stores;
     private final Checker checker;
     private final CheckCounters counters;
-    private final Moments moments;
+    private final TimeSource moments;
     private final SortedMap<StoreKey, Moment> lastHealthy = new ConcurrentSkipListMap<>();
 
-    public HealthMonitor(Stores stores, Checker checker, CheckCounters counters, Moments moments) {
+    public HealthMonitor(StoreRegistry stores, Checker checker, CheckCounters counters, TimeSource moments) {
         this.stores = stores;
         this.checker = checker;
         this.counters = counters;
         this.moments = moments;
-        storesChanged();
+        onStoresChanged();
     }
 
     /** Adds and removes health records after a reload. A reconfigured store keeps the record under its name. */
-    public void storesChanged() {
+    public void onStoresChanged() {
         Moment now = moments.now();
         lastHealthy.keySet().retainAll(stores.all().stream().map(LiveStore::key).collect(Collectors.toSet()));
         stores.all().forEach(store -> lastHealthy.putIfAbsent(store.key(), now));
     }
 
     /** Runs one internal health check of every store. */
-    public void tick(Moment now) {
+    public void checkAllStores(Moment now) {
         for (LiveStore store : stores.all()) {
             if (isHealthy(store, now)) {
                 lastHealthy.replace(store.key(), now);
@@ -60,12 +60,12 @@ public final class HealthMonitor {
     }
 
     private boolean isHealthy(LiveStore store, Moment now) {
-        CheckRequest check = Checker.internalCheck(store.key());
+        CheckRequest check = Checker.internalCheckRequest(store.key());
         Verdict verdict = checker.check(check);
         if (verdict instanceof Verdict.NoLeader) {
-            return checker.isFine(store, now);
+            return checker.isHealthy(store, now);
         }
-        if (!(verdict.reason() == Reason.STALE && store.isDormant())) {
+        if (!(verdict.reason() == CheckReason.STALE && store.isDormant())) {
             counters.count(check, verdict);
         }
         return verdict.allows();
@@ -75,7 +75,7 @@ public final class HealthMonitor {
      * Returns the time at which each store last passed an internal health check. A store that has never passed has the
      * time at which it was added, usually the node's start.
      */
-    public SortedMap<StoreKey, Moment> lastHealthy() {
+    public SortedMap<StoreKey, Moment> lastHealthyTimes() {
         return new TreeMap<>(lastHealthy);
     }
 

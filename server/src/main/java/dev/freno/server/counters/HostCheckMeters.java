@@ -21,21 +21,21 @@ public final class HostCheckMeters implements HostCheckObserver {
     }
 
     @Override
-    public void answered(int status) {
+    public void countAnswered(int status) {
         count(Integer.toString(status), 1);
     }
 
     @Override
-    public void failed() {
+    public void countFailed() {
         count("error", 1);
     }
 
     @Override
-    public void skipped(int hosts) {
+    public void countSkipped(int hosts) {
         count("skip", hosts);
     }
 
-    public synchronized void addTo(MetricWriter metrics) {
+    public synchronized void writeMetrics(MetricWriter metrics) {
         results.forEach((result, count) -> metrics.add("freno_host_checks_total", count, result));
     }
 }

@@ -15,27 +15,27 @@ public final class HttpMeters {
     private final LongAdder failures = new LongAdder();
 
     /** Counts an HTTP response with this status. */
-    public void answered(int status) {
+    public void countResponse(int status) {
         answers[status].increment();
     }
 
     /** Counts an HTTP connection as open, when it has sent its first request. */
-    public void opened() {
+    public void connectionOpened() {
         connections.increment();
     }
 
     /** Counts the end of an HTTP connection that had sent at least one request. */
-    public void closed() {
+    public void connectionClosed() {
         connections.decrement();
     }
 
     /** Counts a connection that freno has closed because the client was too slow, was idle, or sent too much. */
-    public void cut() {
+    public void countForcedClose() {
         cut.increment();
     }
 
     /** Counts an HTTP handler that has failed because of a bug in freno. */
-    public void handlerFailed() {
+    public void countHandlerFailure() {
         failures.increment();
     }
 
@@ -43,7 +43,7 @@ public final class HttpMeters {
         return failures.sum();
     }
 
-    public void addTo(MetricWriter metrics) {
+    public void writeMetrics(MetricWriter metrics) {
         for (int status = 0; status < STATUSES; status++) {
             long count = answers[status].sum();
             if (count > 0) {

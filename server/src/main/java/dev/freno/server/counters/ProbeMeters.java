@@ -6,23 +6,23 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** Counts the successful and failed probes of database servers since the node's start. Thread-safe. */
 public final class ProbeMeters implements ProbeObserver {
-    private final Counts<FailureKind> failures = new Counts<>(FailureKind.class);
+    private final EnumCounter<FailureKind> failures = new EnumCounter<>(FailureKind.class);
     private final LongAdder successes = new LongAdder();
-    private final Latency latency = new Latency();
+    private final LatencyRecorder latency = new LatencyRecorder();
 
     @Override
-    public void succeeded(long latencyNanos) {
+    public void countSuccess(long latencyNanos) {
         successes.increment();
         latency.record(latencyNanos);
     }
 
     @Override
-    public void failed(FailureKind kind) {
+    public void countFailure(FailureKind kind) {
         failures.add(kind, 1);
     }
 
     /** Returns the latency of successful probes. */
-    public Latency latency() {
+    public LatencyRecorder latency() {
         return latency;
     }
 
@@ -30,8 +30,8 @@ public final class ProbeMeters implements ProbeObserver {
         return successes.sum();
     }
 
-    public void addTo(MetricWriter metrics) {
-        failures.addTo(metrics, "freno_probe_failures_total");
+    public void writeMetrics(MetricWriter metrics) {
+        failures.writeMetrics(metrics, "freno_probe_failures_total");
         metrics.add("freno_probes_total", successes.sum() + failures.sum());
     }
 }

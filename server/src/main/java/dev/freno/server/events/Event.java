@@ -1,9 +1,9 @@
 package dev.freno.server.events;
 
-import dev.freno.core.check.Finding;
-import dev.freno.core.reading.Cause;
+import dev.freno.core.check.MetricFinding;
 import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Note;
+import dev.freno.core.reading.KnownProblem;
+import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.rules.Rule;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.store.InstanceKey;
@@ -27,24 +27,24 @@ public sealed interface Event {
      * @param client the client's address: the TCP peer, or the address that a trusted proxy has forwarded
      * @param peer the address at the other end of the connection
      */
-    record Sender(@Nullable String who, String client, String peer) {}
+    record RequestSender(@Nullable String who, String client, String peer) {}
 
     /** The result of a command, as reported to operators. */
-    sealed interface Outcome {
-        Outcome DONE = new Done();
+    sealed interface CommandOutcome {
+        CommandOutcome DONE = new Done();
 
         /** The command has taken effect. */
-        record Done() implements Outcome {}
+        record Done() implements CommandOutcome {}
 
         /** The command was not carried out, and nothing has changed. */
-        record NotDone(String why) implements Outcome {}
+        record NotDone(String why) implements CommandOutcome {}
 
         /** The command may or may not take effect, for example because its response timed out. */
-        record Unknown(String why) implements Outcome {}
+        record Unknown(String why) implements CommandOutcome {}
     }
 
     /** The subject area of an event. Events are filtered and rate-limited by topic. */
-    enum Topic {
+    enum EventTopic {
         STORES,
         HOSTS,
         HOST_SOURCES,
@@ -58,7 +58,7 @@ public sealed interface Event {
      * The coarse category of an event, for scanning and filtering lists. The constants' names are part of the HTTP
      * contract.
      */
-    enum Kind {
+    enum EventKind {
         /** A store refuses writes because of a metric's value, such as the replication lag. */
         BEHIND,
         /** A host, a store or host discovery has begun to fail. */
@@ -73,39 +73,41 @@ public sealed interface Event {
         CONFIG
     }
 
-    default Topic topic() {
+    default EventTopic topic() {
         return switch (this) {
-            case StoreEvent _ -> Topic.STORES;
-            case HostEvent _ -> Topic.HOSTS;
-            case HostDiscoveryEvent _ -> Topic.HOST_SOURCES;
-            case RuleEvent _ -> Topic.RULES;
-            case ConfigurationEvent _ -> Topic.CONFIGURATION;
-            case AccessEvent _ -> Topic.ACCESS;
-            case GroupEvent _ -> Topic.GROUP;
+            case StoreEvent _ -> EventTopic.STORES;
+            case HostEvent _ -> EventTopic.HOSTS;
+            case HostDiscoveryEvent _ -> EventTopic.HOST_SOURCES;
+            case RuleEvent _ -> EventTopic.RULES;
+            case ConfigurationEvent _ -> EventTopic.CONFIGURATION;
+            case AccessEvent _ -> EventTopic.ACCESS;
+            case GroupEvent _ -> EventTopic.GROUP;
         };
     }
 
     /** Returns the coarse category of this event, for scanning and filtering lists of events. */
-    default Kind kind() {
+    default EventKind kind() {
         return switch (this) {
-            case StoreRefuses it when it.cause().reason().hasValue() -> Kind.BEHIND;
-            case SilentWriter _ -> Kind.BEHIND;
-            case StoreRefuses _, HostFails _, HostCheckFails _, HostAbandoned _, HostSourceFails _ -> Kind.FAILING;
-            case StoreTakes _, HostIsBack _, HostSourceIsBack _ -> Kind.OK;
-            case StoreDormant _, StoreAwake _, HostCheckChanged _, HostsChanged _ -> Kind.HOSTS;
-            case RuleEvent _, LoginRefused _, RequestRefused _ -> Kind.HAND;
-            case ConfigurationEvent _, AccessChanged _ -> Kind.CONFIG;
-            case GroupEvent _ -> Kind.GROUP;
+            case StoreRefusesWrites it when it.cause().reason().hasValue() -> EventKind.BEHIND;
+            case UnthrottledWriter _ -> EventKind.BEHIND;
+            case StoreRefusesWrites _, HostFails _, HostCheckFails _, ConsumerAbandoned _, HostDiscoveryFailed _ ->
+                EventKind.FAILING;
+            case StoreAllowsWrites _, HostRecovered _, HostDiscoveryRecovered _ -> EventKind.OK;
+            case StoreBecameDormant _, StoreBecameActive _, HostCheckChanged _, HostsChanged _ -> EventKind.HOSTS;
+            case RuleEvent _, LoginRefused _, RequestRefused _ -> EventKind.HAND;
+            case ConfigurationEvent _, AccessChanged _ -> EventKind.CONFIG;
+            case GroupEvent _ -> EventKind.GROUP;
         };
     }
 
     /** Returns the log level of this event. */
-    default Level level() {
+    default Level logLevel() {
         return switch (this) {
             case ConfigurationRefused _ -> Level.ERROR;
-            case RuleCommanded it when !(it.outcome() instanceof Outcome.Done) -> Level.WARN;
-            case MemberAnswers it when !it.answers() -> Level.WARN;
-            case StoreRefuses _, SilentWriter _, HostFails _, HostCheckFails _, HostSourceFails _ -> Level.WARN;
+            case RuleCommandHandled it when !(it.outcome() instanceof CommandOutcome.Done) -> Level.WARN;
+            case MemberReachabilityChanged it when !it.isReachable() -> Level.WARN;
+            case StoreRefusesWrites _, UnthrottledWriter _, HostFails _, HostCheckFails _, HostDiscoveryFailed _ ->
+                Level.WARN;
             case LoginRefused _, RequestRefused _ -> Level.WARN;
             case StoreEvent _,
                     HostEvent _,
@@ -125,7 +127,7 @@ public sealed interface Event {
      *
      * @param node this node's name in the group
      */
-    default String textForOthers(String node) {
+    default String publicText(String node) {
         return text();
     }
 
@@ -140,7 +142,7 @@ public sealed interface Event {
     }
 
     /** Returns the client that caused the event, or null if no client did, or the client is unknown. */
-    default @Nullable Sender sender() {
+    default @Nullable RequestSender sender() {
         return null;
     }
 
@@ -153,11 +155,11 @@ public sealed interface Event {
      * @param cause the finding that makes the store refuse
      * @param unit the unit of the finding's value; null for a plain number
      */
-    record StoreRefuses(
-            StoreKey store, Finding cause, @Nullable String unit) implements StoreEvent {
+    record StoreRefusesWrites(
+            StoreKey store, MetricFinding cause, @Nullable String unit) implements StoreEvent {
         @Override
         public String text() {
-            return store + " refuses writes: " + EventText.cause(cause, unit);
+            return store + " refuses writes: " + EventText.describeRefusalCause(cause, unit);
         }
 
         @Override
@@ -167,26 +169,28 @@ public sealed interface Event {
     }
 
     /** A store accepts writes again, or for the first time. */
-    record StoreTakes(StoreKey store, Duration refusedFor) implements StoreEvent {
+    record StoreAllowsWrites(StoreKey store, Duration refusedFor) implements StoreEvent {
         @Override
         public String text() {
-            return store + " takes writes after " + EventText.time(refusedFor);
+            return store + " takes writes after " + EventText.formatDuration(refusedFor);
         }
     }
 
     /** A store has become dormant: no client checks it, so its hosts are probed only at a longer interval. */
-    record StoreDormant(StoreKey store, Duration interval) implements StoreEvent {
+    record StoreBecameDormant(StoreKey store, Duration interval) implements StoreEvent {
         @Override
         public String text() {
-            return store + ": no client asks about it, so its hosts are asked only every " + EventText.time(interval);
+            return store + ": no client asks about it, so its hosts are asked only every "
+                    + EventText.formatDuration(interval);
         }
     }
 
     /** A client has checked a dormant store, so its hosts are probed at the normal interval again. */
-    record StoreAwake(StoreKey store, Duration interval) implements StoreEvent {
+    record StoreBecameActive(StoreKey store, Duration interval) implements StoreEvent {
         @Override
         public String text() {
-            return store + ": a client asks about it, so its hosts are asked every " + EventText.time(interval);
+            return store + ": a client asks about it, so its hosts are asked every "
+                    + EventText.formatDuration(interval);
         }
     }
 
@@ -197,11 +201,11 @@ public sealed interface Event {
      * @param share the account's share of all writes, from 0 to 1
      * @param silentFor the time for which none of these apps has sent a check
      */
-    record SilentWriter(StoreKey store, String account, List<String> apps, double share, Duration silentFor)
+    record UnthrottledWriter(StoreKey store, String account, List<String> apps, double share, Duration silentFor)
             implements StoreEvent {
         @Override
         public String text() {
-            return store + ": " + EventText.silentWriter(account, apps, share, silentFor);
+            return store + ": " + EventText.describeUnthrottledWriter(account, apps, share, silentFor);
         }
     }
 
@@ -213,11 +217,11 @@ public sealed interface Event {
      *
      * @param why the reason for operators, whose text may name database accounts
      */
-    record HostFails(StoreKey store, InstanceKey host, String metric, FailureKind failure, Note why)
+    record HostFails(StoreKey store, InstanceKey host, String metric, FailureKind failure, ReadingExplanation why)
             implements HostEvent {
-        /** Creates a host failure event whose reason is free text, without a known {@link Cause}. */
+        /** Creates a host failure event whose reason is free text, without a known {@link KnownProblem}. */
         public HostFails(StoreKey store, InstanceKey host, String metric, FailureKind failure, String detail) {
-            this(store, host, metric, failure, Note.of(detail));
+            this(store, host, metric, failure, ReadingExplanation.of(detail));
         }
 
         /** Returns the reason for the host's failure as text. */
@@ -227,7 +231,7 @@ public sealed interface Event {
 
         @Override
         public String text() {
-            return textWith(why.text());
+            return textWithReason(why.text());
         }
 
         /**
@@ -235,31 +239,31 @@ public sealed interface Event {
          * it may name database accounts; only the diagnosed cause is shown.
          */
         @Override
-        public String textForOthers(String node) {
-            Cause cause = why.cause();
-            return textWith(cause == null ? null : cause.clause());
+        public String publicText(String node) {
+            KnownProblem cause = why.cause();
+            return textWithReason(cause == null ? null : cause.descriptionAsClause());
         }
 
-        private String textWith(@Nullable String reason) {
-            return store + ": " + host + " has no" + EventText.value(metric) + ": " + failure.text()
+        private String textWithReason(@Nullable String reason) {
+            return store + ": " + host + " has no" + EventText.metricValuePhrase(metric) + ": " + failure.description()
                     + (reason == null ? "" : " (" + reason + ")");
         }
     }
 
     /** The probes of a failing host succeed again. */
-    record HostIsBack(StoreKey store, InstanceKey host, String metric, Duration failedFor) implements HostEvent {
+    record HostRecovered(StoreKey store, InstanceKey host, String metric, Duration failedFor) implements HostEvent {
         @Override
         public String text() {
-            return store + ": " + host + " has a" + EventText.value(metric) + " again after "
-                    + EventText.time(failedFor);
+            return store + ": " + host + " has a" + EventText.metricValuePhrase(metric) + " again after "
+                    + EventText.formatDuration(failedFor);
         }
     }
 
     /** A host's HTTP health check has a new result, which includes the host in its store's metrics or excludes it. */
-    record HostCheckChanged(StoreKey store, InstanceKey host, boolean counts, String detail) implements HostEvent {
+    record HostCheckChanged(StoreKey store, InstanceKey host, boolean isCounted, String detail) implements HostEvent {
         @Override
         public String text() {
-            return store + ": " + host + (counts ? " counts" : " does not count") + ": its HTTP check " + detail;
+            return store + ": " + host + (isCounted ? " counts" : " does not count") + ": its HTTP check " + detail;
         }
     }
 
@@ -275,7 +279,7 @@ public sealed interface Event {
      * A consumer of a primary's changes, such as a replication slot, is treated as abandoned, and no longer blocks
      * writes.
      */
-    record HostAbandoned(StoreKey store, InstanceKey host, String detail) implements HostEvent {
+    record ConsumerAbandoned(StoreKey store, InstanceKey host, String detail) implements HostEvent {
         @Override
         public String text() {
             return store + ": " + host + " " + detail + ". It does not count";
@@ -297,8 +301,8 @@ public sealed interface Event {
             implements HostDiscoveryEvent {
         @Override
         public String text() {
-            return store + " has " + EventText.counted(hosts, "host") + EventText.named(", joined: ", joined)
-                    + EventText.named(", left: ", left) + (kept.isEmpty() ? "" : "; " + kept);
+            return store + " has " + EventText.formatCount(hosts, "host") + EventText.formatList(", joined: ", joined)
+                    + EventText.formatList(", left: ", left) + (kept.isEmpty() ? "" : "; " + kept);
         }
     }
 
@@ -307,7 +311,7 @@ public sealed interface Event {
      *
      * @param kept the number of previously discovered hosts, which stay in use
      */
-    record HostSourceFails(StoreKey store, String source, String why, int kept) implements HostDiscoveryEvent {
+    record HostDiscoveryFailed(StoreKey store, String source, String why, int kept) implements HostDiscoveryEvent {
         @Override
         public String text() {
             return store + ": cannot get hosts from " + source + ": " + why + "; "
@@ -316,7 +320,7 @@ public sealed interface Event {
     }
 
     /** The host discovery of a store works again after a failure. */
-    record HostSourceIsBack(StoreKey store, String source) implements HostDiscoveryEvent {
+    record HostDiscoveryRecovered(StoreKey store, String source) implements HostDiscoveryEvent {
         @Override
         public String text() {
             return store + ": " + source + " names hosts again";
@@ -330,10 +334,12 @@ public sealed interface Event {
      * A client has sent a command to change a rule, and has received a response. The event is published once per group:
      * by the leader, or by the node that received the command if no leader responded.
      */
-    record RuleCommanded(RuleCommand command, Sender sender, Outcome outcome) implements RuleEvent {
+    record RuleCommandHandled(RuleCommand command, RequestSender sender, CommandOutcome outcome) implements RuleEvent {
         @Override
         public String text() {
-            return EventText.outcome(outcome) + EventText.of(command) + EventText.by(command.origin());
+            return EventText.outcomePrefix(outcome)
+                    + EventText.describe(command)
+                    + EventText.senderSuffix(command.origin());
         }
 
         /**
@@ -341,8 +347,8 @@ public sealed interface Event {
          * entry has in separate fields.
          */
         @Override
-        public String textForOthers(String node) {
-            return EventText.outcome(outcome) + EventText.of(command);
+        public String publicText(String node) {
+            return EventText.outcomePrefix(outcome) + EventText.describe(command);
         }
     }
 
@@ -350,7 +356,7 @@ public sealed interface Event {
     record RuleExpired(Rule rule) implements RuleEvent {
         @Override
         public String text() {
-            return EventText.over(rule);
+            return EventText.describeExpiredRule(rule);
         }
     }
 
@@ -364,8 +370,8 @@ public sealed interface Event {
             implements ConfigurationEvent {
         @Override
         public String text() {
-            return "the configuration is reloaded" + EventText.named(", stores added: ", added)
-                    + EventText.named(", changed: ", changed) + EventText.named(", removed: ", removed)
+            return "the configuration is reloaded" + EventText.formatList(", stores added: ", added)
+                    + EventText.formatList(", changed: ", changed) + EventText.formatList(", removed: ", removed)
                     + ", unchanged: " + unchanged;
         }
     }
@@ -386,10 +392,10 @@ public sealed interface Event {
      *
      * @param why the reason, which never shows any credential except the name
      */
-    record LoginRefused(Sender sender, String why) implements AccessEvent {
+    record LoginRefused(RequestSender sender, String why) implements AccessEvent {
         @Override
         public String text() {
-            return "a login" + EventText.by(sender) + " is refused: " + why;
+            return "a login" + EventText.senderSuffix(sender) + " is refused: " + why;
         }
     }
 
@@ -399,10 +405,10 @@ public sealed interface Event {
      * @param request the HTTP method and target, as sent
      * @param why the reason that the sender received
      */
-    record RequestRefused(Sender sender, String request, String why) implements AccessEvent {
+    record RequestRefused(RequestSender sender, String request, String why) implements AccessEvent {
         @Override
         public String text() {
-            return request + EventText.by(sender) + " is refused: " + why;
+            return request + EventText.senderSuffix(sender) + " is refused: " + why;
         }
     }
 
@@ -413,8 +419,8 @@ public sealed interface Event {
     record AccessChanged(List<String> added, List<String> changed, List<String> removed) implements AccessEvent {
         @Override
         public String text() {
-            return "logins have changed" + EventText.named(", added: ", added) + EventText.named(", changed: ", changed)
-                    + EventText.named(", removed: ", removed);
+            return "logins have changed" + EventText.formatList(", added: ", added)
+                    + EventText.formatList(", changed: ", changed) + EventText.formatList(", removed: ", removed);
         }
     }
 
@@ -422,24 +428,24 @@ public sealed interface Event {
     sealed interface GroupEvent extends Event {}
 
     /** This node has become the leader of its group, or has lost the leadership. */
-    record LeadershipChanged(boolean leads) implements GroupEvent {
+    record LeadershipChanged(boolean isLeader) implements GroupEvent {
         @Override
         public String text() {
-            return leads ? "this node leads" : "this node no longer leads";
+            return isLeader ? "this node leads" : "this node no longer leads";
         }
 
         @Override
-        public String textForOthers(String node) {
-            return node + (leads ? " leads" : " no longer leads");
+        public String publicText(String node) {
+            return node + (isLeader ? " leads" : " no longer leads");
         }
     }
 
     /** A group member has stopped responding to the leader, or responds again. Only the leader publishes this event. */
-    record MemberAnswers(String member, boolean answers) implements GroupEvent {
+    record MemberReachabilityChanged(String member, boolean isReachable) implements GroupEvent {
         @Override
         public String text() {
             return member
-                    + (answers
+                    + (isReachable
                             ? " answers the leader again"
                             : " does not answer the leader: it is down or cannot be reached");
         }
@@ -451,8 +457,8 @@ public sealed interface Event {
     record MembersChanged(List<String> added, List<String> removed, List<String> members) implements GroupEvent {
         @Override
         public String text() {
-            return "the group has " + EventText.counted(members.size(), "member") + EventText.named(", added: ", added)
-                    + EventText.named(", removed: ", removed);
+            return "the group has " + EventText.formatCount(members.size(), "member")
+                    + EventText.formatList(", added: ", added) + EventText.formatList(", removed: ", removed);
         }
     }
 }

@@ -2,8 +2,8 @@ package dev.freno.server.events;
 
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.time.Moment;
-import dev.freno.core.time.Moments;
-import dev.freno.server.events.Event.Sender;
+import dev.freno.core.time.TimeSource;
+import dev.freno.server.events.Event.RequestSender;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Writes each event to the log, passes it to a listener, and keeps the latest events in memory. Thread-safe. */
-public final class EventBus implements Events {
+public final class EventBus implements EventPublisher {
     /** The number of latest events that are kept in memory. */
     public static final int MAX_KEPT = 50;
 
@@ -24,10 +24,11 @@ public final class EventBus implements Events {
 
     private final EventLog log = new EventLog();
     private final String node;
-    private final Moments moments;
+    private final TimeSource moments;
     private final String idPrefix;
     private final AtomicLong ids = new AtomicLong();
-    private final NavigableSet<Entry> newest = new TreeSet<>(Entry.NEWEST_FIRST.thenComparing(Entry::id));
+    private final NavigableSet<EventEntry> newest =
+            new TreeSet<>(EventEntry.NEWEST_FIRST.thenComparing(EventEntry::id));
     /** The events that were published before the listener was set. */
     private final List<EarlyEvent> early = new ArrayList<>();
 
@@ -35,26 +36,26 @@ public final class EventBus implements Events {
 
     /** Receives each event, and each command before the command is carried out. */
     public interface Listener {
-        void onEvent(Event event, Entry entry);
+        void onEvent(Event event, EventEntry entry);
 
-        /** Receives a command before it is carried out, and can veto it by throwing. See {@link Events#announce}. */
-        void onCommand(RuleCommand command, Sender sender) throws IOException;
+        /** Receives a command before it is carried out, and can veto it by throwing. See {@link EventPublisher#recordBeforeExecution}. */
+        void onCommand(RuleCommand command, RequestSender sender) throws IOException;
 
         /** Returns true if the listener also needs events for commands that change nothing. */
         boolean wantsAllCommands();
     }
 
-    private record EarlyEvent(Event event, Entry entry) {}
+    private record EarlyEvent(Event event, EventEntry entry) {}
 
     /** Creates an event bus that labels each event with {@code node}, this node's name in its group. */
-    public EventBus(String node, Moments moments) {
+    public EventBus(String node, TimeSource moments) {
         this.node = node;
         this.moments = moments;
         this.idPrefix = Long.toString(moments.now().epochMillis(), Character.MAX_RADIX) + "-";
     }
 
     /** Sets the listener, which receives all earlier events and then each new event. Call this method once. */
-    public void listen(Listener first) {
+    public void setListener(Listener first) {
         synchronized (early) {
             early.forEach(earlyEvent -> first.onEvent(earlyEvent.event, earlyEvent.entry));
             early.clear();
@@ -65,8 +66,8 @@ public final class EventBus implements Events {
     @Override
     public void publish(Event event) {
         Moment now = moments.now();
-        Entry entry = Entry.of(event, idPrefix + ids.incrementAndGet(), now.epochMillis(), node);
-        remember(List.of(entry));
+        EventEntry entry = EventEntry.of(event, idPrefix + ids.incrementAndGet(), now.epochMillis(), node);
+        addRecentEntries(List.of(entry));
         try {
             log.write(event, now);
         } catch (RuntimeException e) {
@@ -86,7 +87,7 @@ public final class EventBus implements Events {
     }
 
     @Override
-    public void announce(RuleCommand command, Sender sender) throws IOException {
+    public void recordBeforeExecution(RuleCommand command, RequestSender sender) throws IOException {
         Listener current = listener;
         if (current != null) {
             current.onCommand(command, sender);
@@ -100,7 +101,7 @@ public final class EventBus implements Events {
     }
 
     /** Adds entries, for example from before a restart, to the events in memory, and keeps only the latest. */
-    public void remember(Collection<Entry> entries) {
+    public void addRecentEntries(Collection<EventEntry> entries) {
         synchronized (newest) {
             newest.addAll(entries);
             while (newest.size() > MAX_KEPT) {
@@ -110,14 +111,14 @@ public final class EventBus implements Events {
     }
 
     /** Returns the latest events that are kept in memory, the newest first. */
-    public List<Entry> newest() {
+    public List<EventEntry> recentEntries() {
         synchronized (newest) {
             return List.copyOf(newest);
         }
     }
 
     /** Logs how many events the log's rate limit has suppressed. Call this method every few seconds. */
-    public void tick() {
-        log.tick(moments.now());
+    public void logSuppressedEvents() {
+        log.logSuppressedEvents(moments.now());
     }
 }

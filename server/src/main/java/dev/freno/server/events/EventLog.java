@@ -1,9 +1,9 @@
 package dev.freno.server.events;
 
 import dev.freno.core.time.Moment;
-import dev.freno.server.config.PlainText;
-import dev.freno.server.events.Event.Topic;
-import dev.freno.server.net.LineBudget;
+import dev.freno.server.config.TextSanitizer;
+import dev.freno.server.events.Event.EventTopic;
+import dev.freno.server.net.LogRateLimiter;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,27 +20,27 @@ public final class EventLog {
 
     private static final Logger LOG = LoggerFactory.getLogger(EventLog.class);
 
-    private final Map<Topic, LineBudget> budgets = new ConcurrentHashMap<>();
+    private final Map<EventTopic, LogRateLimiter> budgets = new ConcurrentHashMap<>();
 
     public void write(Event event, Moment now) {
-        LineBudget budget = budgets.computeIfAbsent(event.topic(), added -> new LineBudget(MAX_LINES, WINDOW));
-        tick(now);
-        if (budget.tryTake()) {
-            LOG.atLevel(event.level()).log(PlainText.line(event.text()));
+        LogRateLimiter budget = budgets.computeIfAbsent(event.topic(), added -> new LogRateLimiter(MAX_LINES, WINDOW));
+        logSuppressedEvents(now);
+        if (budget.tryAcquire()) {
+            LOG.atLevel(event.logLevel()).log(TextSanitizer.sanitizeLine(event.text()));
         }
     }
 
     /** Logs the number of suppressed events for each topic whose rate-limit window has ended. */
-    public void tick(Moment now) {
+    public void logSuppressedEvents(Moment now) {
         budgets.forEach((topic, budget) -> {
-            int more = budget.tick(now.nanos());
+            int more = budget.advanceWindow(now.nanos());
             if (more > 0) {
-                LOG.warn("{} more events of {}", more, name(topic));
+                LOG.warn("{} more events of {}", more, describeTopic(topic));
             }
         });
     }
 
-    private static String name(Topic topic) {
+    private static String describeTopic(EventTopic topic) {
         return switch (topic) {
             case STORES -> "stores: see /stores";
             case HOSTS -> "hosts: see /stores";

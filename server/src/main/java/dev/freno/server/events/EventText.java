@@ -1,7 +1,7 @@
 package dev.freno.server.events;
 
-import dev.freno.core.check.Finding;
-import dev.freno.core.check.Reason;
+import dev.freno.core.check.CheckReason;
+import dev.freno.core.check.MetricFinding;
 import dev.freno.core.reading.FailureKind;
 import dev.freno.core.rules.Exemption;
 import dev.freno.core.rules.Expiry;
@@ -12,8 +12,8 @@ import dev.freno.core.rules.SkippedHost;
 import dev.freno.core.rules.Throttle;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
-import dev.freno.server.events.Event.Outcome;
-import dev.freno.server.events.Event.Sender;
+import dev.freno.server.events.Event.CommandOutcome;
+import dev.freno.server.events.Event.RequestSender;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -29,7 +29,7 @@ public final class EventText {
     private EventText() {}
 
     /** Describes a rule that has expired. */
-    static String over(Rule ended) {
+    static String describeExpiredRule(Rule ended) {
         return switch (ended) {
             case Throttle rule
             when rule.alert() != null ->
@@ -44,14 +44,15 @@ public final class EventText {
     }
 
     /** Describes a database account that writes to a store while its apps send no checks. */
-    public static String silentWriter(String account, List<String> apps, double share, Duration silentFor) {
+    public static String describeUnthrottledWriter(
+            String account, List<String> apps, double share, Duration silentFor) {
         return Math.round(share * 100) + " % of what is written comes from the account " + account + ", and no app "
                 + String.join(" or ", apps.stream().limit(MAX_NAMED).toList()) + " has asked freno for "
-                + (silentFor.toMinutes() < 2 ? silentFor.toSeconds() + " s" : time(silentFor));
+                + (silentFor.toMinutes() < 2 ? silentFor.toSeconds() + " s" : formatDuration(silentFor));
     }
 
     /** Describes the effect of a command, without its sender and reason, which the caller shows separately. */
-    public static String of(RuleCommand command) {
+    public static String describe(RuleCommand command) {
         return switch (command) {
             case RuleCommand.ThrottleApp it when it.alert() != null -> describeAlertThrottle(it.app(), it.store());
             case RuleCommand.ThrottleApp it -> describeThrottle(it.app(), it.store(), it.ratio(), it.expiry());
@@ -67,51 +68,51 @@ public final class EventText {
     }
 
     /** Lists the stores on which an app is still throttled or exempt after a rule was removed; "" if there are none. */
-    public static String still(String app, String what, List<String> stores) {
-        String on = named(" on ", stores);
+    public static String describeRemainingStores(String app, String what, List<String> stores) {
+        String on = formatList(" on ", stores);
         return on.isEmpty() ? "" : " " + app + " is still " + what + on + ".";
     }
 
     /** Lists the other rules that still refuse an app's checks after a command; "" if there are none. */
-    public static String stillRefused(List<String> rules) {
-        String by = named(" The rule for ", rules);
+    public static String describeRemainingThrottles(List<String> rules) {
+        String by = formatList(" The rule for ", rules);
         return by.isEmpty() ? "" : by + " still refuses its checks.";
     }
 
     /** States that an existing throttle refuses a larger share of checks than the throttle that was just set. */
-    public static String stricter(Throttle inForce) {
+    public static String describeStricterThrottle(Throttle inForce) {
         return (inForce.alert() != null ? " An alert still refuses " : " Another rule for it still refuses ")
                 + Math.round(inForce.ratio() * 100) + " %.";
     }
 
     /** Lists the apps that escape a new throttle because they have milder rules of their own; "" if there are none. */
-    public static String milder(List<String> rules) {
-        String by = named(" These have rules of their own, which refuse less: ", rules);
+    public static String describeMilderThrottles(List<String> rules) {
+        String by = formatList(" These have rules of their own, which refuse less: ", rules);
         return by.isEmpty() ? "" : by + ".";
     }
 
     /** Lists the other rules that still skip a host; "" if there are none. */
-    public static String stillSkipped(List<String> rules) {
-        String by = named(" The rule for ", rules);
+    public static String describeRemainingSkipRules(List<String> rules) {
+        String by = formatList(" The rule for ", rules);
         return by.isEmpty() ? "" : by + " still leaves it out.";
     }
 
     /** Lists the stores from which a skipped host is excluded; "" if there are none. */
-    public static String whereSkipped(List<String> stores) {
-        return stores.isEmpty() ? "" : named(" It is left out of ", stores) + ".";
+    public static String describeWhereSkipped(List<String> stores) {
+        return stores.isEmpty() ? "" : formatList(" It is left out of ", stores) + ".";
     }
 
     /** Describes a throttle that is in force, including who set it. */
-    public static String of(Throttle rule) {
+    public static String describe(Throttle rule) {
         return (rule.alert() != null
                         ? describeAlertThrottle(rule.app(), rule.store())
                         : describeThrottle(rule.app(), rule.store(), rule.ratio(), rule.expiry()))
-                + by(rule.origin());
+                + senderSuffix(rule.origin());
     }
 
     /** Describes an exemption that is in force, including who set it. */
-    public static String of(Exemption rule) {
-        return describeExemption(rule.app(), rule.store(), rule.expiry()) + by(rule.origin());
+    public static String describe(Exemption rule) {
+        return describeExemption(rule.app(), rule.store(), rule.expiry()) + senderSuffix(rule.origin());
     }
 
     private static String describeThrottle(
@@ -156,50 +157,50 @@ public final class EventText {
                 : ", until " + Instant.ofEpochMilli(expiry.epochMillis()).truncatedTo(ChronoUnit.SECONDS);
     }
 
-    static String by(RuleOrigin origin) {
+    static String senderSuffix(RuleOrigin origin) {
         String who = origin.who() == null ? "" : " by " + origin.who();
         String from = origin.from() == null ? "" : " from " + origin.from();
         String why = origin.reason() == null ? "" : ": " + origin.reason();
         return who.isEmpty() && from.isEmpty() ? why : ", set" + who + from + why;
     }
 
-    static String by(Sender sender) {
+    static String senderSuffix(RequestSender sender) {
         return (sender.who() == null ? "" : " by " + sender.who()) + " from " + sender.client();
     }
 
-    static String outcome(Outcome outcome) {
+    static String outcomePrefix(CommandOutcome outcome) {
         return switch (outcome) {
-            case Outcome.Done _ -> "";
-            case Outcome.NotDone it -> "not done (" + it.why() + "): ";
-            case Outcome.Unknown it -> "possibly done (" + it.why() + "): ";
+            case CommandOutcome.Done _ -> "";
+            case CommandOutcome.NotDone it -> "not done (" + it.why() + "): ";
+            case CommandOutcome.Unknown it -> "possibly done (" + it.why() + "): ";
         };
     }
 
-    static String cause(Finding cause, @Nullable String unit) {
+    static String describeRefusalCause(MetricFinding cause, @Nullable String unit) {
         InstanceKey host = cause.host();
         String where = host == null ? "" : host + " ";
         FailureKind failure = cause.failure();
         if (cause.reason().hasValue()) {
             String of = isDefaultMetric(cause.metric()) ? "" : " of " + cause.metric();
-            String growing = cause.reason() == Reason.THRESHOLD_AHEAD ? " and growing" : "";
-            String threshold = amount(cause.threshold(), unit);
+            String growing = cause.reason() == CheckReason.THRESHOLD_AHEAD ? " and growing" : "";
+            String threshold = formatWithUnit(cause.threshold(), unit);
             // A value within 1 % above the threshold could look equal to it after rounding, so write "just above"
             // instead.
             boolean isJustAbove = cause.value() > cause.threshold() && cause.value() < 1.01 * cause.threshold();
             return isJustAbove
                     ? where + "is just above " + threshold + ", the threshold" + of
-                    : where + "is at " + amount(cause.value(), unit) + growing + ", the threshold" + of + " is "
+                    : where + "is at " + formatWithUnit(cause.value(), unit) + growing + ", the threshold" + of + " is "
                             + threshold;
         }
-        String what = cause.reason() == Reason.NOT_COLLECTED_YET && !isDefaultMetric(cause.metric())
+        String what = cause.reason() == CheckReason.NOT_COLLECTED_YET && !isDefaultMetric(cause.metric())
                 ? cause.metric() + ": "
                 : "";
         return failure == null
                 ? what + cause.reason().name().toLowerCase(Locale.ROOT).replace('_', ' ')
-                : where + "has no" + value(cause.metric()) + ": " + failure.text();
+                : where + "has no" + metricValuePhrase(cause.metric()) + ": " + failure.description();
     }
 
-    static String value(String metric) {
+    static String metricValuePhrase(String metric) {
         return isDefaultMetric(metric) ? " value" : " value of " + metric;
     }
 
@@ -208,11 +209,11 @@ public final class EventText {
         return metric.equals(MetricSpec.DEFAULT_NAME);
     }
 
-    static String counted(int count, String thing) {
+    static String formatCount(int count, String thing) {
         return count + " " + thing + (count == 1 ? "" : "s");
     }
 
-    static String named(String what, List<?> things) {
+    static String formatList(String what, List<?> things) {
         if (things.isEmpty()) {
             return "";
         }
@@ -225,24 +226,24 @@ public final class EventText {
      * Formats a number for people: a whole number without decimals, others with two decimals below 10, and else with
      * one.
      */
-    public static String number(double value) {
+    public static String formatNumber(double value) {
         return value == Math.rint(value) && value < 1e15
                 ? Long.toString((long) value)
                 : String.format(Locale.ROOT, value < 10 ? "%.2f" : "%.1f", value);
     }
 
     /** Formats a metric's value for people, with its unit if the metric has one. */
-    public static String amount(double value, @Nullable String unit) {
+    public static String formatWithUnit(double value, @Nullable String unit) {
         return switch (unit) {
-            case null -> number(value);
-            case "B" -> value < 1e9 ? Math.round(value / 1e6) + " MB" : number(value / 1e9) + " GB";
+            case null -> formatNumber(value);
+            case "B" -> value < 1e9 ? Math.round(value / 1e6) + " MB" : formatNumber(value / 1e9) + " GB";
             case "%" -> Math.round(value * 100) + " %";
-            default -> number(value) + " " + unit;
+            default -> formatNumber(value) + " " + unit;
         };
     }
 
     /** Formats a duration for people, in milliseconds, seconds, minutes or hours, depending on its length. */
-    public static String time(Duration time) {
+    public static String formatDuration(Duration time) {
         long millis = time.toMillis();
         if (millis < 1_000) {
             return millis + " ms";

@@ -4,7 +4,7 @@
  *
  * <p>For example, when the probes of a replica begin to fail, its store publishes
  * {@link dev.freno.server.events.Event.HostFails}. The {@link dev.freno.server.events.EventBus} logs a warning,
- * converts the event into an {@link dev.freno.server.events.Entry}, and passes both to features such as the journal and
+ * converts the event into an {@link dev.freno.server.events.EventEntry}, and passes both to features such as the journal and
  * webhooks.
  */
 @NullMarked

@@ -4,9 +4,9 @@ import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.store.StoreKey;
 import dev.freno.server.config.NodeConfig;
 import dev.freno.server.counters.MetricWriter;
-import dev.freno.server.events.Entry;
 import dev.freno.server.events.Event;
-import dev.freno.server.events.Event.Sender;
+import dev.freno.server.events.Event.RequestSender;
+import dev.freno.server.events.EventEntry;
 import dev.freno.server.http.routes.RouteTable;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.report.StoreListener;
@@ -32,14 +32,14 @@ public interface Feature extends AutoCloseable {
      *
      * @param entry the event as a readable sentence, as {@code /events} lists it
      */
-    default void onEvent(Event event, Entry entry) {}
+    default void onEvent(Event event, EventEntry entry) {}
 
     /**
      * Called before a rule command, such as throttle-app, is executed. May block.
      *
      * @throws IOException to prevent the command from being executed
      */
-    default void onCommand(RuleCommand command, Sender sender) throws IOException {}
+    default void beforeCommand(RuleCommand command, RequestSender sender) throws IOException {}
 
     /**
      * Returns true if the feature needs an event for every rule command, even for one that changes nothing, such as a
@@ -64,12 +64,12 @@ public interface Feature extends AutoCloseable {
      * Returns extra information that this feature shows in a store's status report and on the web page, such as which
      * database accounts write to the store, or null for none. Called on any thread.
      */
-    default @Nullable StoreNote note(StoreKey store) {
+    default @Nullable StoreNote storeNote(StoreKey store) {
         return null;
     }
 
     /** Returns a listener for the probe results of a store's hosts, or null if the feature needs none. */
-    default @Nullable StoreListener listen(LiveStore store) {
+    default @Nullable StoreListener createStoreListener(LiveStore store) {
         return null;
     }
 

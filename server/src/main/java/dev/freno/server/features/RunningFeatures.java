@@ -4,10 +4,10 @@ import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.store.StoreKey;
 import dev.freno.server.config.NodeConfig;
 import dev.freno.server.counters.MetricWriter;
-import dev.freno.server.events.Entry;
 import dev.freno.server.events.Event;
-import dev.freno.server.events.Event.Sender;
+import dev.freno.server.events.Event.RequestSender;
 import dev.freno.server.events.EventBus;
+import dev.freno.server.events.EventEntry;
 import dev.freno.server.http.routes.RouteTable;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.report.StoreListener;
@@ -29,7 +29,7 @@ public final class RunningFeatures implements EventBus.Listener, AutoCloseable {
     private volatile List<Feature> all = List.of();
 
     /** Sets the features that this node runs. Called once, at startup. */
-    public void set(List<Feature> features) {
+    public void setFeatures(List<Feature> features) {
         all = List.copyOf(features);
     }
 
@@ -48,14 +48,14 @@ public final class RunningFeatures implements EventBus.Listener, AutoCloseable {
     }
 
     @Override
-    public void onEvent(Event event, Entry entry) {
+    public void onEvent(Event event, EventEntry entry) {
         forEachFeature(feature -> feature.onEvent(event, entry));
     }
 
     @Override
-    public void onCommand(RuleCommand command, Sender sender) throws IOException {
+    public void onCommand(RuleCommand command, RequestSender sender) throws IOException {
         for (Feature feature : all) {
-            feature.onCommand(command, sender);
+            feature.beforeCommand(command, sender);
         }
     }
 
@@ -77,17 +77,17 @@ public final class RunningFeatures implements EventBus.Listener, AutoCloseable {
     }
 
     /** Collects the extra information that the features show in a store's status report. */
-    public List<StoreNote> notes(StoreKey store) {
+    public List<StoreNote> storeNotes(StoreKey store) {
         return all.stream()
-                .map(feature -> feature.note(store))
+                .map(feature -> feature.storeNote(store))
                 .filter(Objects::nonNull)
                 .toList();
     }
 
     /** Returns a listener that forwards a store's probe results to all features that listen to that store. */
-    public StoreListener listener(LiveStore store) {
-        return StoreListener.all(all.stream()
-                .map(feature -> feature.listen(store))
+    public StoreListener createStoreListener(LiveStore store) {
+        return StoreListener.combine(all.stream()
+                .map(feature -> feature.createStoreListener(store))
                 .filter(Objects::nonNull)
                 .toList());
     }

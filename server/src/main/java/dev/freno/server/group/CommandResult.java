@@ -8,24 +8,24 @@ public sealed interface CommandResult {
     /**
      * The command was rejected, and the rules are unchanged.
      *
-     * @param why the reason, for the client that sent the command
+     * @param reason the reason, for the client that sent the command
      */
-    record Refused(String why) implements CommandResult {}
+    record Refused(String reason) implements CommandResult {}
 
     /**
      * Too many commands are in flight to accept this one. The rules are unchanged, and the client may retry.
      *
-     * @param why the reason, for the client that sent the command
+     * @param reason the reason, for the client that sent the command
      */
-    record Busy(String why) implements CommandResult {}
+    record Busy(String reason) implements CommandResult {}
 
     /**
      * The command failed before its commit was sent, for example because the MySQL backend is unreachable. The rules
      * are unchanged, and the client may retry.
      *
-     * @param why the reason, for the client that sent the command
+     * @param reason the reason, for the client that sent the command
      */
-    record Failed(String why) implements CommandResult {}
+    record Failed(String reason) implements CommandResult {}
 
     /** The command was not executed, because this node is not the leader or the group has no leader. */
     record NoLeader() implements CommandResult {}
@@ -33,7 +33,7 @@ public sealed interface CommandResult {
     /**
      * The command timed out, or the group failed while the command was in flight. It may or may not take effect.
      *
-     * @param why the reason, for the client that sent the command
+     * @param reason the reason, for the client that sent the command
      */
-    record Unknown(String why) implements CommandResult {}
+    record OutcomeUnknown(String reason) implements CommandResult {}
 }

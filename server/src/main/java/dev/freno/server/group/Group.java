@@ -32,13 +32,13 @@ public interface Group extends AutoCloseable {
     GroupStatus status();
 
     /** Returns the known members of the group, sorted by name. Never blocks. */
-    List<Member> members();
+    List<MemberStatus> members();
 
     /**
      * Queries every freno node of the group for its raft state, and blocks for at most three seconds. Returns null if
      * the group does not use raft.
      */
-    default @Nullable GroupReport look() {
+    default @Nullable GroupReport queryNodeStates() {
         return null;
     }
 
@@ -59,7 +59,7 @@ public interface Group extends AutoCloseable {
      * <p>Blocks until another node is the leader or no successor is available, for at most two seconds. Transfers
      * nothing if this node is not the leader, or if its leadership is forced. Idempotent.
      */
-    void handOver();
+    void handOverLeadership();
 
     /** Leaves the group, and releases leadership and open files. Idempotent; blocks for a few seconds at most. */
     @Override

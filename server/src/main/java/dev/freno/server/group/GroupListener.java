@@ -21,14 +21,14 @@ public interface GroupListener {
      * Called when nodes were added to the raft group or removed from it.
      *
      * @param before the raft addresses of the voting members before the change
-     * @param now the raft addresses of the voting members after the change
+     * @param after the raft addresses of the voting members after the change
      */
-    default void membersChanged(Set<String> before, Set<String> now) {}
+    default void membersChanged(Set<String> before, Set<String> after) {}
 
     /**
      * Called on the raft leader when a follower becomes unreachable, or reachable again.
      *
      * @param member the raft address of the follower
      */
-    default void memberAnswers(String member, boolean answers) {}
+    default void memberReachabilityChanged(String member, boolean isReachable) {}
 }

@@ -16,17 +16,17 @@ import org.jspecify.annotations.Nullable;
  * @param configured the members in the configuration of the querying process, sorted by address
  * @param nodes the state that each node reported, sorted by address
  * @param leaderHttp the HTTP address that the leader reported; null if unknown
- * @param about the version and clock offset of each node for which they are known
+ * @param peerInfo the version and clock offset of each node for which they are known
  */
 public record GroupReport(
         List<InstanceKey> configured,
         Map<InstanceKey, PeerState> nodes,
         @Nullable InstanceKey leaderHttp,
-        Map<InstanceKey, PeerAbout> about) {
+        Map<InstanceKey, PeerInfo> peerInfo) {
     public GroupReport {
         configured = List.copyOf(configured);
         nodes = Collections.unmodifiableMap(new TreeMap<>(nodes));
-        about = Map.copyOf(about);
+        peerInfo = Map.copyOf(peerInfo);
     }
 
     public GroupReport(
@@ -34,13 +34,13 @@ public record GroupReport(
         this(configured, nodes, leaderHttp, Map.of());
     }
 
-    /** Returns the freno version and clock offset of a node, or {@link PeerAbout#UNKNOWN}. */
-    public PeerAbout about(InstanceKey node) {
-        return about.getOrDefault(node, PeerAbout.UNKNOWN);
+    /** Returns the freno version and clock offset of a node, or {@link PeerInfo#UNKNOWN}. */
+    public PeerInfo peerInfo(InstanceKey node) {
+        return peerInfo.getOrDefault(node, PeerInfo.UNKNOWN);
     }
 
     /** A node that reports itself as the raft leader, with the state that it reported. */
-    public record Leader(InstanceKey address, PeerState.Member view) {}
+    public record Leader(InstanceKey address, PeerState.Member state) {}
 
     private static Stream<PeerState.Member> memberStates(Map<InstanceKey, PeerState> nodes) {
         return nodes.values().stream()
@@ -49,23 +49,23 @@ public record GroupReport(
     }
 
     /** Returns whether any reachable node holds raft data of the group. */
-    public boolean hasMember() {
+    public boolean hasNodeWithRaftData() {
         return memberStates(nodes).findAny().isPresent();
     }
 
     /**
      * Returns whether all nodes are reachable and have no raft data, so that bootstrapping a new group loses nothing.
      */
-    public boolean isBeginning() {
+    public boolean areAllNodesEmpty() {
         return !nodes.isEmpty() && nodes.values().stream().allMatch(PeerState.Empty.class::isInstance);
     }
 
     /** Returns the node that reports itself as leader, or null if none does. Among several, the highest term wins. */
-    public @Nullable Leader leader() {
+    public @Nullable Leader findLeader() {
         return nodes.entrySet().stream()
-                .filter(node -> node.getValue() instanceof PeerState.Member member && member.leads())
+                .filter(node -> node.getValue() instanceof PeerState.Member member && member.isLeader())
                 .map(node -> new Leader(node.getKey(), (PeerState.Member) node.getValue()))
-                .max(Comparator.comparingLong((Leader leader) -> leader.view().term()))
+                .max(Comparator.comparingLong((Leader leader) -> leader.state().term()))
                 .orElse(null);
     }
 
@@ -74,9 +74,9 @@ public record GroupReport(
      * highest term. The list is sorted by address, and empty if the members are unknown.
      */
     public List<InstanceKey> members() {
-        Leader leader = leader();
+        Leader leader = findLeader();
         Set<InstanceKey> members = leader != null
-                ? leader.view().members()
+                ? leader.state().members()
                 : memberStates(nodes)
                         .max(Comparator.comparingLong(PeerState.Member::term))
                         .map(PeerState.Member::members)
@@ -87,7 +87,7 @@ public record GroupReport(
     /**
      * Returns whether the actual members differ from the configured members; false if the actual members are unknown.
      */
-    public boolean differs() {
+    public boolean membersDifferFromConfiguration() {
         return !members().isEmpty() && !members().equals(configured);
     }
 

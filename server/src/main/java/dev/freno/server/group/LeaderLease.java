@@ -10,14 +10,14 @@ package dev.freno.server.group;
  * <p>Thread-safe. All times are nanoseconds of the node's monotonic clock.
  */
 public final class LeaderLease {
-    public static final long BEFORE_ALL = Long.MIN_VALUE;
+    public static final long DISTANT_PAST = Long.MIN_VALUE;
 
-    private volatile long validUntilNanos = BEFORE_ALL;
-    private volatile long notBeforeNanos = BEFORE_ALL;
+    private volatile long validUntilNanos = DISTANT_PAST;
+    private volatile long notBeforeNanos = DISTANT_PAST;
     private int epoch;
     private boolean begun;
     private boolean suspended;
-    private boolean over;
+    private boolean endedPermanently;
 
     /** Returns whether the leader lease is valid at the given time. Cheap enough to call for every check. */
     public boolean isValidAt(long nowNanos) {
@@ -27,7 +27,7 @@ public final class LeaderLease {
 
     /**
      * Returns the lease's epoch, a counter that increases whenever the lease is shortened or ended. Read it before
-     * requesting a renewal and pass it to {@link #confirm}, so that an outdated renewal is ignored.
+     * requesting a renewal and pass it to {@link #extendUntil}, so that an outdated renewal is ignored.
      */
     public synchronized int epoch() {
         return epoch;
@@ -41,34 +41,34 @@ public final class LeaderLease {
     }
 
     /** Returns whether the lease accepts renewals: it has begun, and is neither suspended nor permanently ended. */
-    public synchronized boolean isOpen() {
-        return begun && !suspended && !over;
+    public synchronized boolean acceptsRenewals() {
+        return begun && !suspended && !endedPermanently;
     }
 
     /**
      * Extends the lease, unless the lease was shortened or ended after the renewal was requested.
      *
-     * @param askedIn the epoch in which the renewal was requested
+     * @param requestEpoch the epoch in which the renewal was requested
      * @param untilNanos the new expiry time, counted from when the renewal was requested
      */
-    public synchronized void confirm(int askedIn, long untilNanos) {
-        if (askedIn == epoch && isOpen()) {
+    public synchronized void extendUntil(int requestEpoch, long untilNanos) {
+        if (requestEpoch == epoch && acceptsRenewals()) {
             validUntilNanos = Math.max(validUntilNanos, untilNanos);
         }
     }
 
     /**
      * Shortens the leader lease to the given time, and invalidates the renewals that are in flight. Pass
-     * {@link #BEFORE_ALL} to expire the lease immediately.
+     * {@link #DISTANT_PAST} to expire the lease immediately.
      */
-    public synchronized void limit(long untilNanos) {
+    public synchronized void shortenTo(long untilNanos) {
         epoch++;
         validUntilNanos = Math.min(validUntilNanos, untilNanos);
     }
 
     /** Ends the leader lease immediately. Renewals are ignored until the next {@link #begin}. */
     public synchronized void end() {
-        limit(BEFORE_ALL);
+        shortenTo(DISTANT_PAST);
         begun = false;
         suspended = false;
     }
@@ -78,12 +78,12 @@ public final class LeaderLease {
      * accepting renewals before this call.
      */
     public synchronized boolean suspend() {
-        boolean was = isOpen();
-        if (was) {
-            limit(BEFORE_ALL);
+        boolean wasAccepting = acceptsRenewals();
+        if (wasAccepting) {
+            shortenTo(DISTANT_PAST);
             suspended = true;
         }
-        return was;
+        return wasAccepting;
     }
 
     /** Accepts lease renewals again after {@link #suspend}. */
@@ -95,12 +95,12 @@ public final class LeaderLease {
      * Ends the lease for the remaining life of the process. Call this before notifying other nodes that this node has
      * given up leadership.
      */
-    public synchronized void endForGood() {
-        over = true;
+    public synchronized void endPermanently() {
+        endedPermanently = true;
         end();
     }
 
-    public synchronized boolean isOver() {
-        return over;
+    public synchronized boolean hasEndedPermanently() {
+        return endedPermanently;
     }
 }

@@ -71,7 +71,7 @@ public final class NodeCertificate {
             signature.update(content);
             byte[] signed = encodeElement(BIT_STRING, WHOLE_BYTES, signature.sign());
             byte[] certificate = encodeElement(SEQUENCE, content, ECDSA_WITH_SHA256, signed);
-            return PemFiles.keys(
+            return PemFiles.createKeyManager(
                     pair.getPrivate(),
                     CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(certificate)));
         } catch (GeneralSecurityException | IOException missing) {
@@ -81,7 +81,7 @@ public final class NodeCertificate {
 
     private static List<String> computeSecretTags(String name, byte[] publicKey, List<GroupSecret> secrets) {
         return secrets.stream()
-                .map(secret -> new GroupKey(secret, GroupKey.Purpose.RAFT_CERTIFICATE))
+                .map(secret -> new GroupSigningKey(secret, GroupSigningKey.Purpose.RAFT_CERTIFICATE))
                 .map(key -> key.sign(name.getBytes(UTF_8), publicKey))
                 .toList();
     }
@@ -120,20 +120,21 @@ public final class NodeCertificate {
     }
 
     /** Returns the node name in the certificate's subject, or an empty string unless it has exactly one common name. */
-    static String nameIn(X509Certificate certificate) {
-        List<String> names = names(certificate.getSubjectX500Principal().getName());
+    static String subjectName(X509Certificate certificate) {
+        List<String> names =
+                parseCommonNames(certificate.getSubjectX500Principal().getName());
         return names.size() == 1 ? names.getFirst() : "";
     }
 
     /** Returns whether the certificate was created by a holder of the group secret from which the key is derived. */
-    static boolean isTagged(X509Certificate certificate, GroupKey key) {
-        byte[] name = nameIn(certificate).getBytes(UTF_8);
+    static boolean isTaggedWithSecret(X509Certificate certificate, GroupSigningKey key) {
+        byte[] name = subjectName(certificate).getBytes(UTF_8);
         byte[] publicKey = certificate.getPublicKey().getEncoded();
-        return names(certificate.getIssuerX500Principal().getName()).stream()
-                .anyMatch(tag -> key.isSigned(tag, name, publicKey));
+        return parseCommonNames(certificate.getIssuerX500Principal().getName()).stream()
+                .anyMatch(tag -> key.isValidSignature(tag, name, publicKey));
     }
 
-    private static List<String> names(String distinguished) {
+    private static List<String> parseCommonNames(String distinguished) {
         return NAME.matcher(distinguished)
                 .results()
                 .map(found -> found.group(1))

@@ -1,8 +1,8 @@
 package dev.freno.server.group;
 
+import dev.freno.server.config.HttpServerTls;
 import dev.freno.server.config.PemFiles;
 import dev.freno.server.config.PemFiles.PemException;
-import dev.freno.server.config.WebTls;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.TrustOptions;
@@ -25,55 +25,57 @@ public final class NodeTls {
      * Returns the HTTP client options for requests to other nodes whose responses can allow a job to write, such as
      * forwarded checks. The other node must therefore be authenticated, by its certificate or by its signature.
      *
-     * @param own this node's TLS settings for HTTP; null for plain HTTP
-     * @param proven whether responses are signed with the group secret; if so, any server certificate is accepted
+     * @param localTls this node's TLS settings for HTTP; null for plain HTTP
+     * @param responsesAreSigned whether responses are signed with the group secret; if so, any server certificate is accepted
      */
-    public static HttpClientOptions options(@Nullable WebTls own, boolean proven) {
-        if (own == null) {
+    public static HttpClientOptions authenticatedClientOptions(
+            @Nullable HttpServerTls localTls, boolean responsesAreSigned) {
+        if (localTls == null) {
             return new HttpClientOptions();
         }
-        return proven
-                ? unverified(own).setSsl(true)
-                : withClientCertificate(own)
+        return responsesAreSigned
+                ? trustAllClientOptions(localTls).setSsl(true)
+                : withClientCertificate(localTls)
                         .setSsl(true)
                         .setVerifyHost(true)
-                        .setTrustOptions(TrustOptions.wrap(new NodeTrust(own.certificate())));
+                        .setTrustOptions(TrustOptions.wrap(new PeerHttpsTrustManager(localTls.certificate())));
     }
 
     /**
      * Returns HTTP client options that accept any server certificate. Use them only if a forged response could at worst
      * stop jobs, but never allow a write. TLS is used only for {@code https} URLs.
      */
-    public static HttpClientOptions unverified(@Nullable WebTls own) {
-        return withClientCertificate(own).setTrustAll(true).setVerifyHost(false);
+    public static HttpClientOptions trustAllClientOptions(@Nullable HttpServerTls localTls) {
+        return withClientCertificate(localTls).setTrustAll(true).setVerifyHost(false);
     }
 
     /**
      * Adds this node's certificate as client certificate, if the nodes are configured to request client certificates.
      */
-    private static HttpClientOptions withClientCertificate(@Nullable WebTls own) {
+    private static HttpClientOptions withClientCertificate(@Nullable HttpServerTls localTls) {
         HttpClientOptions options = new HttpClientOptions();
-        return own == null || own.clients() == WebTls.Clients.NO_CERTIFICATE
+        return localTls == null || localTls.clients() == HttpServerTls.ClientAuthMode.NO_CERTIFICATE
                 ? options
-                : options.setKeyCertOptions(KeyCertOptions.wrap(new NodeKey(own.certificate(), own.key())));
+                : options.setKeyCertOptions(
+                        KeyCertOptions.wrap(new ReloadingKeyManager(localTls.certificate(), localTls.key())));
     }
 
     /**
      * Presents this node's TLS certificate to other nodes. The certificate and key files are reread at each handshake;
      * while they are unusable, their last valid content applies.
      */
-    public static final class NodeKey extends X509ExtendedKeyManager {
-        private static final Logger LOG = LoggerFactory.getLogger(NodeKey.class);
+    public static final class ReloadingKeyManager extends X509ExtendedKeyManager {
+        private static final Logger LOG = LoggerFactory.getLogger(ReloadingKeyManager.class);
 
         private final Path certificate;
         private final Path key;
-        private volatile @Nullable X509ExtendedKeyManager newest;
+        private volatile @Nullable X509ExtendedKeyManager lastValid;
         /**
          * The last logged error about the certificate files, so that the same error is not logged at every handshake.
          */
         private volatile String lastLoggedError = "";
 
-        public NodeKey(Path certificate, Path key) {
+        public ReloadingKeyManager(Path certificate, Path key) {
             this.certificate = certificate;
             this.key = key;
         }
@@ -94,7 +96,7 @@ public final class NodeTls {
 
         private @Nullable X509ExtendedKeyManager reloadKeys() {
             try {
-                newest = (X509ExtendedKeyManager) PemFiles.keys(certificate, key);
+                lastValid = (X509ExtendedKeyManager) PemFiles.createKeyManager(certificate, key);
             } catch (PemException unusable) {
                 String why = String.valueOf(unusable.getMessage());
                 if (!why.equals(lastLoggedError)) {
@@ -102,18 +104,18 @@ public final class NodeTls {
                     LOG.warn("{}: other nodes see the certificate from before, until that is put right", why);
                 }
             }
-            return newest;
+            return lastValid;
         }
 
         @Override
         public X509Certificate @Nullable [] getCertificateChain(String alias) {
-            X509ExtendedKeyManager keys = newest;
+            X509ExtendedKeyManager keys = lastValid;
             return keys == null ? null : keys.getCertificateChain(alias);
         }
 
         @Override
         public @Nullable PrivateKey getPrivateKey(String alias) {
-            X509ExtendedKeyManager keys = newest;
+            X509ExtendedKeyManager keys = lastValid;
             return keys == null ? null : keys.getPrivateKey(alias);
         }
 

@@ -45,7 +45,7 @@ public sealed interface PeerState {
         }
 
         /** Returns whether the node reported itself as raft leader. A newer leader may have been elected since. */
-        public boolean leads() {
+        public boolean isLeader() {
             return role.equals("leader");
         }
     }

@@ -1,6 +1,6 @@
 package dev.freno.server.http;
 
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.NotSslRecordException;
 import java.io.IOException;
@@ -26,18 +26,18 @@ final class FailureLog {
 
     private static final Logger LOG = LoggerFactory.getLogger(FailureLog.class);
 
-    private final Moments moments;
-    private final Map<String, Long> quietUntil = new HashMap<>();
-    private int broken;
-    private String lastBroken = "";
+    private final TimeSource moments;
+    private final Map<String, Long> suppressedUntil = new HashMap<>();
+    private int brokenCount;
+    private String lastBrokenReason = "";
 
-    FailureLog(Moments moments) {
+    FailureLog(TimeSource moments) {
         this.moments = moments;
     }
 
-    void requestFailed(Throwable bug) {
+    void logRequestFailure(Throwable bug) {
         StackTraceElement[] trace = bug.getStackTrace();
-        if (isDue(bug.getClass().getName() + "@" + (trace.length == 0 ? "" : trace[0]))) {
+        if (tryAcquireLogPermit(bug.getClass().getName() + "@" + (trace.length == 0 ? "" : trace[0]))) {
             LOG.error("A request failed by a bug in freno (at most one a minute of this kind is shown)", bug);
         }
     }
@@ -46,16 +46,16 @@ final class FailureLog {
      * Returns whether this kind of exception (its class and the place where it was thrown) may be logged now. If so,
      * the same kind is suppressed for the next {@link #WINDOW}.
      */
-    synchronized boolean isDue(String kind) {
+    synchronized boolean tryAcquireLogPermit(String kind) {
         long now = moments.now().nanos();
-        quietUntil.values().removeIf(until -> until <= now);
-        return quietUntil.size() < MAX_KINDS && quietUntil.putIfAbsent(kind, now + WINDOW.toNanos()) == null;
+        suppressedUntil.values().removeIf(until -> until <= now);
+        return suppressedUntil.size() < MAX_KINDS && suppressedUntil.putIfAbsent(kind, now + WINDOW.toNanos()) == null;
     }
 
-    synchronized void connectionBroke(Throwable failure) {
+    synchronized void recordBrokenConnection(Throwable failure) {
         String why = describeFailure(failure);
-        lastBroken = why.substring(0, Math.min(why.length(), MAX_MESSAGE));
-        broken++;
+        lastBrokenReason = why.substring(0, Math.min(why.length(), MAX_MESSAGE));
+        brokenCount++;
     }
 
     /**
@@ -74,13 +74,13 @@ final class FailureLog {
 
     /** Logs how many client connections broke since the last call. Call it once per {@link #WINDOW}. */
     synchronized void logBrokenConnections() {
-        if (broken > 0) {
+        if (brokenCount > 0) {
             LOG.info(
                     "{} connections of clients broke off within {} s; the last one: {}",
-                    broken,
+                    brokenCount,
                     WINDOW.toSeconds(),
-                    lastBroken);
-            broken = 0;
+                    lastBrokenReason);
+            brokenCount = 0;
         }
     }
 }

@@ -1,16 +1,16 @@
 package dev.freno.server.http;
 
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.NodeConfig;
 import dev.freno.server.config.NodeConfig.WebSettings;
 import dev.freno.server.config.PemFiles.PemException;
 import dev.freno.server.group.Group;
-import dev.freno.server.http.nodes.Forwarder;
+import dev.freno.server.http.nodes.LeaderForwarder;
 import dev.freno.server.http.nodes.NodeProtocol;
-import dev.freno.server.http.nodes.OtherNodes;
+import dev.freno.server.http.nodes.PeerQueryClient;
 import dev.freno.server.http.routes.RouteTable;
-import dev.freno.server.http.wire.NodeParts;
-import dev.freno.server.http.wire.UnsentBytes;
+import dev.freno.server.http.wire.NodeComponents;
+import dev.freno.server.http.wire.ResponseMemoryBudget;
 import dev.freno.server.net.ByteBudget;
 import dev.freno.server.stores.check.WaitingChecks;
 import io.vertx.core.DeploymentOptions;
@@ -33,7 +33,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class HttpApi {
     /** How many streams the client of an HTTP/2 connection may cancel with {@code RST_STREAM} within 30 s. */
-    private static final int RESETS = 10_000;
+    private static final int MAX_STREAM_RESETS = 10_000;
 
     private static final String ANY_IPV6 = "::";
     private static final String ANY_IPV4 = "0.0.0.0";
@@ -50,34 +50,40 @@ public final class HttpApi {
     private static final int PROCESSORS_PER_LOOP = 4;
     private static final int MAX_DEFAULT_LOOPS = 4;
 
-    final NodeParts parts;
+    final NodeComponents parts;
     final HttpLimits limits;
-    final FailureLog failures;
-    final UnsentBytes unsent = new UnsentBytes();
+    final FailureLog failureLog;
+    final ResponseMemoryBudget responseBudget = new ResponseMemoryBudget();
     final ByteBudget largeBodies = new ByteBudget(MAX_LARGE_BODIES);
-    final WaitingChecks waiting;
-    final NodeProtocol nodes;
-    final Forwarder forwarder;
+    final WaitingChecks waitingChecks;
+    final NodeProtocol nodeProtocol;
+    final LeaderForwarder forwarder;
     final RouteTable routes;
-    private final OtherNodes others;
+    private final PeerQueryClient otherNodes;
     private final Vertx vertx;
-    private final List<HttpLoop> loops = new CopyOnWriteArrayList<>();
+    private final List<HttpEventLoop> loops = new CopyOnWriteArrayList<>();
 
-    public HttpApi(Vertx vertx, NodeParts parts, HttpLimits limits) {
+    public HttpApi(Vertx vertx, NodeComponents parts, HttpLimits limits) {
         this.vertx = vertx;
         this.parts = parts;
         this.limits = limits;
         NodeConfig config = parts.config();
         Group group = parts.group();
-        Moments moments = parts.moments();
-        this.failures = new FailureLog(moments);
-        this.waiting = new WaitingChecks(parts.checker());
-        this.nodes =
+        TimeSource moments = parts.moments();
+        this.failureLog = new FailureLog(moments);
+        this.waitingChecks = new WaitingChecks(parts.checker());
+        this.nodeProtocol =
                 new NodeProtocol(group, config.group().secrets(), config.web().tls(), moments);
-        this.forwarder = new Forwarder(
-                vertx, group, config, nodes, moments, parts.counters().forwards(), Forwarder.Limits.DEFAULT);
-        this.others = new OtherNodes(vertx, group, nodes, OtherNodes.Limits.DEFAULT);
-        this.routes = new RouteTable(vertx, parts, forwarder, others);
+        this.forwarder = new LeaderForwarder(
+                vertx,
+                group,
+                config,
+                nodeProtocol,
+                moments,
+                parts.counters().forwardMeters(),
+                LeaderForwarder.Limits.DEFAULT);
+        this.otherNodes = new PeerQueryClient(vertx, group, nodeProtocol, PeerQueryClient.Limits.DEFAULT);
+        this.routes = new RouteTable(vertx, parts, forwarder, otherNodes);
     }
 
     /**
@@ -97,7 +103,7 @@ public final class HttpApi {
                 .setHandle100ContinueAutomatically(true)
                 // Raise the limit on RST_STREAM frames: a proxy multiplexes many clients on one HTTP/2 connection, and
                 // resets a stream for each client that gives up.
-                .setHttp2RstFloodMaxRstFramePerWindow(RESETS)
+                .setHttp2RstFloodMaxRstFramePerWindow(MAX_STREAM_RESETS)
                 .setInitialSettings(new Http2Settings()
                         .setMaxConcurrentStreams(HttpLimits.STREAMS_PER_CONNECTION)
                         .setMaxHeaderListSize(limits.maxHeaders()))
@@ -106,7 +112,7 @@ public final class HttpApi {
         if (web.tls() != null) {
             try {
                 ServerTls tls = new ServerTls(web.tls());
-                tls.configure(options);
+                tls.enableTls(options);
                 // All event loops share the server's certificate, so updating one loop is enough.
                 vertx.setPeriodic(
                         ServerTls.POLL_INTERVAL.toMillis(),
@@ -119,10 +125,10 @@ public final class HttpApi {
                 return Future.failedFuture(e);
             }
         }
-        vertx.setPeriodic(FailureLog.WINDOW.toMillis(), timer -> failures.logBrokenConnections());
+        vertx.setPeriodic(FailureLog.WINDOW.toMillis(), timer -> failureLog.logBrokenConnections());
         return vertx.deployVerticle(
                         () -> {
-                            HttpLoop loop = new HttpLoop(this, options, eventLoops);
+                            HttpEventLoop loop = new HttpEventLoop(this, options, eventLoops);
                             loops.add(loop);
                             return loop;
                         },
@@ -134,7 +140,7 @@ public final class HttpApi {
      * Returns the default number of event loops for a machine. One loop handles more checks than most fleets send.
      * Further loops raise the CPU cost per check, because fewer requests are read and written in one batch.
      */
-    public static int defaultLoops(int processors) {
+    public static int defaultEventLoopCount(int processors) {
         return Math.clamp(processors / PROCESSORS_PER_LOOP, 1, MAX_DEFAULT_LOOPS);
     }
 
@@ -153,13 +159,13 @@ public final class HttpApi {
     }
 
     /** Returns the client that sends requests to the other nodes of the group. */
-    public OtherNodes others() {
-        return others;
+    public PeerQueryClient otherNodes() {
+        return otherNodes;
     }
 
     /** Returns the memory budget for response bodies that clients have not read yet. */
-    public UnsentBytes unsent() {
-        return unsent;
+    public ResponseMemoryBudget responseBudget() {
+        return responseBudget;
     }
 
     /** Returns the port that the server listens on, or 0 before {@link #start} has succeeded. */
@@ -172,13 +178,13 @@ public final class HttpApi {
      * connections. Idempotent.
      */
     public Future<Void> close() {
-        waiting.close();
-        forwarder.endWaits();
+        waitingChecks.close();
+        forwarder.beginShutdown();
         // Requests that are still being forwarded to the leader after the drain period are abandoned.
-        return Future.join(loops.stream().map(HttpLoop::stopGracefully).toList())
+        return Future.join(loops.stream().map(HttpEventLoop::stopGracefully).toList())
                 .onComplete(drained -> {
                     forwarder.close();
-                    others.close();
+                    otherNodes.close();
                 })
                 .mapEmpty();
     }

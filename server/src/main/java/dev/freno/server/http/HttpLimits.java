@@ -28,7 +28,7 @@ public record HttpLimits(
     private static final int BYTES_PER_CONNECTION = 16 << 10;
 
     /** The memory for buffering incomplete HTTP requests, in bytes per allowed connection. */
-    private static final int HELD_PER_CONNECTION = 4 << 10;
+    private static final int BUFFERED_BYTES_PER_CONNECTION = 4 << 10;
 
     private static final int CONNECTIONS_PER_STREAM = 4;
 
@@ -39,7 +39,7 @@ public record HttpLimits(
             8192,
             16_384,
             65_536,
-            connections(Runtime.getRuntime().maxMemory()),
+            maxConnectionsForHeap(Runtime.getRuntime().maxMemory()),
             Duration.ofSeconds(2));
 
     /** The maximum number of concurrent requests on one HTTP/2 connection. */
@@ -47,7 +47,7 @@ public record HttpLimits(
 
     private static final int SWEEPS_PER_FIRST_REQUEST = 10;
 
-    static int connections(long heapBytes) {
+    static int maxConnectionsForHeap(long heapBytes) {
         return Math.clamp(heapBytes / BYTES_PER_CONNECTION, 1_000, 50_000);
     }
 
@@ -57,14 +57,14 @@ public record HttpLimits(
     }
 
     /** Returns one event loop's share of the connection limits, if the given number of loops share the port. */
-    ClientConnections.Limits clients(int loops) {
+    ClientConnections.Limits limitsPerEventLoop(int loops) {
         int share = Math.max(1, maxConnections / loops);
         int sweepsForNext = Math.toIntExact(nextRequest.dividedBy(sweepInterval()));
         return new ClientConnections.Limits(
                 SWEEPS_PER_FIRST_REQUEST,
                 sweepsForNext,
                 share,
-                share * HELD_PER_CONNECTION,
+                share * BUFFERED_BYTES_PER_CONNECTION,
                 Math.max(1, share / CONNECTIONS_PER_STREAM));
     }
 }

@@ -1,17 +1,17 @@
 package dev.freno.server.http;
 
 import dev.freno.server.access.AccessControl;
-import dev.freno.server.access.AccessControl.Identities;
+import dev.freno.server.access.AccessControl.ConfiguredLogins;
 import dev.freno.server.access.AccessControl.LoginResult;
 import dev.freno.server.access.Caller;
 import dev.freno.server.access.Credentials;
 import dev.freno.server.config.AccessLevel;
-import dev.freno.server.config.PlainText;
+import dev.freno.server.config.TextSanitizer;
 import dev.freno.server.events.Event;
-import dev.freno.server.events.Events;
+import dev.freno.server.events.EventPublisher;
 import dev.freno.server.http.nodes.NodeProtocol;
 import dev.freno.server.http.nodes.RequestContext;
-import dev.freno.server.http.wire.Rejected;
+import dev.freno.server.http.wire.RequestRejectedException;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
@@ -29,9 +29,9 @@ final class RequestAuthenticator {
 
     private final AccessControl access;
     private final NodeProtocol nodes;
-    private final Events events;
+    private final EventPublisher events;
 
-    RequestAuthenticator(AccessControl access, NodeProtocol nodes, Events events) {
+    RequestAuthenticator(AccessControl access, NodeProtocol nodes, EventPublisher events) {
         this.access = access;
         this.nodes = nodes;
         this.events = events;
@@ -40,81 +40,87 @@ final class RequestAuthenticator {
     /**
      * Authenticates the sender of a request. The future completes on the request's event loop, usually at once.
      *
-     * @param needed the access level that the request requires
-     * @return fails with {@link Rejected} if the credentials are wrong
+     * @param requiredLevel the access level that the request requires
+     * @return fails with {@link RequestRejectedException} if the credentials are wrong
      */
-    Future<Caller> authenticate(RequestContext context, AccessLevel needed) {
+    Future<Caller> authenticate(RequestContext context, AccessLevel requiredLevel) {
         HttpServerRequest request = context.request();
-        Identities identities = access.identities();
-        Caller proven;
+        ConfiguredLogins identities = access.identities();
+        Caller verifiedCaller;
         try {
-            proven = needed == AccessLevel.OPEN ? identities.anonymous() : nodes.caller(request, needed);
-        } catch (Rejected clocksDiffer) {
-            if (!identities.anonymous().may(needed)) {
+            verifiedCaller = requiredLevel == AccessLevel.OPEN
+                    ? identities.anonymousCaller()
+                    : nodes.readCaller(request, requiredLevel);
+        } catch (RequestRejectedException clocksDiffer) {
+            if (!identities.anonymousCaller().hasAccessLevel(requiredLevel)) {
                 return Future.failedFuture(clocksDiffer);
             }
-            proven = null;
+            verifiedCaller = null;
         }
-        if (proven != null) {
-            return Future.succeededFuture(proven);
+        if (verifiedCaller != null) {
+            return Future.succeededFuture(verifiedCaller);
         }
-        String login = access.relevant(request.getHeader(HttpHeaders.AUTHORIZATION));
+        String login = access.authorizationToVerify(request.getHeader(HttpHeaders.AUTHORIZATION));
         if (login == null) {
-            return Future.succeededFuture(identities.certified(context.client()::certificateName));
+            return Future.succeededFuture(identities.authenticateByCertificate(context.client()::certificateName));
         }
         String address = context.sender().client();
-        return Future.fromCompletionStage(access.judge(login, address), ((HttpServerRequestInternal) request).context())
+        return Future.fromCompletionStage(
+                        access.authenticate(login, address), ((HttpServerRequestInternal) request).context())
                 .compose(result -> switch (result) {
-                    case LoginResult.Known known -> Future.succeededFuture(known.caller());
-                    case LoginResult.Wrong wrong ->
-                        refuse(HttpResponseStatus.UNAUTHORIZED, "wrong name, password or token");
-                    case LoginResult.Limited limited ->
-                        refuse(
+                    case LoginResult.Authenticated known -> Future.succeededFuture(known.createCaller());
+                    case LoginResult.WrongCredentials wrong ->
+                        failAuthentication(HttpResponseStatus.UNAUTHORIZED, "wrong name, password or token");
+                    case LoginResult.RateLimited limited ->
+                        failAuthentication(
                                 HttpResponseStatus.TOO_MANY_REQUESTS,
                                 "too many wrong logins from " + address + ": try again in ten minutes");
-                    case LoginResult.Busy busy ->
-                        refuse(HttpResponseStatus.SERVICE_UNAVAILABLE, "too many logins at once: ask again");
+                    case LoginResult.VerifierBusy busy ->
+                        failAuthentication(
+                                HttpResponseStatus.SERVICE_UNAVAILABLE, "too many logins at once: ask again");
                 });
     }
 
-    private static Future<Caller> refuse(HttpResponseStatus status, String why) {
-        return Future.failedFuture(Rejected.general(status, why));
+    private static Future<Caller> failAuthentication(HttpResponseStatus status, String why) {
+        return Future.failedFuture(RequestRejectedException.withStatus(status, why));
     }
 
     /** Rejects the request unless the caller has the required access level: 401 if anonymous, and 403 otherwise. */
-    static void authorize(Caller caller, AccessLevel needed) throws Rejected {
+    static void authorize(Caller caller, AccessLevel requiredLevel) throws RequestRejectedException {
         String name = caller.name();
-        if (!caller.may(needed)) {
+        if (!caller.hasAccessLevel(requiredLevel)) {
             throw name == null
-                    ? Rejected.general(HttpResponseStatus.UNAUTHORIZED, "log in as somebody who may " + needed.text())
-                    : Rejected.general(
-                            HttpResponseStatus.FORBIDDEN, Rejected.quoted(name) + " may not " + needed.text());
+                    ? RequestRejectedException.withStatus(
+                            HttpResponseStatus.UNAUTHORIZED, "log in as somebody who may " + requiredLevel.text())
+                    : RequestRejectedException.withStatus(
+                            HttpResponseStatus.FORBIDDEN,
+                            RequestRejectedException.quote(name) + " may not " + requiredLevel.text());
         }
     }
 
     /**
      * Publishes a {@code LoginRefused} event if a client's credentials were rejected, for example for a wrong password.
      */
-    void loginRefused(RequestContext context, Throwable failure) {
-        if (failure instanceof Rejected rejected) {
-            String name = nameIn(context.request().getHeader(HttpHeaders.AUTHORIZATION));
+    void publishLoginRefused(RequestContext context, Throwable failure) {
+        if (failure instanceof RequestRejectedException rejected) {
+            String name = parseUserName(context.request().getHeader(HttpHeaders.AUTHORIZATION));
             events.publish(new Event.LoginRefused(
-                    context.by(new Caller(name, AccessLevel.OPEN)).sender(), rejected.why()));
+                    context.withCaller(new Caller(name, AccessLevel.OPEN)).sender(), rejected.reason()));
         }
     }
 
     /** Publishes an event for a command that was invalid, or that its sender was not authorized to send. */
-    void requestRefused(RequestContext context, AccessLevel needed, Throwable failure) {
-        if (failure instanceof Rejected rejected && needed.compareTo(AccessLevel.OPERATE) >= 0) {
+    void publishRequestRefused(RequestContext context, AccessLevel requiredLevel, Throwable failure) {
+        if (failure instanceof RequestRejectedException rejected && requiredLevel.compareTo(AccessLevel.OPERATE) >= 0) {
             HttpServerRequest request = context.request();
             events.publish(new Event.RequestRefused(
-                    context.sender(), abbreviate(request.method() + " " + request.uri()), rejected.why()));
+                    context.sender(), abbreviate(request.method() + " " + request.uri()), rejected.reason()));
         }
     }
 
     /** Returns the user name in an {@code Authorization} header, or null if the header has only a token. */
-    private static @Nullable String nameIn(@Nullable String login) {
-        String name = login == null ? null : AccessControl.nameIn(login);
+    private static @Nullable String parseUserName(@Nullable String login) {
+        String name = login == null ? null : AccessControl.userNameIn(login);
         if (name == null) {
             return null;
         }
@@ -124,7 +130,7 @@ final class RequestAuthenticator {
 
     /** Shortens client-supplied text to one line of at most {@link #MAX_TEXT} characters. */
     private static String abbreviate(String text) {
-        String line = PlainText.line(text);
+        String line = TextSanitizer.sanitizeLine(text);
         return line.length() <= MAX_TEXT ? line : line.substring(0, MAX_TEXT) + "…";
     }
 }

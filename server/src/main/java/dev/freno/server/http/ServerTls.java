@@ -1,9 +1,9 @@
 package dev.freno.server.http;
 
 import dev.freno.server.config.ConfigLoader.FileStamp;
+import dev.freno.server.config.HttpServerTls;
 import dev.freno.server.config.PemFiles;
 import dev.freno.server.config.PemFiles.PemException;
-import dev.freno.server.config.WebTls;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.KeyCertOptions;
@@ -35,31 +35,31 @@ final class ServerTls {
     private static final String TLS_1_2 = "TLSv1.2";
     private static final String TLS_1_3 = "TLSv1.3";
 
-    private final WebTls settings;
+    private final HttpServerTls settings;
     private final List<Path> files;
-    private final ServerSSLOptions atStart;
-    private Map<Path, FileStamp> seen;
-    private Map<Path, FileStamp> read;
+    private final ServerSSLOptions initialOptions;
+    private Map<Path, FileStamp> polledStamps;
+    private Map<Path, FileStamp> loadedStamps;
 
     /** Reads the certificate, the private key and the client CA from their files. */
-    ServerTls(WebTls settings) throws PemException {
+    ServerTls(HttpServerTls settings) throws PemException {
         this.settings = settings;
         this.files = Stream.of(settings.certificate(), settings.key(), settings.clientCa())
                 .filter(Objects::nonNull)
                 .toList();
-        this.read = FileStamp.of(files);
-        this.seen = read;
-        this.atStart = loadOptions();
+        this.loadedStamps = FileStamp.of(files);
+        this.polledStamps = loadedStamps;
+        this.initialOptions = loadOptions();
     }
 
     /** Enables TLS in the options of a server that has not started yet. */
-    HttpServerOptions configure(HttpServerOptions server) {
+    HttpServerOptions enableTls(HttpServerOptions server) {
         return server.setSsl(true)
                 .setUseAlpn(true)
-                .setEnabledSecureTransportProtocols(atStart.getEnabledSecureTransportProtocols())
-                .setKeyCertOptions(atStart.getKeyCertOptions())
-                .setTrustOptions(atStart.getTrustOptions())
-                .setClientAuth(atStart.getClientAuth());
+                .setEnabledSecureTransportProtocols(initialOptions.getEnabledSecureTransportProtocols())
+                .setKeyCertOptions(initialOptions.getKeyCertOptions())
+                .setTrustOptions(initialOptions.getTrustOptions())
+                .setClientAuth(initialOptions.getClientAuth());
     }
 
     private ServerSSLOptions loadOptions() throws PemException {
@@ -70,7 +70,8 @@ final class ServerTls {
                             case TLS12 -> Set.of(TLS_1_2, TLS_1_3);
                             case TLS13 -> Set.of(TLS_1_3);
                         })
-                .setKeyCertOptions(KeyCertOptions.wrap(PemFiles.keys(settings.certificate(), settings.key())))
+                .setKeyCertOptions(
+                        KeyCertOptions.wrap(PemFiles.createKeyManager(settings.certificate(), settings.key())))
                 .setTrustOptions(loadTrustOptions())
                 .setClientAuth(
                         switch (settings.clients()) {
@@ -82,7 +83,7 @@ final class ServerTls {
 
     private @Nullable TrustOptions loadTrustOptions() throws PemException {
         Path authorities = settings.clientCa();
-        return authorities == null ? null : TrustOptions.wrap(PemFiles.trust(authorities));
+        return authorities == null ? null : TrustOptions.wrap(PemFiles.createTrustManager(authorities));
     }
 
     /**
@@ -90,12 +91,12 @@ final class ServerTls {
      * files are unchanged or invalid.
      */
     synchronized @Nullable ServerSSLOptions reloadIfChanged() {
-        Map<Path, FileStamp> before = seen;
-        seen = FileStamp.of(files);
-        if (!seen.equals(before) || seen.equals(read)) {
+        Map<Path, FileStamp> before = polledStamps;
+        polledStamps = FileStamp.of(files);
+        if (!polledStamps.equals(before) || polledStamps.equals(loadedStamps)) {
             return null;
         }
-        read = seen;
+        loadedStamps = polledStamps;
         try {
             ServerSSLOptions changed = loadOptions();
             LOG.info("clients see the certificate in {} as it is now", settings.certificate());

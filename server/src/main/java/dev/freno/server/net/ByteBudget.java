@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** A shared limit on the total number of bytes that concurrent HTTP responses may hold in memory. Thread-safe. */
 public final class ByteBudget {
     private final long max;
-    private final AtomicLong taken = new AtomicLong();
+    private final AtomicLong reservedBytes = new AtomicLong();
 
     public ByteBudget(long max) {
         this.max = max;
@@ -14,19 +14,19 @@ public final class ByteBudget {
     /**
      * Reserves this many bytes and returns true, or reserves nothing and returns false if the limit would be exceeded.
      */
-    public boolean tryTake(int bytes) {
-        if (taken.addAndGet(bytes) <= max) {
+    public boolean tryReserve(int bytes) {
+        if (reservedBytes.addAndGet(bytes) <= max) {
             return true;
         }
-        giveBack(bytes);
+        release(bytes);
         return false;
     }
 
-    public void giveBack(long bytes) {
-        taken.addAndGet(-bytes);
+    public void release(long bytes) {
+        reservedBytes.addAndGet(-bytes);
     }
 
-    long taken() {
-        return taken.get();
+    long reservedBytes() {
+        return reservedBytes.get();
     }
 }

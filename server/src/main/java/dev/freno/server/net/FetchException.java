@@ -1,6 +1,6 @@
 package dev.freno.server.net;
 
-import dev.freno.server.config.PlainText;
+import dev.freno.server.config.TextSanitizer;
 
 /**
  * Thrown if a network request fails or its response is unusable. The message is for the operator, contains no secrets,
@@ -13,11 +13,11 @@ public final class FetchException extends Exception {
     private static final long serialVersionUID = 1;
 
     public FetchException(String message) {
-        super(tidy(message));
+        super(sanitizeAndTruncate(message));
     }
 
-    private static String tidy(String message) {
+    private static String sanitizeAndTruncate(String message) {
         String cut = message.length() <= MAX_LENGTH ? message : message.substring(0, MAX_LENGTH - 1) + "…";
-        return PlainText.line(cut);
+        return TextSanitizer.sanitizeLine(cut);
     }
 }

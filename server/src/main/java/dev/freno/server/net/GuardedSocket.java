@@ -1,6 +1,6 @@
 package dev.freno.server.net;
 
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * lengths are unreadable, and only the protocol's limit of 16 MiB applies. The socket also refuses a server whose
  * greeting requests the password in clear text.
  */
-final class GuardedSocket extends BoundedSocket {
+final class GuardedSocket extends LimitedDatabaseSocket {
     private static final int HEADER_BYTES = 4;
     /** The size limit for a MySQL server's greeting packet. A larger first packet means that the peer is not MySQL. */
     private static final int MAX_GREETING_BYTES = 1024;
@@ -44,7 +44,7 @@ final class GuardedSocket extends BoundedSocket {
      * @param isEncrypted whether TLS begins after the server's greeting
      * @param allowsClearPassword whether the server may request the password in clear text
      */
-    GuardedSocket(Moments moments, Duration limit, int maxBytes, boolean isEncrypted, boolean allowsClearPassword) {
+    GuardedSocket(TimeSource moments, Duration limit, int maxBytes, boolean isEncrypted, boolean allowsClearPassword) {
         super(moments, limit, maxBytes);
         this.maxBytes = maxBytes;
         this.isEncrypted = isEncrypted;
@@ -61,7 +61,7 @@ final class GuardedSocket extends BoundedSocket {
     @Override
     public InputStream getInputStream() throws IOException {
         InputStream server = super.getInputStream();
-        return greetingForDriver == null ? server : greetingForDriver.followedBy(server);
+        return greetingForDriver == null ? server : greetingForDriver.prependTo(server);
     }
 
     @Override

@@ -38,17 +38,17 @@ public final class HttpExchange {
          * Called once the HTTP connection is open, just before the request is sent. From then on the server may have
          * received the request, unless this callback cancels the exchange.
          */
-        default void sent() {}
+        default void onSending() {}
 
         /** Called when the server has sent the status 103, to announce that its final response will follow. */
-        default void promised() {}
+        default void onEarlyHints() {}
     }
 
     /**
      * Creates an HTTP exchange, which sends nothing before {@link #start}.
      *
      * @param maxBytes the maximum size of the response body, or {@link #STATUS_ONLY}
-     * @param budget the shared memory limit for all response bodies; see {@link #release}
+     * @param budget the shared memory limit for all response bodies; see {@link #releaseBuffer}
      */
     public HttpExchange(int maxBytes, ByteBudget budget, Listener listener) {
         this(null, maxBytes, budget, listener);
@@ -63,7 +63,7 @@ public final class HttpExchange {
     }
 
     /** Returns the future HTTP response, which fails with a {@link FetchException} if no complete response arrives. */
-    public Future<HttpResponse> answer() {
+    public Future<HttpResponse> responseFuture() {
         return promise.future();
     }
 
@@ -76,20 +76,20 @@ public final class HttpExchange {
         }
     }
 
-    private synchronized void onConnected(HttpClientRequest made) {
-        request = made;
+    private synchronized void onConnected(HttpClientRequest openedRequest) {
+        request = openedRequest;
         // Set the handler even on a request that is reset at once, or Vert.x would log the reset.
-        made.exceptionHandler(this::onFailure);
+        openedRequest.exceptionHandler(this::onFailure);
         if (!isFinished) {
-            listener.sent();
+            listener.onSending();
         }
         if (isFinished) {
-            made.reset();
+            openedRequest.reset();
             return;
         }
-        made.earlyHintsHandler(hints -> listener.promised());
-        made.response().onComplete(this::onResponse, this::onFailure);
-        (sentBody == null ? made.end() : made.end(sentBody)).onFailure(this::onFailure);
+        openedRequest.earlyHintsHandler(hints -> listener.onEarlyHints());
+        openedRequest.response().onComplete(this::onResponse, this::onFailure);
+        (sentBody == null ? openedRequest.end() : openedRequest.end(sentBody)).onFailure(this::onFailure);
     }
 
     private synchronized void onResponse(HttpClientResponse response) {
@@ -112,7 +112,7 @@ public final class HttpExchange {
         }
         if (chunk.length() > maxBytes - body.length()) {
             cancel("the answer is larger than " + maxBytes + " bytes");
-        } else if (budget.tryTake(chunk.length())) {
+        } else if (budget.tryReserve(chunk.length())) {
             body.appendBuffer(chunk);
         } else {
             cancel("one of too many long answers: too large together with the others under way");
@@ -142,8 +142,8 @@ public final class HttpExchange {
     }
 
     /** Returns the response body's bytes to the memory budget. Call this once, when the body is no longer needed. */
-    public synchronized void release() {
-        budget.giveBack(body.length());
+    public synchronized void releaseBuffer() {
+        budget.release(body.length());
     }
 
     /**

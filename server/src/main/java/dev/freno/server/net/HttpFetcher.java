@@ -44,7 +44,7 @@ public final class HttpFetcher implements AutoCloseable {
     private final HttpClient client;
     private final ByteBudget budget = new ByteBudget(MAX_BYTES_UNDER_WAY);
 
-    public record Page(int status, Buffer body) {}
+    public record FetchedResponse(int fetchStatus, Buffer body) {}
 
     public HttpFetcher(Vertx vertx) {
         this(vertx, new HttpClientOptions());
@@ -55,12 +55,12 @@ public final class HttpFetcher implements AutoCloseable {
         this.client = vertx.httpClientBuilder()
                 .with(new HttpClientOptions(tls).setKeepAlive(false))
                 .with(new PoolOptions().setHttp1MaxSize(MAX_PER_SERVER))
-                .withConnectHandler(HttpFetcher::failQuietly)
+                .withConnectHandler(HttpFetcher::suppressConnectionErrorLog)
                 .build();
     }
 
     /** Keeps Vert.x from logging connection errors, which already reach the caller through the failed request. */
-    private static void failQuietly(HttpConnection connection) {
+    private static void suppressConnectionErrorLog(HttpConnection connection) {
         connection.exceptionHandler(ignored -> {});
     }
 
@@ -72,7 +72,7 @@ public final class HttpFetcher implements AutoCloseable {
      * @param maxBytes the maximum size of the response body
      * @return the response, whatever its status; fails with a {@link FetchException} if there is no response
      */
-    public Future<Page> get(URI url, Duration deadline, int maxBytes) {
+    public Future<FetchedResponse> get(URI url, Duration deadline, int maxBytes) {
         return get(url, Map.of(), deadline, maxBytes);
     }
 
@@ -81,7 +81,7 @@ public final class HttpFetcher implements AutoCloseable {
      *
      * @throws FetchException if there is no response
      */
-    public Page fetch(URI url, Duration deadline, int maxBytes) throws FetchException {
+    public FetchedResponse fetch(URI url, Duration deadline, int maxBytes) throws FetchException {
         return await(get(url, deadline, maxBytes).toCompletionStage().toCompletableFuture());
     }
 
@@ -104,10 +104,10 @@ public final class HttpFetcher implements AutoCloseable {
     }
 
     /** Sends a GET request with additional headers. */
-    public Future<Page> get(URI url, Map<String, String> headers, Duration deadline, int maxBytes) {
-        RequestOptions options = options(url, deadline);
+    public Future<FetchedResponse> get(URI url, Map<String, String> headers, Duration deadline, int maxBytes) {
+        RequestOptions options = buildRequestOptions(url, deadline);
         headers.forEach(options::putHeader);
-        return exchange(options, null, deadline, maxBytes);
+        return sendRequest(options, null, deadline, maxBytes);
     }
 
     /**
@@ -118,7 +118,7 @@ public final class HttpFetcher implements AutoCloseable {
      * @param deadline a positive timeout, after which the request's resources are freed
      * @return the status; fails with a {@link FetchException} if there is no response
      */
-    public Future<Integer> status(String host, int port, String target, Duration deadline) {
+    public Future<Integer> fetchStatus(String host, int port, String target, Duration deadline) {
         RequestOptions options = new RequestOptions()
                 .setMethod(HttpMethod.GET)
                 .setHost(host)
@@ -126,7 +126,7 @@ public final class HttpFetcher implements AutoCloseable {
                 .putHeader("Host", formatHostHeader(host) + ":" + port)
                 .setURI(target)
                 .setConnectTimeout(Math.max(1, deadline.toMillis()));
-        return exchange(options, null, deadline, HttpExchange.STATUS_ONLY).map(Page::status);
+        return sendRequest(options, null, deadline, HttpExchange.STATUS_ONLY).map(FetchedResponse::fetchStatus);
     }
 
     /**
@@ -135,23 +135,25 @@ public final class HttpFetcher implements AutoCloseable {
      * @return the status; fails with a {@link FetchException} if there is no response
      */
     public Future<Integer> post(URI url, Map<String, String> headers, Buffer json, Duration deadline) {
-        RequestOptions options =
-                options(url, deadline).setMethod(HttpMethod.POST).putHeader("Content-Type", "application/json");
+        RequestOptions options = buildRequestOptions(url, deadline)
+                .setMethod(HttpMethod.POST)
+                .putHeader("Content-Type", "application/json");
         headers.forEach(options::putHeader);
-        return exchange(options, json, deadline, HttpExchange.STATUS_ONLY).map(Page::status);
+        return sendRequest(options, json, deadline, HttpExchange.STATUS_ONLY).map(FetchedResponse::fetchStatus);
     }
 
-    private Future<Page> exchange(RequestOptions options, @Nullable Buffer body, Duration deadline, int maxBytes) {
+    private Future<FetchedResponse> sendRequest(
+            RequestOptions options, @Nullable Buffer body, Duration deadline, int maxBytes) {
         HttpExchange exchange = new HttpExchange(body, maxBytes, budget, new HttpExchange.Listener() {});
         long millis = Math.max(1, deadline.toMillis());
         long timer = vertx.setTimer(millis, id -> exchange.cancel("no complete answer within " + millis + " ms"));
         exchange.start(client, options);
-        return exchange.answer()
+        return exchange.responseFuture()
                 .andThen((done, failure) -> {
                     vertx.cancelTimer(timer);
-                    exchange.release();
+                    exchange.releaseBuffer();
                 })
-                .map(answer -> new Page(answer.head().statusCode(), answer.body()));
+                .map(answer -> new FetchedResponse(answer.head().statusCode(), answer.body()));
     }
 
     /**
@@ -163,9 +165,9 @@ public final class HttpFetcher implements AutoCloseable {
     }
 
     /** Builds a GET request. Parses the host itself, because {@link URI#getHost} rejects names with underscores. */
-    private static RequestOptions options(URI url, Duration deadline) {
+    private static RequestOptions buildRequestOptions(URI url, Duration deadline) {
         boolean tls = "https".equalsIgnoreCase(url.getScheme());
-        String authority = withoutAccount(url.getRawAuthority());
+        String authority = stripCredentials(url.getRawAuthority());
         InstanceKey server = InstanceKey.parse(authority, tls ? HTTPS_PORT : HTTP_PORT);
         RequestOptions options = new RequestOptions()
                 .setMethod(HttpMethod.GET)
@@ -173,17 +175,17 @@ public final class HttpFetcher implements AutoCloseable {
                 .setHost(server.host())
                 .setPort(server.port())
                 .putHeader("Host", authority)
-                .setURI(target(url))
+                .setURI(pathAndQuery(url))
                 .setConnectTimeout(Math.max(1, deadline.toMillis()));
         String account = encodeBasicCredentials(url);
         return account == null ? options : options.putHeader("Authorization", "Basic " + account);
     }
 
-    private static String withoutAccount(String authority) {
+    private static String stripCredentials(String authority) {
         return authority.substring(authority.lastIndexOf('@') + 1);
     }
 
-    private static String target(URI url) {
+    private static String pathAndQuery(URI url) {
         String path = url.getRawPath() == null || url.getRawPath().isEmpty() ? "/" : url.getRawPath();
         return url.getRawQuery() == null ? path : path + "?" + url.getRawQuery();
     }
@@ -199,8 +201,8 @@ public final class HttpFetcher implements AutoCloseable {
         return Base64.getEncoder().encodeToString(decoded.getBytes(StandardCharsets.UTF_8));
     }
 
-    long bytesUnderWay() {
-        return budget.taken();
+    long bufferedBytes() {
+        return budget.reservedBytes();
     }
 
     @Override

@@ -23,20 +23,20 @@ public final class JsonWriter {
     private final StringBuilder closingBrackets = new StringBuilder();
 
     private boolean first = true;
-    private boolean isPlain;
+    private boolean keepsHtmlCharacters;
 
     /** Serializes one value as a JSON document, followed by a newline. */
-    public static Buffer of(Object value) {
-        return new JsonWriter().value(value).line();
+    public static Buffer serialize(Object value) {
+        return new JsonWriter().writeValue(value).finish();
     }
 
-    public static JsonWriter object() {
+    public static JsonWriter startObject() {
         return new JsonWriter().open('{', '}');
     }
 
     /** Starts a JSON object with the fields of a record, and leaves the object open. */
-    public static JsonWriter object(JsonRecord fields) {
-        JsonWriter json = object();
+    public static JsonWriter startObject(JsonRecord fields) {
+        JsonWriter json = startObject();
         fields.write(json);
         return json;
     }
@@ -45,13 +45,13 @@ public final class JsonWriter {
      * Starts a JSON object that leaves {@code <}, {@code >} and {@code &} unescaped, for output that people read
      * directly.
      */
-    public static JsonWriter plainObject() {
+    public static JsonWriter startObjectWithoutHtmlEscapes() {
         JsonWriter json = new JsonWriter();
-        json.isPlain = true;
+        json.keepsHtmlCharacters = true;
         return json.open('{', '}');
     }
 
-    public static JsonWriter array() {
+    public static JsonWriter startArray() {
         return new JsonWriter().open('[', ']');
     }
 
@@ -67,11 +67,11 @@ public final class JsonWriter {
     }
 
     public JsonWriter openObject(String key) {
-        return key(key).open('{', '}');
+        return writeKey(key).open('{', '}');
     }
 
     public JsonWriter openArray(String key) {
-        return key(key).open('[', ']');
+        return writeKey(key).open('[', ']');
     }
 
     public JsonWriter closeObject() {
@@ -95,11 +95,11 @@ public final class JsonWriter {
      * its {@code toString()}.
      */
     public JsonWriter put(String key, @Nullable Object value) {
-        return key(key).value(value);
+        return writeKey(key).writeValue(value);
     }
 
     /** Writes a JSON field, or omits the field if its value is null. */
-    public JsonWriter putKnown(String key, @Nullable Object value) {
+    public JsonWriter putIfNotNull(String key, @Nullable Object value) {
         return value == null ? this : put(key, value);
     }
 
@@ -121,7 +121,7 @@ public final class JsonWriter {
 
     /** Appends a value to the open JSON array. */
     public JsonWriter add(@Nullable Object value) {
-        return writeSeparator().value(value);
+        return writeSeparator().writeValue(value);
     }
 
     /** Appends an already serialized JSON value to the open array. */
@@ -136,7 +136,7 @@ public final class JsonWriter {
     }
 
     /** Closes all open objects and arrays, and returns the JSON document followed by a newline. */
-    public Buffer line() {
+    public Buffer finish() {
         while (!closingBrackets.isEmpty()) {
             close();
         }
@@ -151,17 +151,17 @@ public final class JsonWriter {
         return this;
     }
 
-    private JsonWriter key(String key) {
-        writeSeparator().string(key);
+    private JsonWriter writeKey(String key) {
+        writeSeparator().writeString(key);
         text.append(':');
         return this;
     }
 
-    private JsonWriter value(@Nullable Object value) {
+    private JsonWriter writeValue(@Nullable Object value) {
         switch (value) {
             case null -> text.append("null");
             case Long _, Integer _, Boolean _ -> text.append(value);
-            case Number number -> number(number.doubleValue());
+            case Number number -> writeNumber(number.doubleValue());
             case Collection<?> all -> {
                 open('[', ']');
                 all.forEach(this::add);
@@ -172,12 +172,12 @@ public final class JsonWriter {
                 all.forEach((key, each) -> put(key.toString(), each));
                 close();
             }
-            default -> string(value.toString());
+            default -> writeString(value.toString());
         }
         return this;
     }
 
-    private void number(double value) {
+    private void writeNumber(double value) {
         if (!Double.isFinite(value)) {
             throw new IllegalArgumentException("JSON has no " + value);
         }
@@ -201,7 +201,7 @@ public final class JsonWriter {
         }
     }
 
-    private void string(String value) {
+    private void writeString(String value) {
         text.append('"');
         for (int i = 0; i < value.length(); i++) {
             char c = value.charAt(i);
@@ -212,10 +212,11 @@ public final class JsonWriter {
                 case '\r' -> text.append("\\r");
                 case '\t' -> text.append("\\t");
                 default -> {
-                    if (isHidden(value, i) || (!isPlain && (c == '<' || c == '>' || c == '&'))) {
-                        escape(c);
+                    if (isInvisibleCharacter(value, i)
+                            || (!keepsHtmlCharacters && (c == '<' || c == '>' || c == '&'))) {
+                        writeUnicodeEscape(c);
                     } else {
-                        text.append(Character.isSurrogate(c) && !isPaired(value, i) ? '\ufffd' : c);
+                        text.append(Character.isSurrogate(c) && !isInSurrogatePair(value, i) ? '\ufffd' : c);
                     }
                 }
             }
@@ -223,13 +224,13 @@ public final class JsonWriter {
         text.append('"');
     }
 
-    private static boolean isHidden(String value, int at) {
+    private static boolean isInvisibleCharacter(String value, int at) {
         char c = value.charAt(at);
         if (c < 0x7f) {
             return c < ' ';
         }
         // Some invisible characters are encoded as a surrogate pair, so classify the whole code point.
-        int whole = !Character.isSurrogate(c) || !isPaired(value, at)
+        int whole = !Character.isSurrogate(c) || !isInSurrogatePair(value, at)
                 ? c
                 : Character.isHighSurrogate(c) ? value.codePointAt(at) : value.codePointBefore(at + 1);
         return switch (Character.getType(whole)) {
@@ -238,13 +239,13 @@ public final class JsonWriter {
         };
     }
 
-    private static boolean isPaired(String value, int at) {
+    private static boolean isInSurrogatePair(String value, int at) {
         return Character.isHighSurrogate(value.charAt(at))
                 ? at + 1 < value.length() && Character.isLowSurrogate(value.charAt(at + 1))
                 : at > 0 && Character.isHighSurrogate(value.charAt(at - 1));
     }
 
-    private void escape(char c) {
+    private void writeUnicodeEscape(char c) {
         text.append("\\u").append(HexFormat.of().toHexDigits(c));
     }
 }

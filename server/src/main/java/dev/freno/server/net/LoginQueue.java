@@ -15,37 +15,37 @@ public final class LoginQueue {
     /** The login queue for sockets that the current thread connects. If this value is not bound, logins do not wait. */
     public static final ScopedValue<LoginQueue> CURRENT = ScopedValue.newInstance();
 
-    static final int MOST = 32;
-    static final int FEWEST = 4;
+    static final int MAX_SLOTS = 32;
+    static final int MIN_SLOTS = 4;
 
     /**
      * The longest wait for a slot in the login queue, since hanging servers may hold all slots. It is below MySQL's
      * {@code connect_timeout} of ten seconds, after which the server drops a client that has not logged in.
      */
-    private static final Duration PATIENCE = Duration.ofSeconds(8);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(8);
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition slotFreed = lock.newCondition();
-    private final Duration patience;
-    private int slots = MOST;
+    private final Duration maxWait;
+    private int slots = MAX_SLOTS;
     private int taken;
 
     public LoginQueue() {
-        this(PATIENCE);
+        this(MAX_WAIT);
     }
 
-    LoginQueue(Duration patience) {
-        this.patience = patience;
+    LoginQueue(Duration maxWait) {
+        this.maxWait = maxWait;
     }
 
     /**
-     * Waits for a login slot, which {@link #leave} must release. After the maximum wait, proceeds even without a free
+     * Waits for a login slot, which {@link #releaseSlot} must release. After the maximum wait, proceeds even without a free
      * slot.
      */
-    void enter() {
+    void acquireSlot() {
         lock.lock();
         try {
-            long left = patience.toNanos();
+            long left = maxWait.toNanos();
             while (taken >= slots && left > 0) {
                 left = slotFreed.awaitNanos(left);
             }
@@ -61,11 +61,11 @@ public final class LoginQueue {
      * Releases a login slot. Halves the limit on concurrent logins if this login has timed out, and otherwise raises it
      * by one.
      */
-    void leave(boolean isLate) {
+    void releaseSlot(boolean timedOut) {
         lock.lock();
         try {
             taken--;
-            slots = isLate ? Math.max(FEWEST, slots / 2) : Math.min(MOST, slots + 1);
+            slots = timedOut ? Math.max(MIN_SLOTS, slots / 2) : Math.min(MAX_SLOTS, slots + 1);
             // Wake two waiters: one for the released slot, and one for the slot that a higher limit adds.
             slotFreed.signal();
             slotFreed.signal();
@@ -75,7 +75,7 @@ public final class LoginQueue {
     }
 
     /** Returns the number of free login slots, which is negative if more logins are running than the limit allows. */
-    int free() {
+    int freeSlots() {
         lock.lock();
         try {
             return slots - taken;

@@ -15,14 +15,14 @@ public final class MySqlConnection extends SqlConnection {
     private static final Pattern HIDES_TIMEOUT =
             Pattern.compile("\\b(sleep|benchmark)\\s*\\(", Pattern.CASE_INSENSITIVE);
 
-    private static final int STOPPED = 1969;
+    private static final int STATEMENT_TIMEOUT_CODE = 1969;
     private static final int ATTEMPTS = 10;
     private static final long PAUSE_NANOS = Duration.ofMillis(10).toNanos();
 
     private final ServerVersion version;
     private long limitNanos = Long.MAX_VALUE;
 
-    MySqlConnection(Connection driver, BoundedSocket socket, InetAddress address) throws SQLException {
+    MySqlConnection(Connection driver, LimitedDatabaseSocket socket, InetAddress address) throws SQLException {
         super(driver, socket, address);
         this.version = ServerVersion.parse(driver.getMetaData().getDatabaseProductVersion());
     }
@@ -32,16 +32,16 @@ public final class MySqlConnection extends SqlConnection {
     }
 
     /** Records the statement timeout that was set for this session on the server. */
-    void limited(Duration limit) {
+    void recordStatementTimeout(Duration limit) {
         limitNanos = limit.toNanos();
     }
 
     @Override
-    protected Table ask(String sql, int maxRows) throws SQLException {
+    protected QueryResult executeWithoutBackoff(String sql, int maxRows) throws SQLException {
         long beganNanos = nowNanos();
-        Table answer = super.ask(sql, maxRows);
+        QueryResult answer = super.executeWithoutBackoff(sql, maxRows);
         if (nowNanos() - beganNanos >= limitNanos && HIDES_TIMEOUT.matcher(sql).find()) {
-            throw new SQLException("stopped", null, STOPPED);
+            throw new SQLException("stopped", null, STATEMENT_TIMEOUT_CODE);
         }
         return answer;
     }
@@ -51,16 +51,18 @@ public final class MySqlConnection extends SqlConnection {
      * the same user is killed, because another server may have this address by now, and use the same connection id.
      */
     @Override
-    public boolean end(SqlConnection earlier) throws SQLException {
-        long id = earlier.driver().unwrap(org.mariadb.jdbc.Connection.class).getThreadId();
+    public boolean killEarlierSession(SqlConnection earlier) throws SQLException {
+        long id = earlier.jdbcConnection()
+                .unwrap(org.mariadb.jdbc.Connection.class)
+                .getThreadId();
         String findSession =
                 "select id from information_schema.processlist where user() like concat(user, '@%') and id = " + id;
         for (int i = 0; i < ATTEMPTS; i++) {
-            if (ask(findSession, 1).rowCount() == 0) {
+            if (executeWithoutBackoff(findSession, 1).rowCount() == 0) {
                 return true;
             }
             try {
-                var _ = ask("kill " + id, 1);
+                var _ = executeWithoutBackoff("kill " + id, 1);
             } catch (SQLException gone) {
                 if (isClosed()) {
                     throw gone;

@@ -1,8 +1,8 @@
 package dev.freno.server.net;
 
-import dev.freno.core.reading.Cause;
 import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Note;
+import dev.freno.core.reading.KnownProblem;
+import dev.freno.core.reading.ReadingExplanation;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.ProtocolException;
@@ -23,28 +23,28 @@ import org.jspecify.annotations.Nullable;
  * @param why the reason, of bounded length
  * @param retry how soon to reconnect, if the login has failed
  */
-public record MySqlFailure(FailureKind kind, Note why, Retry retry) {
+public record MySqlFailure(FailureKind classifyError, ReadingExplanation why, ReconnectPolicy retry) {
     /** The MySQL error codes that identify a cause by themselves, such as 1045 for a wrong password. */
-    private static final Map<Integer, Cause> CAUSES = Map.ofEntries(
-            Map.entry(1040, Cause.NO_CONNECTION_LEFT),
-            Map.entry(1203, Cause.NO_CONNECTION_LEFT),
-            Map.entry(1226, Cause.NO_CONNECTION_LEFT),
-            Map.entry(1045, Cause.WRONG_PASSWORD),
-            Map.entry(1130, Cause.WRONG_PASSWORD),
-            Map.entry(1698, Cause.WRONG_PASSWORD),
-            Map.entry(1044, Cause.RIGHT_MISSING),
-            Map.entry(1142, Cause.RIGHT_MISSING),
-            Map.entry(1143, Cause.RIGHT_MISSING),
-            Map.entry(1227, Cause.RIGHT_MISSING),
-            Map.entry(1370, Cause.RIGHT_MISSING),
-            Map.entry(1049, Cause.NO_SUCH_DATABASE),
-            Map.entry(1820, Cause.PASSWORD_EXPIRED),
-            Map.entry(1862, Cause.PASSWORD_EXPIRED),
-            Map.entry(3032, Cause.OFFLINE_MODE),
-            Map.entry(3118, Cause.ACCOUNT_LOCKED),
-            Map.entry(3955, Cause.ACCOUNT_LOCKED),
-            Map.entry(4151, Cause.ACCOUNT_LOCKED),
-            Map.entry(3159, Cause.TLS_DEMANDED));
+    private static final Map<Integer, KnownProblem> CAUSES = Map.ofEntries(
+            Map.entry(1040, KnownProblem.NO_CONNECTION_LEFT),
+            Map.entry(1203, KnownProblem.NO_CONNECTION_LEFT),
+            Map.entry(1226, KnownProblem.NO_CONNECTION_LEFT),
+            Map.entry(1045, KnownProblem.WRONG_PASSWORD),
+            Map.entry(1130, KnownProblem.WRONG_PASSWORD),
+            Map.entry(1698, KnownProblem.WRONG_PASSWORD),
+            Map.entry(1044, KnownProblem.RIGHT_MISSING),
+            Map.entry(1142, KnownProblem.RIGHT_MISSING),
+            Map.entry(1143, KnownProblem.RIGHT_MISSING),
+            Map.entry(1227, KnownProblem.RIGHT_MISSING),
+            Map.entry(1370, KnownProblem.RIGHT_MISSING),
+            Map.entry(1049, KnownProblem.NO_SUCH_DATABASE),
+            Map.entry(1820, KnownProblem.PASSWORD_EXPIRED),
+            Map.entry(1862, KnownProblem.PASSWORD_EXPIRED),
+            Map.entry(3032, KnownProblem.OFFLINE_MODE),
+            Map.entry(3118, KnownProblem.ACCOUNT_LOCKED),
+            Map.entry(3955, KnownProblem.ACCOUNT_LOCKED),
+            Map.entry(4151, KnownProblem.ACCOUNT_LOCKED),
+            Map.entry(3159, KnownProblem.TLS_DEMANDED));
 
     /**
      * The MySQL error codes for unsupported syntax, an unknown table, column, routine or variable, and a disabled
@@ -102,15 +102,15 @@ public record MySqlFailure(FailureKind kind, Note why, Retry retry) {
 
     /** Classifies a failure to open a connection to the host. */
     public static MySqlFailure of(IOException unreachable) {
-        String text = truncate(message(unreachable));
-        Note why = unreachable instanceof UnknownHostException
-                ? new Note("unknown name " + text, Cause.UNKNOWN_NAME)
-                : Note.of(text);
-        return new MySqlFailure(FailureKind.CONNECT, why, Retry.SOON);
+        String text = truncate(sanitizedMessage(unreachable));
+        ReadingExplanation why = unreachable instanceof UnknownHostException
+                ? new ReadingExplanation("unknown name " + text, KnownProblem.UNKNOWN_NAME)
+                : ReadingExplanation.of(text);
+        return new MySqlFailure(FailureKind.CONNECT, why, ReconnectPolicy.SOON);
     }
 
-    private MySqlFailure(FailureKind kind, String detail, @Nullable Cause cause, Retry retry) {
-        this(kind, new Note(truncate(detail), cause), retry);
+    private MySqlFailure(FailureKind kind, String detail, @Nullable KnownProblem cause, ReconnectPolicy retry) {
+        this(kind, new ReadingExplanation(truncate(detail), cause), retry);
     }
 
     /** Returns the reason for the failure as text, with the names of database accounts removed. */
@@ -120,38 +120,43 @@ public record MySqlFailure(FailureKind kind, Note why, Retry retry) {
 
     /** Classifies an error that occurred after the host was reached, during the login or a query. */
     public static MySqlFailure of(SQLException error) {
-        String text = message(error);
-        SSLException badTls = SqlConnection.cause(error, SSLException.class);
+        String text = sanitizedMessage(error);
+        SSLException badTls = SqlConnection.findCause(error, SSLException.class);
         Matcher tlsMessage = BAD_TLS.matcher(text);
         if (badTls != null || tlsMessage.find()) {
-            String why = badTls == null ? tlsMessage.group(1) : message(badTls);
-            return new MySqlFailure(FailureKind.AUTH, "TLS failed: " + why, Cause.BAD_CERTIFICATE, Retry.RARELY);
+            String why = badTls == null ? tlsMessage.group(1) : sanitizedMessage(badTls);
+            return new MySqlFailure(
+                    FailureKind.AUTH, "TLS failed: " + why, KnownProblem.BAD_CERTIFICATE, ReconnectPolicy.RARELY);
         }
-        IOException broken = SqlConnection.cause(error, IOException.class);
+        IOException broken = SqlConnection.findCause(error, IOException.class);
         if (broken instanceof ConnectException) {
-            return new MySqlFailure(FailureKind.CONNECT, message(broken), null, Retry.SLOWLY);
+            return new MySqlFailure(FailureKind.CONNECT, sanitizedMessage(broken), null, ReconnectPolicy.SLOWLY);
         }
         if (broken != null) {
             FailureKind kind = broken instanceof SocketTimeoutException ? FailureKind.TIMEOUT : FailureKind.QUERY;
             // A ProtocolException means that freno aborted the login, because the server requested a clear-text
             // password.
-            Retry retry = broken instanceof ProtocolException ? Retry.RARELY : Retry.SOON;
-            return new MySqlFailure(kind, message(broken), null, retry);
+            ReconnectPolicy retry = broken instanceof ProtocolException ? ReconnectPolicy.RARELY : ReconnectPolicy.SOON;
+            return new MySqlFailure(kind, sanitizedMessage(broken), null, retry);
         }
-        Cause cause = CAUSES.get(error.getErrorCode());
+        KnownProblem cause = CAUSES.get(error.getErrorCode());
         if (FULL_ERRORS.contains(error.getErrorCode())) {
             return new MySqlFailure(
-                    FailureKind.AUTH, "it has no connection left for freno: " + text, cause, Retry.SLOWLY);
+                    FailureKind.AUTH, "it has no connection left for freno: " + text, cause, ReconnectPolicy.SLOWLY);
         }
         if (LIMIT_ERRORS.contains(error.getErrorCode())) {
-            return new MySqlFailure(FailureKind.TIMEOUT, STOPPED, null, Retry.SOON);
+            return new MySqlFailure(FailureKind.TIMEOUT, STOPPED, null, ReconnectPolicy.SOON);
         }
-        FailureKind kind = kind(error);
+        FailureKind kind = classifyError(error);
         return switch (kind) {
-            case LOGIN_METHOD -> new MySqlFailure(kind, describeAuthPluginError(text), null, Retry.RARELY);
+            case LOGIN_METHOD -> new MySqlFailure(kind, describeAuthPluginError(text), null, ReconnectPolicy.RARELY);
             case AUTH, BARRED ->
-                new MySqlFailure(kind, text, cause, error.getErrorCode() == BAD_HANDSHAKE ? Retry.RARELY : Retry.LATER);
-            default -> new MySqlFailure(kind, text, cause, Retry.SOON);
+                new MySqlFailure(
+                        kind,
+                        text,
+                        cause,
+                        error.getErrorCode() == BAD_HANDSHAKE ? ReconnectPolicy.RARELY : ReconnectPolicy.LATER);
+            default -> new MySqlFailure(kind, text, cause, ReconnectPolicy.SOON);
         };
     }
 
@@ -168,14 +173,14 @@ public record MySqlFailure(FailureKind kind, Note why, Retry retry) {
         return error.getErrorCode() == UNKNOWN_COLUMN || error.getErrorCode() == COLUMN_DENIED;
     }
 
-    private static FailureKind kind(SQLException error) {
+    private static FailureKind classifyError(SQLException error) {
         int code = error.getErrorCode();
         String state = error.getSQLState();
         if (code == HOST_IS_BLOCKED) {
             return FailureKind.BARRED;
         }
         if (METHOD_ERRORS.contains(code)
-                || (code == 0 && METHOD.matcher(message(error)).find())) {
+                || (code == 0 && METHOD.matcher(sanitizedMessage(error)).find())) {
             return FailureKind.LOGIN_METHOD;
         }
         boolean isDenied = ACCESS_ERRORS.contains(code) || (state != null && state.startsWith(ACCESS_STATES));
@@ -194,14 +199,14 @@ public record MySqlFailure(FailureKind kind, Note why, Retry retry) {
                 + "; use mysql_native_password, caching_sha2_password or ed25519";
     }
 
-    private static String message(Throwable error) {
+    private static String sanitizedMessage(Throwable error) {
         String message = error.getMessage();
         String text = message == null ? error.getClass().getSimpleName() : message;
-        return withoutAccounts(CONNECTION_NUMBER.matcher(text).replaceFirst(""));
+        return redactAccountNames(CONNECTION_NUMBER.matcher(text).replaceFirst(""));
     }
 
     /** Removes the names of database accounts from a server's error message. */
-    public static String withoutAccounts(String text) {
+    public static String redactAccountNames(String text) {
         return SOURCE.matcher(ACCOUNT.matcher(text).replaceAll("user …")).replaceAll("$1");
     }
 

@@ -2,7 +2,7 @@ package dev.freno.server.net;
 
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.config.Secret;
-import dev.freno.server.config.Tls;
+import dev.freno.server.config.TlsSettings;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnknownHostException;
@@ -22,7 +22,7 @@ public record ServerLogin(
         String user,
         Secret password,
         @Nullable SocketAddress address,
-        Tls.Mode tls,
+        TlsSettings.Mode tls,
         boolean isTlsOptional,
         TrustManager trust,
         @Nullable KeyManager clientKey) {
@@ -33,7 +33,9 @@ public record ServerLogin(
     public static final ScopedValue<ServerLogin> CURRENT = ScopedValue.newInstance();
 
     /** Returns the socket address to connect to for this server. Blocks while the host name is resolved. */
-    public SocketAddress resolve(InstanceKey server) throws UnknownHostException {
-        return address == null ? new InetSocketAddress(HostNames.find(server.host()), server.port()) : address;
+    public SocketAddress resolveAddress(InstanceKey server) throws UnknownHostException {
+        return address == null
+                ? new InetSocketAddress(HostNameResolver.resolve(server.host()), server.port())
+                : address;
     }
 }

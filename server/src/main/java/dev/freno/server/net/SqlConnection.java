@@ -14,22 +14,23 @@ import org.jspecify.annotations.Nullable;
 
 /** A JDBC connection to a database server. Not thread-safe, except for {@link #abort}. */
 public class SqlConnection implements AutoCloseable {
-    private final Connection driver;
+    private final Connection jdbcConnection;
     private final Statement statement;
-    private final BoundedSocket socket;
+    private final LimitedDatabaseSocket socket;
     private final InetAddress address;
-    private final RefusedStatements refused = new RefusedStatements();
+    private final StatementBackoff backoff = new StatementBackoff();
 
     /**
      * Wraps a JDBC connection that is already logged in.
      *
      * @param socket the socket that the JDBC connection uses
      */
-    public SqlConnection(Connection driver, BoundedSocket socket, InetAddress address) throws SQLException {
-        this.driver = driver;
+    public SqlConnection(Connection jdbcConnection, LimitedDatabaseSocket socket, InetAddress address)
+            throws SQLException {
+        this.jdbcConnection = jdbcConnection;
         this.socket = socket;
         this.address = address;
-        this.statement = driver.createStatement();
+        this.statement = jdbcConnection.createStatement();
     }
 
     /** Returns the IP address that the server's host name resolved to when this connection was opened. */
@@ -38,34 +39,34 @@ public class SqlConnection implements AutoCloseable {
     }
 
     /** Returns the underlying JDBC connection, for work that {@link #query} does not support. */
-    public Connection driver() {
-        return driver;
+    public Connection jdbcConnection() {
+        return jdbcConnection;
     }
 
-    /** Executes an SQL statement. A statement without a result set, such as an update, returns {@link Table#EMPTY}. */
-    public Table query(String sql) throws SQLException {
-        return query(sql, Table.MAX_ROWS);
+    /** Executes an SQL statement. A statement without a result set, such as an update, returns {@link QueryResult#EMPTY}. */
+    public QueryResult query(String sql) throws SQLException {
+        return query(sql, QueryResult.MAX_ROWS);
     }
 
     /**
      * Executes an SQL statement, keeps up to {@code maxRows} rows, and only counts the rest. A statement that the
      * server has recently rejected is not sent again at once, but fails with the same error.
      */
-    public final Table query(String sql, int maxRows) throws SQLException {
-        refused.check(sql, socket.nowNanos());
+    public final QueryResult query(String sql, int maxRows) throws SQLException {
+        backoff.throwIfBackingOff(sql, socket.nowNanos());
         try {
-            Table answer = ask(sql, maxRows);
-            refused.answered(sql);
+            QueryResult answer = executeWithoutBackoff(sql, maxRows);
+            backoff.recordSuccess(sql);
             return answer;
         } catch (SQLException error) {
-            refused.refused(sql, error, socket.nowNanos());
+            backoff.recordFailure(sql, error, socket.nowNanos());
             throw error;
         }
     }
 
     /** Ends the back-off for rejected statements, so that their next execution is sent to the server. */
-    public void tryAgain() {
-        refused.forget();
+    public void clearBackoff() {
+        backoff.clear();
     }
 
     /**
@@ -74,7 +75,7 @@ public class SqlConnection implements AutoCloseable {
      *
      * @return true if the earlier session is gone, or needs no stopping
      */
-    public boolean end(SqlConnection earlier) throws SQLException {
+    public boolean killEarlierSession(SqlConnection earlier) throws SQLException {
         return true;
     }
 
@@ -83,21 +84,21 @@ public class SqlConnection implements AutoCloseable {
     }
 
     /** Sends an SQL statement to the server, regardless of any back-off. */
-    protected Table ask(String sql, int maxRows) throws SQLException {
+    protected QueryResult executeWithoutBackoff(String sql, int maxRows) throws SQLException {
         if (!statement.execute(sql)) {
-            return Table.EMPTY;
+            return QueryResult.EMPTY;
         }
         try (ResultSet answer = statement.getResultSet()) {
-            return read(answer, maxRows);
+            return readResultSet(answer, maxRows);
         }
     }
 
     /** Copies up to {@code maxRows} rows of a result set into a table, and counts all rows. */
-    protected static Table read(ResultSet answer, int maxRows) throws SQLException {
-        ResultSetMetaData form = answer.getMetaData();
+    protected static QueryResult readResultSet(ResultSet answer, int maxRows) throws SQLException {
+        ResultSetMetaData metadata = answer.getMetaData();
         List<String> columns = new ArrayList<>();
-        for (int i = 1; i <= form.getColumnCount(); i++) {
-            columns.add(form.getColumnLabel(i));
+        for (int i = 1; i <= metadata.getColumnCount(); i++) {
+            columns.add(metadata.getColumnLabel(i));
         }
         List<@Nullable Object[]> rows = new ArrayList<>(1);
         int count = 0;
@@ -107,19 +108,19 @@ public class SqlConnection implements AutoCloseable {
                 for (int i = 0; i < cells.length; i++) {
                     // Read a MySQL BIT column as a number. PostgreSQL's driver reports boolean columns as BIT too; read
                     // those as text.
-                    cells[i] = form.getColumnType(i + 1) == Types.BIT
-                                    && !form.getColumnTypeName(i + 1).equals("bool")
+                    cells[i] = metadata.getColumnType(i + 1) == Types.BIT
+                                    && !metadata.getColumnTypeName(i + 1).equals("bool")
                             ? (Object) answer.getLong(i + 1)
                             : answer.getString(i + 1);
                 }
                 rows.add(cells);
             }
         }
-        return new Table(columns, rows, count);
+        return new QueryResult(columns, rows, count);
     }
 
     /** Returns the first exception of this type in an error's chain of causes, or null if there is none. */
-    public static <T> @Nullable T cause(Throwable error, Class<T> type) {
+    public static <T> @Nullable T findCause(Throwable error, Class<T> type) {
         for (Throwable cause = error; cause != null; cause = cause.getCause()) {
             if (type.isInstance(cause)) {
                 return type.cast(cause);
@@ -130,7 +131,7 @@ public class SqlConnection implements AutoCloseable {
 
     /** Returns true if the driver has noticed that the connection is closed. Does not contact the server. */
     public boolean isClosed() throws SQLException {
-        return driver.isClosed();
+        return jdbcConnection.isClosed();
     }
 
     /** Logs out from the server and closes the socket, without waiting for a response. */
@@ -138,7 +139,7 @@ public class SqlConnection implements AutoCloseable {
     public void close() {
         try {
             socket.setSoLinger(false, 0);
-            driver.close();
+            jdbcConnection.close();
         } catch (IOException | SQLException over) {
             abort();
         }

@@ -59,7 +59,7 @@ final class UnixConnection implements Closeable {
     int read(ByteBuffer target, int timeoutMillis) throws IOException {
         int count;
         while ((count = channel.read(target)) == 0 && target.hasRemaining()) {
-            if (!await(readable, timeoutMillis) && timeoutMillis > 0) {
+            if (!awaitReady(readable, timeoutMillis) && timeoutMillis > 0) {
                 throw new SocketTimeoutException("Read timed out");
             }
         }
@@ -70,7 +70,7 @@ final class UnixConnection implements Closeable {
     void write(ByteBuffer source) throws IOException {
         while (source.hasRemaining()) {
             if (channel.write(source) == 0) {
-                await(writable, 0);
+                awaitReady(writable, 0);
             }
         }
     }
@@ -79,7 +79,7 @@ final class UnixConnection implements Closeable {
      * Waits until the Unix socket is ready for reading or writing. Returns false after a timeout, and true if the
      * socket is ready or closed, or the thread was interrupted.
      */
-    private boolean await(Selector selector, long timeoutMillis) throws IOException {
+    private boolean awaitReady(Selector selector, long timeoutMillis) throws IOException {
         Thread thread = Thread.currentThread();
         if (thread.isVirtual() && thread.isInterrupted()) {
             close(); // Close the connection, as a TCP socket does if its virtual thread is interrupted.

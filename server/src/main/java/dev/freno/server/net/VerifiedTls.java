@@ -2,7 +2,7 @@ package dev.freno.server.net;
 
 import dev.freno.server.config.PemFiles;
 import dev.freno.server.config.PemFiles.PemException;
-import dev.freno.server.config.Tls;
+import dev.freno.server.config.TlsSettings;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLException;
@@ -29,11 +29,11 @@ public final class VerifiedTls implements TlsSocketPlugin {
      *
      * @throws IllegalArgumentException naming the CA file, if that file cannot be used
      */
-    static TrustManager trust(Tls tls) {
+    static TrustManager createTrustManager(TlsSettings tls) {
         try {
             return !tls.mode().verifiesCertificates()
                     ? new MariaDbX509TrustingManager()
-                    : tls.ca() == null ? PemFiles.defaultTrustManager() : PemFiles.trust(tls.ca());
+                    : tls.ca() == null ? PemFiles.defaultTrustManager() : PemFiles.createTrustManager(tls.ca());
         } catch (PemException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }

@@ -3,10 +3,10 @@
  * resolution, reconnect back-off, rate-limited logging, JSON, and background threads. This package does not depend on
  * stores or rules.
  *
- * <p>For example, {@link dev.freno.server.net.MySqlLogin} connects over a {@link dev.freno.server.net.BoundedSocket}
+ * <p>For example, {@link dev.freno.server.net.MySqlConnector} connects over a {@link dev.freno.server.net.LimitedDatabaseSocket}
  * with a time limit of one second. If the server then sends its response one byte at a time, the query still fails
  * after one second. {@link dev.freno.server.net.MySqlFailure} classifies the error as a timeout, and selects the
- * {@link dev.freno.server.net.Retry} policy for reconnecting.
+ * {@link dev.freno.server.net.ReconnectPolicy} policy for reconnecting.
  */
 @NullMarked
 package dev.freno.server.net;

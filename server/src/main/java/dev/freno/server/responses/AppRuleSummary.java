@@ -1,6 +1,6 @@
 package dev.freno.server.responses;
 
-import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonFields;
 import dev.freno.server.net.JsonRecord;
 import dev.freno.server.net.JsonWriter;
 import org.jspecify.annotations.Nullable;
@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
  */
 public record AppRuleSummary(
         String expireAt, @Nullable Double ratio, @Nullable String reason) implements JsonRecord {
-    public static AppRuleSummary read(Fields json) {
-        return new AppRuleSummary(json.text("ExpireAt"), json.number("Ratio"), json.known("Reason"));
+    public static AppRuleSummary read(JsonFields json) {
+        return new AppRuleSummary(json.getString("ExpireAt"), json.getNumber("Ratio"), json.getStringOrNull("Reason"));
     }
 
     @Override
     public void write(JsonWriter json) {
-        json.put("ExpireAt", expireAt).putKnown("Ratio", ratio).putKnown("Reason", reason);
+        json.put("ExpireAt", expireAt).putIfNotNull("Ratio", ratio).putIfNotNull("Reason", reason);
     }
 }

@@ -1,11 +1,11 @@
 package dev.freno.server.responses;
 
-import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonFields;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The fields that the command line uses from the response to a check. This record is only read: checks must be fast, so
- * the node writes their JSON directly from the verdict, in {@code VerdictText}.
+ * the node writes their JSON directly from the verdict, in {@code VerdictFormatter}.
  *
  * @param value the value of the store's metric, such as the replication lag; null in an error response
  * @param metricName the checked store, as {@code type/name}
@@ -27,17 +27,17 @@ public record CheckResponse(
         String host,
         String rule,
         @Nullable String ruleReason) {
-    public static CheckResponse read(Fields json) {
+    public static CheckResponse read(JsonFields json) {
         return new CheckResponse(
                 (int) json.getLong("StatusCode", 0),
-                json.number("Value"),
-                json.number("Threshold"),
-                json.text("Message"),
-                json.text("MetricName"),
-                json.text("BlockingMetricName"),
-                json.known("Reason"),
-                json.text("Host"),
-                json.text("Rule"),
-                json.known("RuleReason"));
+                json.getNumber("Value"),
+                json.getNumber("Threshold"),
+                json.getString("Message"),
+                json.getString("MetricName"),
+                json.getString("BlockingMetricName"),
+                json.getStringOrNull("Reason"),
+                json.getString("Host"),
+                json.getString("Rule"),
+                json.getStringOrNull("RuleReason"));
     }
 }

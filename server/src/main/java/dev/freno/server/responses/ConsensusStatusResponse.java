@@ -1,6 +1,6 @@
 package dev.freno.server.responses;
 
-import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonFields;
 import dev.freno.server.net.JsonRecord;
 import dev.freno.server.net.JsonWriter;
 import java.util.LinkedHashMap;
@@ -36,31 +36,31 @@ public record ConsensusStatusResponse(
         return isForced == null;
     }
 
-    public static ConsensusStatusResponse read(Fields json) {
+    public static ConsensusStatusResponse read(JsonFields json) {
         return new ConsensusStatusResponse(
-                json.text("ServiceID"),
-                json.flag("Healthy"),
-                json.flag("IsLeader"),
-                json.text("Leader"),
-                json.text("State"),
-                json.text("Domain"),
-                json.text("ShareDomain"),
-                json.get("ShareDomainServices") instanceof Fields leaders ? toTextMap(leaders) : null,
+                json.getString("ServiceID"),
+                json.isTrue("Healthy"),
+                json.isTrue("IsLeader"),
+                json.getString("Leader"),
+                json.getString("State"),
+                json.getString("Domain"),
+                json.getString("ShareDomain"),
+                json.get("ShareDomainServices") instanceof JsonFields leaders ? toTextMap(leaders) : null,
                 readTextsIfPresent(json, "ShareDomainServicesList"),
                 readTextsIfPresent(json, "HealthyDomainServicesList"),
                 json.getBooleanOrNull("Forced"));
     }
 
-    private static Map<String, String> toTextMap(Fields json) {
+    private static Map<String, String> toTextMap(JsonFields json) {
         Map<String, String> texts = new LinkedHashMap<>();
         for (String key : json.keySet()) {
-            texts.put(key, json.text(key));
+            texts.put(key, json.getString(key));
         }
         return texts;
     }
 
-    private static @Nullable List<String> readTextsIfPresent(Fields json, String key) {
-        return json.has(key) ? json.texts(key) : null;
+    private static @Nullable List<String> readTextsIfPresent(JsonFields json, String key) {
+        return json.hasField(key) ? json.getStrings(key) : null;
     }
 
     @Override
@@ -75,6 +75,6 @@ public record ConsensusStatusResponse(
                 .put("ShareDomainServices", shareDomainServices)
                 .put("ShareDomainServicesList", shareDomainServicesList)
                 .put("HealthyDomainServicesList", healthyDomainServicesList)
-                .putKnown("Forced", isForced);
+                .putIfNotNull("Forced", isForced);
     }
 }

@@ -1,6 +1,6 @@
 package dev.freno.server.responses;
 
-import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonFields;
 
 /**
  * The one variable that the command line uses from the response of {@code /debug/vars}.
@@ -10,7 +10,7 @@ import dev.freno.server.net.Fields;
 public record DebugVarsResponse(long processId) {
     public static final String PROCESS_ID = "process.id";
 
-    public static DebugVarsResponse read(Fields json) {
+    public static DebugVarsResponse read(JsonFields json) {
         return new DebugVarsResponse(json.getLong(PROCESS_ID, -1));
     }
 }

@@ -1,6 +1,6 @@
 package dev.freno.server.responses;
 
-import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonFields;
 import dev.freno.server.net.JsonWriter;
 import org.jspecify.annotations.Nullable;
 
@@ -28,37 +28,37 @@ public record EventLine(
         @Nullable String by,
         @Nullable String from,
         @Nullable String reason) {
-    public static EventLine read(Fields json) {
+    public static EventLine read(JsonFields json) {
         return new EventLine(
-                json.text("Id"),
-                json.text("At"),
-                json.text("Type"),
-                json.text("Topic"),
-                json.known("Text"),
-                json.known("Node"),
-                json.known("Store"),
-                json.known("Host"),
-                json.known("App"),
-                json.known("By"),
-                json.known("From"),
-                json.known("Reason"));
+                json.getString("Id"),
+                json.getString("At"),
+                json.getString("Type"),
+                json.getString("Topic"),
+                json.getStringOrNull("Text"),
+                json.getStringOrNull("Node"),
+                json.getStringOrNull("Store"),
+                json.getStringOrNull("Host"),
+                json.getStringOrNull("App"),
+                json.getStringOrNull("By"),
+                json.getStringOrNull("From"),
+                json.getStringOrNull("Reason"));
     }
 
     /** Serializes the event without a final newline, and leaves {@code <}, {@code >} and {@code &} readable. */
     public String toJson() {
-        return JsonWriter.plainObject()
+        return JsonWriter.startObjectWithoutHtmlEscapes()
                 .put("Id", id)
                 .put("At", at)
                 .put("Type", type)
                 .put("Topic", topic)
                 .put("Text", text)
                 .put("Node", node)
-                .putKnown("Store", store)
-                .putKnown("Host", host)
-                .putKnown("App", app)
-                .putKnown("By", by)
-                .putKnown("From", from)
-                .putKnown("Reason", reason)
+                .putIfNotNull("Store", store)
+                .putIfNotNull("Host", host)
+                .putIfNotNull("App", app)
+                .putIfNotNull("By", by)
+                .putIfNotNull("From", from)
+                .putIfNotNull("Reason", reason)
                 .closeObject()
                 .text();
     }

@@ -1,6 +1,6 @@
 package dev.freno.server.responses;
 
-import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonFields;
 import dev.freno.server.net.JsonRecord;
 import dev.freno.server.net.JsonWriter;
 import java.util.List;
@@ -14,9 +14,9 @@ import java.util.List;
  */
 public record EventsResponse(List<EventLine> events, boolean hasMore, List<MissingRange> missing)
         implements JsonRecord {
-    public static EventsResponse read(Fields json) {
+    public static EventsResponse read(JsonFields json) {
         return new EventsResponse(
-                json.getRecords("Events", EventLine::read), json.flag("More"), MissingRange.readAll(json));
+                json.getRecords("Events", EventLine::read), json.isTrue("More"), MissingRange.readAll(json));
     }
 
     @Override

@@ -1,6 +1,6 @@
 package dev.freno.server.responses;
 
-import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonFields;
 import dev.freno.server.net.JsonRecord;
 import dev.freno.server.net.JsonWriter;
 import java.util.List;
@@ -22,8 +22,8 @@ public record ExplainResponse(
         List<Step> steps) implements JsonRecord {
     /** One step in the decision of a check, with a one-word name such as "rules" and an explanation in sentences. */
     public record Step(String name, String text) implements JsonRecord {
-        static Step read(Fields json) {
-            return new Step(json.text("Step"), json.text("Text"));
+        static Step read(JsonFields json) {
+            return new Step(json.getString("Step"), json.getString("Text"));
         }
 
         @Override
@@ -32,12 +32,12 @@ public record ExplainResponse(
         }
     }
 
-    public static ExplainResponse read(Fields json) {
+    public static ExplainResponse read(JsonFields json) {
         return new ExplainResponse(
                 (int) json.getLong("StatusCode", 0),
-                json.text("Reason"),
-                json.text("Text"),
-                json.known("Advice"),
+                json.getString("Reason"),
+                json.getString("Text"),
+                json.getStringOrNull("Advice"),
                 json.getRecords("Steps", Step::read));
     }
 
@@ -46,7 +46,7 @@ public record ExplainResponse(
         json.put("StatusCode", statusCode)
                 .put("Reason", reason)
                 .put("Text", text)
-                .putKnown("Advice", advice)
+                .putIfNotNull("Advice", advice)
                 .putRecords("Steps", steps);
     }
 }

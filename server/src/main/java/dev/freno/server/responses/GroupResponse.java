@@ -1,6 +1,6 @@
 package dev.freno.server.responses;
 
-import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonFields;
 import dev.freno.server.net.JsonRecord;
 import dev.freno.server.net.JsonWriter;
 import java.util.List;
@@ -40,30 +40,30 @@ public record GroupResponse(
             @Nullable String version,
             @Nullable Long clockAheadMillis)
             implements JsonRecord {
-        static MemberEntry read(Fields json) {
+        static MemberEntry read(JsonFields json) {
             return new MemberEntry(
-                    json.text("Name"),
-                    json.known("Http"),
-                    json.flag("Leads"),
-                    json.flag("Self"),
+                    json.getString("Name"),
+                    json.getStringOrNull("Http"),
+                    json.isTrue("Leads"),
+                    json.isTrue("Self"),
                     json.getBooleanOrNull("Answers"),
                     json.getLong("EntriesBehind"),
                     json.getLong("SinceAnswerMillis"),
-                    json.known("Version"),
+                    json.getStringOrNull("Version"),
                     json.getLong("ClockAheadMillis"));
         }
 
         @Override
         public void write(JsonWriter json) {
             json.put("Name", name)
-                    .putKnown("Http", http)
+                    .putIfNotNull("Http", http)
                     .put("Leads", isLeader)
                     .put("Self", isSelf)
-                    .putKnown("Answers", isReachable)
-                    .putKnown("EntriesBehind", entriesBehind)
-                    .putKnown("SinceAnswerMillis", sinceResponseMillis)
-                    .putKnown("Version", version)
-                    .putKnown("ClockAheadMillis", clockAheadMillis);
+                    .putIfNotNull("Answers", isReachable)
+                    .putIfNotNull("EntriesBehind", entriesBehind)
+                    .putIfNotNull("SinceAnswerMillis", sinceResponseMillis)
+                    .putIfNotNull("Version", version)
+                    .putIfNotNull("ClockAheadMillis", clockAheadMillis);
         }
     }
 
@@ -84,23 +84,23 @@ public record GroupResponse(
             @Nullable String version,
             @Nullable Long clockAheadMillis)
             implements JsonRecord {
-        static RaftPeerEntry read(Fields json) {
+        static RaftPeerEntry read(JsonFields json) {
             return new RaftPeerEntry(
-                    json.text("Name"),
-                    json.known("Why"),
+                    json.getString("Name"),
+                    json.getStringOrNull("Why"),
                     json.getBooleanOrNull("Ready"),
                     RaftState.readIfPresent(json),
-                    json.known("Version"),
+                    json.getStringOrNull("Version"),
                     json.getLong("ClockAheadMillis"));
         }
 
         @Override
         public void write(JsonWriter json) {
-            json.put("Name", name).putKnown("Why", failure).putKnown("Ready", isReady);
+            json.put("Name", name).putIfNotNull("Why", failure).putIfNotNull("Ready", isReady);
             if (state != null) {
                 state.write(json);
             }
-            json.putKnown("Version", version).putKnown("ClockAheadMillis", clockAheadMillis);
+            json.putIfNotNull("Version", version).putIfNotNull("ClockAheadMillis", clockAheadMillis);
         }
     }
 
@@ -114,8 +114,8 @@ public record GroupResponse(
      */
     public record RaftState(
             String role, long term, long committed, long applied, List<String> members, boolean isForced) {
-        static @Nullable RaftState readIfPresent(Fields json) {
-            String role = json.known("Role");
+        static @Nullable RaftState readIfPresent(JsonFields json) {
+            String role = json.getStringOrNull("Role");
             return role == null
                     ? null
                     : new RaftState(
@@ -123,8 +123,8 @@ public record GroupResponse(
                             json.getLong("Term", 0),
                             json.getLong("Committed", -1),
                             json.getLong("Applied", -1),
-                            json.texts("Members"),
-                            json.flag("Forced"));
+                            json.getStrings("Members"),
+                            json.isTrue("Forced"));
         }
 
         void write(JsonWriter json) {
@@ -137,13 +137,13 @@ public record GroupResponse(
         }
     }
 
-    public static GroupResponse read(Fields json) {
+    public static GroupResponse read(JsonFields json) {
         return new GroupResponse(
-                json.known("Leader"),
+                json.getStringOrNull("Leader"),
                 json.getRecords("Members", MemberEntry::read),
-                json.texts("Warnings"),
-                json.known("LeaderHttp"),
-                json.has("Nodes") ? json.getRecords("Nodes", RaftPeerEntry::read) : null,
+                json.getStrings("Warnings"),
+                json.getStringOrNull("LeaderHttp"),
+                json.hasField("Nodes") ? json.getRecords("Nodes", RaftPeerEntry::read) : null,
                 ReloadStatus.readFrom(json));
     }
 
@@ -152,7 +152,7 @@ public record GroupResponse(
         json.put("Leader", leader)
                 .putRecords("Members", members)
                 .put("Warnings", warnings)
-                .putKnown("LeaderHttp", leaderHttp);
+                .putIfNotNull("LeaderHttp", leaderHttp);
         if (raftPeers != null) {
             json.putRecords("Nodes", raftPeers);
         }

@@ -1,6 +1,6 @@
 package dev.freno.server.responses;
 
-import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonFields;
 import dev.freno.server.net.JsonRecord;
 import dev.freno.server.net.JsonWriter;
 
@@ -12,7 +12,7 @@ import dev.freno.server.net.JsonWriter;
  * @param minutesSinceChecked whole minutes, 0 or more
  */
 public record LastCheck(long checkedAtEpoch, long minutesSinceChecked) implements JsonRecord {
-    public static LastCheck read(Fields json) {
+    public static LastCheck read(JsonFields json) {
         return new LastCheck(json.getLong("CheckedAtEpoch", 0), json.getLong("MinutesSinceChecked", 0));
     }
 

@@ -1,6 +1,6 @@
 package dev.freno.server.responses;
 
-import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonFields;
 import dev.freno.server.net.JsonRecord;
 import dev.freno.server.net.JsonWriter;
 import org.jspecify.annotations.Nullable;
@@ -24,17 +24,17 @@ public record LiveRule(
         @Nullable String by,
         @Nullable String reason)
         implements JsonRecord {
-    static LiveRule read(Fields json) {
-        String host = json.known("Host");
+    static LiveRule read(JsonFields json) {
+        String host = json.getStringOrNull("Host");
         return new LiveRule(
                 host != null,
-                host == null ? json.text("App") : host,
-                json.known("Store"),
-                json.number("Ratio"),
+                host == null ? json.getString("App") : host,
+                json.getStringOrNull("Store"),
+                json.getNumber("Ratio"),
                 json.getLong("From", 0),
                 json.getLong("Until"),
-                json.known("By"),
-                json.known("Reason"));
+                json.getStringOrNull("By"),
+                json.getStringOrNull("Reason"));
     }
 
     @Override
@@ -42,7 +42,7 @@ public record LiveRule(
         if (isHost) {
             json.put("Host", name);
         } else {
-            json.put("App", name).put("Store", store).putKnown("Ratio", ratio);
+            json.put("App", name).put("Store", store).putIfNotNull("Ratio", ratio);
         }
         json.put("From", setAtMillis).put("Until", expiryMillis).put("By", by).put("Reason", reason);
     }

@@ -1,6 +1,6 @@
 package dev.freno.server.responses;
 
-import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonFields;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -38,20 +38,20 @@ public record LiveUpdate(
     public static final String REMOVED = "Gone";
     public static final String EVENTS = "Events";
 
-    public static LiveUpdate read(Fields json) {
+    public static LiveUpdate read(JsonFields json) {
         return new LiveUpdate(
                 json.getLong(NOW, 0),
-                json.has(CALLER),
+                json.hasField(CALLER),
                 NodeSummary.readIfPresent(json),
                 readRulesIfPresent(json, THROTTLES),
                 readRulesIfPresent(json, EXEMPTIONS),
                 readRulesIfPresent(json, SKIPPED_HOSTS),
                 json.getRecords(STORES, StoreStatus::read),
-                json.fields(REMOVED).texts(STORES),
+                json.getObject(REMOVED).getStrings(STORES),
                 json.getRecords(EVENTS, EventLine::read));
     }
 
-    private static @Nullable List<LiveRule> readRulesIfPresent(Fields json, String key) {
-        return json.has(key) ? json.getRecords(key, LiveRule::read) : null;
+    private static @Nullable List<LiveRule> readRulesIfPresent(JsonFields json, String key) {
+        return json.hasField(key) ? json.getRecords(key, LiveRule::read) : null;
     }
 }

@@ -1,6 +1,6 @@
 package dev.freno.server.responses;
 
-import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonFields;
 import dev.freno.server.net.JsonRecord;
 import dev.freno.server.net.JsonWriter;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ public record MetricHistory(
         List<@Nullable String> reasons)
         implements JsonRecord {
     /** Reads the array {@code Metrics} of a response. */
-    public static List<MetricHistory> readAll(Fields response) {
+    public static List<MetricHistory> readAll(JsonFields response) {
         return response.getRecords("Metrics", MetricHistory::read);
     }
 
@@ -33,20 +33,20 @@ public record MetricHistory(
         response.putRecords("Metrics", metrics);
     }
 
-    private static MetricHistory read(Fields json) {
+    private static MetricHistory read(JsonFields json) {
         return new MetricHistory(
-                json.text("Name"),
-                json.known("Unit"),
-                json.numbers("Values"),
-                json.numbers("Thresholds"),
-                json.numbers("Loads"),
+                json.getString("Name"),
+                json.getStringOrNull("Unit"),
+                json.getNumbers("Values"),
+                json.getNumbers("Thresholds"),
+                json.getNumbers("Loads"),
                 readTextsKeepingNulls(json, "Hosts"),
                 readTextsKeepingNulls(json, "Reasons"));
     }
 
-    private static List<@Nullable String> readTextsKeepingNulls(Fields json, String key) {
+    private static List<@Nullable String> readTextsKeepingNulls(JsonFields json, String key) {
         List<@Nullable String> texts = new ArrayList<>();
-        for (Object item : json.list(key)) {
+        for (Object item : json.getList(key)) {
             texts.add(item instanceof String text ? text : null);
         }
         return texts;

@@ -1,6 +1,6 @@
 package dev.freno.server.responses;
 
-import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonFields;
 import dev.freno.server.net.JsonRecord;
 import dev.freno.server.net.JsonWriter;
 import java.time.Instant;
@@ -26,10 +26,11 @@ public record MissingRange(String node, String from, String to, String why) impl
     }
 
     /** Reads the array {@code Missing} of a response. */
-    static List<MissingRange> readAll(Fields response) {
+    static List<MissingRange> readAll(JsonFields response) {
         return response.getRecords(
                 "Missing",
-                json -> new MissingRange(json.text("Node"), json.text("From"), json.text("To"), json.text("Why")));
+                json -> new MissingRange(
+                        json.getString("Node"), json.getString("From"), json.getString("To"), json.getString("Why")));
     }
 
     /** Writes the array {@code Missing} into the open JSON object of a response. */

@@ -1,6 +1,6 @@
 package dev.freno.server.responses;
 
-import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonFields;
 import dev.freno.server.net.JsonRecord;
 import dev.freno.server.net.JsonWriter;
 import java.util.List;
@@ -26,22 +26,22 @@ public record NodeSummary(
         ReloadStatus configuration)
         implements JsonRecord {
     /** The summary of a node that has reported nothing yet: no name, no leader and no warnings. */
-    public static final NodeSummary UNKNOWN = read(new Fields());
+    public static final NodeSummary UNKNOWN = read(new JsonFields());
 
     /** Reads the node's summary from a response of {@code /now}, or returns null for an update that omits it. */
-    public static @Nullable NodeSummary readIfPresent(Fields json) {
+    public static @Nullable NodeSummary readIfPresent(JsonFields json) {
         return json.containsKey("Node") || json.containsKey("Leader") ? read(json) : null;
     }
 
-    private static NodeSummary read(Fields json) {
+    private static NodeSummary read(JsonFields json) {
         return new NodeSummary(
-                json.text("Node"),
-                json.known("Leader"),
+                json.getString("Node"),
+                json.getStringOrNull("Leader"),
                 json.getLong("LeadsSince"),
                 json.getLong("NoLeaderSince"),
-                json.known("Open"),
-                json.flag("Forced"),
-                json.texts("Warnings"),
+                json.getStringOrNull("Open"),
+                json.isTrue("Forced"),
+                json.getStrings("Warnings"),
                 ReloadStatus.readFrom(json));
     }
 

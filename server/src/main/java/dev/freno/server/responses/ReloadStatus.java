@@ -1,7 +1,7 @@
 package dev.freno.server.responses;
 
 import dev.freno.server.config.ConfigLoader.ConfigStatus;
-import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonFields;
 import dev.freno.server.net.JsonWriter;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,21 +29,21 @@ public record ReloadStatus(
 
     public static ReloadStatus of(ConfigStatus status) {
         return new ReloadStatus(
-                status.files().stream().map(Path::toString).toList(),
+                status.readConfigFiles().stream().map(Path::toString).toList(),
                 status.readMillis(),
                 status.sinceMillis(),
-                status.refused().stream().limit(MAX_LISTED).toList(),
-                status.afterRestart().stream().limit(MAX_LISTED).toList());
+                status.errors().stream().limit(MAX_LISTED).toList(),
+                status.keysNeedingRestart().stream().limit(MAX_LISTED).toList());
     }
 
-    static ReloadStatus readFrom(Fields response) {
-        Fields json = response.fields("Configuration");
+    static ReloadStatus readFrom(JsonFields response) {
+        JsonFields json = response.getObject("Configuration");
         return new ReloadStatus(
-                json.texts("Files"),
+                json.getStrings("Files"),
                 json.getLong("ReadAt"),
                 json.getLong("Since"),
-                json.texts("Refused"),
-                json.texts("AfterRestart"));
+                json.getStrings("Refused"),
+                json.getStrings("AfterRestart"));
     }
 
     void writeInto(JsonWriter response) {

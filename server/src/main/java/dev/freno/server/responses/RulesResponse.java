@@ -1,6 +1,6 @@
 package dev.freno.server.responses;
 
-import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonFields;
 import dev.freno.server.net.JsonRecord;
 import dev.freno.server.net.JsonWriter;
 import java.util.List;
@@ -35,35 +35,35 @@ public record RulesResponse(List<RuleEntry> throttles, List<RuleEntry> skippedHo
             @Nullable String from,
             @Nullable String reason)
             implements JsonRecord {
-        static RuleEntry read(Fields json, boolean isHost) {
+        static RuleEntry read(JsonFields json, boolean isHost) {
             return new RuleEntry(
                     isHost,
-                    json.text(isHost ? "Host" : "App"),
-                    json.known("Store"),
-                    json.known("Alert"),
-                    json.number("Ratio"),
-                    json.text("ExpireAt"),
-                    json.text("SetAt"),
-                    json.known("By"),
-                    json.known("From"),
-                    json.known("Reason"));
+                    json.getString(isHost ? "Host" : "App"),
+                    json.getStringOrNull("Store"),
+                    json.getStringOrNull("Alert"),
+                    json.getNumber("Ratio"),
+                    json.getString("ExpireAt"),
+                    json.getString("SetAt"),
+                    json.getStringOrNull("By"),
+                    json.getStringOrNull("From"),
+                    json.getStringOrNull("Reason"));
         }
 
         @Override
         public void write(JsonWriter json) {
             json.put(isHost ? "Host" : "App", name)
-                    .putKnown("Store", store)
-                    .putKnown("Alert", alert)
-                    .putKnown("Ratio", ratio)
+                    .putIfNotNull("Store", store)
+                    .putIfNotNull("Alert", alert)
+                    .putIfNotNull("Ratio", ratio)
                     .put("ExpireAt", expireAt)
                     .put("SetAt", setAt)
-                    .putKnown("By", by)
-                    .putKnown("From", from)
-                    .putKnown("Reason", reason);
+                    .putIfNotNull("By", by)
+                    .putIfNotNull("From", from)
+                    .putIfNotNull("Reason", reason);
         }
     }
 
-    public static RulesResponse read(Fields json) {
+    public static RulesResponse read(JsonFields json) {
         return new RulesResponse(
                 json.getRecords("Throttles", rule -> RuleEntry.read(rule, false)),
                 json.getRecords("SkippedHosts", rule -> RuleEntry.read(rule, true)),

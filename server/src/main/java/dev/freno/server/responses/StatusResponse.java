@@ -1,6 +1,6 @@
 package dev.freno.server.responses;
 
-import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonFields;
 import dev.freno.server.net.JsonRecord;
 import dev.freno.server.net.JsonWriter;
 import org.jspecify.annotations.Nullable;
@@ -18,20 +18,20 @@ public record StatusResponse(
         String message,
         @Nullable String done,
         @Nullable String warning) implements JsonRecord {
-    public static StatusResponse read(Fields json) {
+    public static StatusResponse read(JsonFields json) {
         Long statusCode = json.getLong("StatusCode");
         return new StatusResponse(
                 statusCode == null ? null : Integer.valueOf(statusCode.intValue()),
-                json.text("Message"),
-                json.known("Done"),
-                json.known("Warning"));
+                json.getString("Message"),
+                json.getStringOrNull("Done"),
+                json.getStringOrNull("Warning"));
     }
 
     @Override
     public void write(JsonWriter json) {
         json.put("StatusCode", statusCode)
                 .put("Message", message)
-                .putKnown("Done", done)
-                .putKnown("Warning", warning);
+                .putIfNotNull("Done", done)
+                .putIfNotNull("Warning", warning);
     }
 }

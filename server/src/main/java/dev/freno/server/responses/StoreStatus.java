@@ -1,6 +1,6 @@
 package dev.freno.server.responses;
 
-import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonFields;
 import dev.freno.server.net.JsonRecord;
 import dev.freno.server.net.JsonWriter;
 import java.util.List;
@@ -51,8 +51,8 @@ public record StoreStatus(
      */
     public record RecentLoads(
             List<@Nullable Double> loads, @Nullable Long endMillis) implements JsonRecord {
-        static RecentLoads read(Fields json) {
-            return new RecentLoads(json.numbers("Past"), json.getLong("PastTo"));
+        static RecentLoads read(JsonFields json) {
+            return new RecentLoads(json.getNumbers("Past"), json.getLong("PastTo"));
         }
 
         @Override
@@ -77,14 +77,14 @@ public record StoreStatus(
             @Nullable String detail,
             @Nullable String exclusion)
             implements JsonRecord {
-        static HostRow read(Fields json) {
+        static HostRow read(JsonFields json) {
             return new HostRow(
-                    json.text("Name"),
-                    json.number("Value"),
+                    json.getString("Name"),
+                    json.getNumber("Value"),
                     json.getLong("AgeMillis"),
-                    json.known("Failure"),
-                    json.known("Detail"),
-                    json.known("Why"));
+                    json.getStringOrNull("Failure"),
+                    json.getStringOrNull("Detail"),
+                    json.getStringOrNull("Why"));
         }
 
         @Override
@@ -101,8 +101,8 @@ public record StoreStatus(
     /** A host of a metric that does not currently decide the store's checks, with that metric's threshold and unit. */
     public record OtherHostRow(
             HostRow host, double threshold, @Nullable String unit) implements JsonRecord {
-        static OtherHostRow read(Fields json) {
-            return new OtherHostRow(HostRow.read(json), json.number("Threshold", 0), json.known("Unit"));
+        static OtherHostRow read(JsonFields json) {
+            return new OtherHostRow(HostRow.read(json), json.getNumber("Threshold", 0), json.getStringOrNull("Unit"));
         }
 
         @Override
@@ -112,26 +112,26 @@ public record StoreStatus(
         }
     }
 
-    static StoreStatus read(Fields json) {
+    static StoreStatus read(JsonFields json) {
         return new StoreStatus(
-                json.text("Name"),
-                json.text("Short"),
-                json.known("Metric"),
-                json.number("Threshold"),
-                json.known("Unit"),
-                json.text("Reason"),
-                json.text("Message"),
+                json.getString("Name"),
+                json.getString("Short"),
+                json.getStringOrNull("Metric"),
+                json.getNumber("Threshold"),
+                json.getStringOrNull("Unit"),
+                json.getString("Reason"),
+                json.getString("Message"),
                 json.getLong("Since"),
-                json.known("Host"),
-                json.number("Value"),
-                json.number("Load"),
-                json.known("Failure"),
-                json.known("Hint"),
-                json.texts("Waiting"),
-                json.texts("Held"),
+                json.getStringOrNull("Host"),
+                json.getNumber("Value"),
+                json.getNumber("Load"),
+                json.getStringOrNull("Failure"),
+                json.getStringOrNull("Hint"),
+                json.getStrings("Waiting"),
+                json.getStrings("Held"),
                 RecentLoads.read(json),
                 json.getRecords("Hosts", HostRow::read),
-                json.has("Followers") ? json.getRecords("Followers", OtherHostRow::read) : null);
+                json.hasField("Followers") ? json.getRecords("Followers", OtherHostRow::read) : null);
     }
 
     /**
@@ -142,7 +142,7 @@ public record StoreStatus(
     public void write(JsonWriter json, JsonRecord notes) {
         json.put("Name", name)
                 .put("Short", shortName)
-                .putKnown("Metric", metric)
+                .putIfNotNull("Metric", metric)
                 .put("Threshold", threshold)
                 .put("Unit", unit)
                 .put("Reason", reason)

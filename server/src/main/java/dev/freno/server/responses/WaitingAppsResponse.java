@@ -1,6 +1,6 @@
 package dev.freno.server.responses;
 
-import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonFields;
 import dev.freno.server.net.JsonRecord;
 import dev.freno.server.net.JsonWriter;
 import java.util.List;
@@ -14,8 +14,8 @@ public record WaitingAppsResponse(String from, String to, List<WaitingApp> apps,
         implements JsonRecord {
     /** How long an app had to wait for a store, which is named as {@code type/name}. */
     public record WaitingApp(String app, String store, WaitingTime time) implements JsonRecord {
-        static WaitingApp read(Fields json) {
-            return new WaitingApp(json.text("App"), json.text("Store"), WaitingTime.read(json));
+        static WaitingApp read(JsonFields json) {
+            return new WaitingApp(json.getString("App"), json.getString("Store"), WaitingTime.read(json));
         }
 
         @Override
@@ -24,10 +24,10 @@ public record WaitingAppsResponse(String from, String to, List<WaitingApp> apps,
         }
     }
 
-    public static WaitingAppsResponse read(Fields json) {
+    public static WaitingAppsResponse read(JsonFields json) {
         return new WaitingAppsResponse(
-                json.text("From"),
-                json.text("To"),
+                json.getString("From"),
+                json.getString("To"),
                 json.getRecords("Held", WaitingApp::read),
                 MissingRange.readAll(json));
     }

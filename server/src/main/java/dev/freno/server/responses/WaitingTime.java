@@ -1,6 +1,6 @@
 package dev.freno.server.responses;
 
-import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonFields;
 import dev.freno.server.net.JsonRecord;
 import dev.freno.server.net.JsonWriter;
 import java.util.List;
@@ -15,12 +15,12 @@ import java.util.List;
  */
 public record WaitingTime(long totalMillis, long longestMillis, List<String> hosts, String cause)
         implements JsonRecord {
-    static WaitingTime read(Fields json) {
+    static WaitingTime read(JsonFields json) {
         return new WaitingTime(
                 json.getLong("HeldMillis", 0),
                 json.getLong("LongestMillis", 0),
-                json.texts("Hosts"),
-                json.text("Cause"));
+                json.getStrings("Hosts"),
+                json.getString("Cause"));
     }
 
     @Override

@@ -1,6 +1,6 @@
 package dev.freno.server.responses;
 
-import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonFields;
 import dev.freno.server.net.JsonRecord;
 import dev.freno.server.net.JsonWriter;
 import java.util.List;
@@ -36,12 +36,12 @@ public record WhatIfResponse(
     /** How long an app really waited and how long it would have waited, with a sentence that compares the two. */
     public record SimulatedApp(String app, String text, WaitingTime recorded, WaitingTime simulated)
             implements JsonRecord {
-        static SimulatedApp read(Fields json) {
+        static SimulatedApp read(JsonFields json) {
             return new SimulatedApp(
-                    json.text("App"),
-                    json.text("Text"),
-                    WaitingTime.read(json.fields("Was")),
-                    WaitingTime.read(json.fields("WouldBe")));
+                    json.getString("App"),
+                    json.getString("Text"),
+                    WaitingTime.read(json.getObject("Was")),
+                    WaitingTime.read(json.getObject("WouldBe")));
         }
 
         @Override
@@ -50,19 +50,19 @@ public record WhatIfResponse(
         }
     }
 
-    public static WhatIfResponse read(Fields json) {
+    public static WhatIfResponse read(JsonFields json) {
         return new WhatIfResponse(
-                json.text("Store"),
-                json.text("From"),
-                json.text("To"),
-                json.known("KnownFrom"),
-                json.text("Metric"),
-                json.known("Unit"),
-                json.number("Threshold", 0),
-                json.number("InForce"),
-                json.text("Text"),
-                json.text("Bound"),
-                json.text("BoundText"),
+                json.getString("Store"),
+                json.getString("From"),
+                json.getString("To"),
+                json.getStringOrNull("KnownFrom"),
+                json.getString("Metric"),
+                json.getStringOrNull("Unit"),
+                json.getNumber("Threshold", 0),
+                json.getNumber("InForce"),
+                json.getString("Text"),
+                json.getString("Bound"),
+                json.getString("BoundText"),
                 json.getRecords("Apps", SimulatedApp::read),
                 MissingRange.readAll(json));
     }

@@ -1,6 +1,6 @@
 package dev.freno.server.sources;
 
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import dev.freno.server.net.FetchException;
 import java.io.EOFException;
 import java.io.IOException;
@@ -49,20 +49,20 @@ final class DnsLookup {
     private static final String ANSWERED = "answered ";
     private static final String SERVER_FAILURE = ANSWERED + Rcode.string(Rcode.SERVFAIL);
 
-    private final NameServers servers;
-    private final Network network;
-    private final Moments moments;
+    private final ResolverConfig servers;
+    private final DnsTransport network;
+    private final TimeSource moments;
     private final Duration deadline;
     private final long endNanos;
     private final Deque<InetSocketAddress> order;
 
     @FunctionalInterface
-    interface Network {
-        byte[] ask(InetSocketAddress server, byte[] question, boolean overTcp, Duration limit) throws IOException;
+    interface DnsTransport {
+        byte[] exchange(InetSocketAddress server, byte[] question, boolean overTcp, Duration limit) throws IOException;
     }
 
     /** Starts the deadline of the lookup, but sends no DNS query yet. */
-    DnsLookup(NameServers servers, Network network, Moments moments, Duration deadline) {
+    DnsLookup(ResolverConfig servers, DnsTransport network, TimeSource moments, Duration deadline) {
         this.servers = servers;
         this.network = network;
         this.moments = moments;
@@ -89,15 +89,15 @@ final class DnsLookup {
      * @return all records of these types, or an empty list if the name exists without such records
      * @throws FetchException if the name does not exist, or no name server returns a usable response
      */
-    List<Record> find(String name, List<Integer> types) throws FetchException {
+    List<Record> resolve(String name, List<Integer> types) throws FetchException {
         boolean exists = false;
         String failure = null;
-        for (String candidate : servers.candidates(name)) {
+        for (String candidate : servers.candidateNames(name)) {
             List<Record> records = new ArrayList<>();
             String failed = null;
             for (int type : types) {
                 try {
-                    List<Record> found = find(candidate, type);
+                    List<Record> found = resolve(candidate, type);
                     exists |= found != null;
                     records.addAll(found == null ? List.of() : found);
                 } catch (ServerFailureException e) {
@@ -122,7 +122,7 @@ final class DnsLookup {
     }
 
     /** Returns the records of a fully qualified name, following CNAME aliases, or null for NXDOMAIN. */
-    private @Nullable List<Record> find(String fullName, int type) throws FetchException, ServerFailureException {
+    private @Nullable List<Record> resolve(String fullName, int type) throws FetchException, ServerFailureException {
         Name queriedName;
         try {
             queriedName = Name.fromString(fullName);
@@ -174,7 +174,7 @@ final class DnsLookup {
             try {
                 return queryServer(server, query, Duration.ofNanos(Math.min(left, QUERY_TIMEOUT.toNanos())));
             } catch (IOException | RuntimeException failed) {
-                lastError = "name server " + NameServers.formatAddress(server) + ", asked for "
+                lastError = "name server " + ResolverConfig.formatAddress(server) + ", asked for "
                         + Type.string(query.getQuestion().getType()) + " of "
                         + query.getQuestion().getName() + ", " + failed.getMessage();
                 isServerFailure = SERVER_FAILURE.equals(failed.getMessage());
@@ -216,7 +216,7 @@ final class DnsLookup {
             throws IOException {
         byte[] answer;
         try {
-            answer = network.ask(server, query.toWire(), overTcp, limit);
+            answer = network.exchange(server, query.toWire(), overTcp, limit);
         } catch (IOException failed) {
             throw new IOException(
                     (overTcp ? "gave a truncated answer, and none over TCP" : "gave no answer")
@@ -233,7 +233,7 @@ final class DnsLookup {
     }
 
     /** Sends each DNS query over a new socket, and blocks until the response arrives. Immutable. */
-    record Sockets(Moments moments) implements Network {
+    record SocketTransport(TimeSource moments) implements DnsTransport {
         private static final int HEADER_BYTES = 12;
         private static final int MAX_MESSAGE = 0xffff;
         private static final int FLAGS = 2;
@@ -241,7 +241,7 @@ final class DnsLookup {
         private static final int NANOS_PER_MILLI = 1_000_000;
 
         @Override
-        public byte[] ask(InetSocketAddress server, byte[] question, boolean overTcp, Duration limit)
+        public byte[] exchange(InetSocketAddress server, byte[] question, boolean overTcp, Duration limit)
                 throws IOException {
             long end = moments.now().nanos() + limit.toNanos();
             return overTcp ? exchangeOverTcp(server, question, end) : exchangeOverUdp(server, question, end);

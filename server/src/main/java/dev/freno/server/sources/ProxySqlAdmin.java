@@ -1,14 +1,14 @@
 package dev.freno.server.sources;
 
 import dev.freno.core.store.InstanceKey;
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.Secret;
-import dev.freno.server.config.Tls;
+import dev.freno.server.config.TlsSettings;
 import dev.freno.server.net.FetchException;
 import dev.freno.server.net.MySqlConnection;
+import dev.freno.server.net.MySqlConnector;
 import dev.freno.server.net.MySqlFailure;
-import dev.freno.server.net.MySqlLogin;
-import dev.freno.server.net.Table;
+import dev.freno.server.net.QueryResult;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -33,30 +33,30 @@ final class ProxySqlAdmin {
     static final int MAX_ANSWER_BYTES = 16 << 20;
 
     private final InstanceKey address;
-    private final MySqlLogin login;
-    private final SharedAnswer<PoolTable> answer;
+    private final MySqlConnector login;
+    private final ProxyResponseCache<ConnectionPoolTable> answer;
 
     /** The address, credentials and TLS settings of a ProxySQL admin interface. */
-    record Access(InstanceKey address, String user, Secret password, Tls tls) {}
+    record AdminLogin(InstanceKey address, String user, Secret password, TlsSettings tls) {}
 
-    ProxySqlAdmin(Access access, Moments moments) {
+    ProxySqlAdmin(AdminLogin access, TimeSource moments) {
         this.address = access.address();
-        this.login = new MySqlLogin(
-                new MySqlLogin.Account(access.user(), access.password(), "stats", "", access.tls()),
+        this.login = new MySqlConnector(
+                new MySqlConnector.Account(access.user(), access.password(), "stats", "", access.tls()),
                 LIMIT,
                 MAX_ANSWER_BYTES,
                 moments);
-        this.answer = new SharedAnswer<>("ProxySQL at " + address, limit -> queryPoolTable(), moments);
+        this.answer = new ProxyResponseCache<>("ProxySQL at " + address, limit -> queryPoolTable(), moments);
     }
 
     /** Returns the servers of all ProxySQL hostgroups, reusing a result from the last second if there is one. */
-    SharedAnswer.DatedValue<PoolTable> ask(Duration limit) throws FetchException {
-        return answer.ask(limit);
+    ProxyResponseCache.TimestampedResponse<ConnectionPoolTable> fetchPoolTable(Duration limit) throws FetchException {
+        return answer.getOrFetch(limit);
     }
 
-    private PoolTable queryPoolTable() throws FetchException {
+    private ConnectionPoolTable queryPoolTable() throws FetchException {
         try (MySqlConnection connection = login.connectWithoutStatements(address)) {
-            return new PoolTable(connection.query(PoolTable.SQL, PoolTable.MAX_ROWS));
+            return new ConnectionPoolTable(connection.query(ConnectionPoolTable.SQL, ConnectionPoolTable.MAX_ROWS));
         } catch (IOException e) {
             throw new FetchException(MySqlFailure.of(e).detail());
         } catch (SQLException e) {
@@ -74,13 +74,13 @@ final class ProxySqlAdmin {
      * malformed row invalidates its whole hostgroup, because skipping the row could hide a lagging host. Not modified
      * after construction.
      */
-    static final class PoolTable {
+    static final class ConnectionPoolTable {
         /** The maximum number of rows accepted from ProxySQL's connection pool table. */
         static final int MAX_ROWS = 100_000;
 
         static final String SQL = "SELECT hostgroup, srv_host, srv_port, status FROM stats_mysql_connection_pool";
 
-        static final String GONE = "OFFLINE_HARD";
+        static final String OFFLINE_HARD = "OFFLINE_HARD";
         private static final int MAX_SHOWN = 40;
 
         private final Map<Integer, Map<InstanceKey, String>> statuses = new HashMap<>();
@@ -88,7 +88,7 @@ final class ProxySqlAdmin {
         /** For each server, the first hostgroup in which its status is not OFFLINE_HARD. */
         private final Map<InstanceKey, Integer> activeHostgroups = new HashMap<>();
 
-        PoolTable(Table answer) throws FetchException {
+        ConnectionPoolTable(QueryResult answer) throws FetchException {
             if (answer.columns().size() != 4) {
                 throw new FetchException("an answer of " + answer.columns().size() + " columns instead of 4");
             }
@@ -104,8 +104,8 @@ final class ProxySqlAdmin {
                 try {
                     InstanceKey host = new InstanceKey(row[1] == null ? "" : row[1].toString(), parseNumber(row[2]));
                     statuses.computeIfAbsent(hostgroup, first -> new HashMap<>())
-                            .merge(host, status, (one, next) -> one.equals(GONE) ? next : one);
-                    if (!status.equals(GONE)) {
+                            .merge(host, status, (one, next) -> one.equals(OFFLINE_HARD) ? next : one);
+                    if (!status.equals(OFFLINE_HARD)) {
                         activeHostgroups.putIfAbsent(host, hostgroup);
                     }
                 } catch (IllegalArgumentException noServer) {
@@ -132,20 +132,21 @@ final class ProxySqlAdmin {
         /**
          * Returns the servers of a hostgroup with their statuses. ProxySQL temporarily shows a server that it has moved
          * to another hostgroup as OFFLINE_HARD, like a server that an operator has removed. Such a server gets the
-         * status from {@link #moved} instead.
+         * status from {@link #movedStatus} instead.
          */
-        Map<InstanceKey, String> servers(int hostgroup) throws FetchException {
+        Map<InstanceKey, String> serversOfHostgroup(int hostgroup) throws FetchException {
             String why = errorsByHostgroup.get(hostgroup);
             if (why != null) {
                 throw new FetchException(why);
             }
             Map<InstanceKey, String> servers = new HashMap<>(statuses.getOrDefault(hostgroup, Map.of()));
-            servers.replaceAll((host, status) -> status.equals(GONE) && moved(host) != null ? moved(host) : status);
+            servers.replaceAll((host, status) ->
+                    status.equals(OFFLINE_HARD) && movedStatus(host) != null ? movedStatus(host) : status);
             return servers;
         }
 
         /** Returns the status "moved to hostgroup N" for a server that is in use in some hostgroup, otherwise null. */
-        @Nullable String moved(InstanceKey host) {
+        @Nullable String movedStatus(InstanceKey host) {
             Integer hostgroup = activeHostgroups.get(host);
             return hostgroup == null ? null : "moved to hostgroup " + hostgroup;
         }

@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Immutable, without side effects.
  *
- * @param left running hosts that the source does not list, and that no longer replicate from the store's primary
+ * @param departed running hosts that the source does not list, and that no longer replicate from the store's primary
  */
-record StoreMembers(Map<InstanceKey, Member> members, Set<InstanceKey> left) {
+record StoreMembers(Map<InstanceKey, Member> members, Set<InstanceKey> departed) {
     /**
      * The time for which a host stays in its store after it vanishes from host discovery, or after a running but
      * unlisted host stops replicating from the store's primary.
@@ -32,23 +32,23 @@ record StoreMembers(Map<InstanceKey, Member> members, Set<InstanceKey> left) {
      * The time for which a host that host discovery reports as unhealthy, or omits, may be unreachable before it is
      * dropped from the store. A single failed probe does not prove that the host is dead.
      */
-    static final Duration MAX_SILENT = Duration.ofSeconds(3);
+    static final Duration MAX_UNREACHABLE = Duration.ofSeconds(3);
 
     private static final String MISSING = "missing";
-    private static final String UNNAMED = "not named, but running";
+    private static final String UNLISTED = "not named, but running";
 
     /**
      * The discovery status of one host that belongs to the store.
      *
-     * @param doubt a short reason why the source does not list the host as a member, or null if it does
+     * @param unconfirmedReason a short reason why the source does not list the host as a member, or null if it does
      * @param sinceNanos when the source first reported that reason
-     * @param answeredNanos when the host was last seen responding to probes
+     * @param lastReachableNanos when the host was last seen responding to probes
      */
-    record Member(@Nullable String doubt, long sinceNanos, long answeredNanos) {}
+    record Member(@Nullable String unconfirmedReason, long sinceNanos, long lastReachableNanos) {}
 
     StoreMembers {
         members = Collections.unmodifiableMap(new TreeMap<>(members));
-        left = Set.copyOf(left);
+        departed = Set.copyOf(departed);
     }
 
     /**
@@ -58,57 +58,60 @@ record StoreMembers(Map<InstanceKey, Member> members, Set<InstanceKey> left) {
      *     count too until they have been probed, so that a node that starts while a pool is flapping does not consider
      *     the store healthy
      */
-    static StoreMembers after(@Nullable StoreMembers before, HostList answer, long nowNanos) {
+    static StoreMembers afterDiscovery(@Nullable StoreMembers before, DiscoveredHosts answer, long nowNanos) {
         Map<InstanceKey, Member> members = new HashMap<>();
         Set<InstanceKey> candidates =
-                new HashSet<>(before == null ? answer.unsure().keySet() : before.hosts());
-        Set<InstanceKey> left = new HashSet<>(before == null ? Set.of() : before.left);
-        left.retainAll(answer.unnamed());
-        candidates.addAll(answer.unnamed());
-        candidates.removeAll(left);
+                new HashSet<>(before == null ? answer.unconfirmed().keySet() : before.hosts());
+        Set<InstanceKey> departed = new HashSet<>(before == null ? Set.of() : before.departed);
+        departed.retainAll(answer.unlisted());
+        candidates.addAll(answer.unlisted());
+        candidates.removeAll(departed);
         candidates.removeAll(answer.removed());
         candidates.addAll(answer.hosts());
         for (InstanceKey host : candidates) {
             Member last = before == null ? null : before.members.get(host);
-            String doubt = answer.hosts().contains(host)
+            String unconfirmedReason = answer.hosts().contains(host)
                     ? null
-                    : answer.unnamed().contains(host)
-                            ? UNNAMED
-                            : answer.unsure().getOrDefault(host, MISSING);
-            long since = last != null && Objects.equals(last.doubt, doubt) ? last.sinceNanos : nowNanos;
-            if (!MISSING.equals(doubt) || nowNanos - since < MAX_MISSING.toNanos()) {
-                members.put(host, new Member(doubt, since, last == null ? nowNanos : last.answeredNanos));
+                    : answer.unlisted().contains(host)
+                            ? UNLISTED
+                            : answer.unconfirmed().getOrDefault(host, MISSING);
+            long since = last != null && Objects.equals(last.unconfirmedReason, unconfirmedReason)
+                    ? last.sinceNanos
+                    : nowNanos;
+            if (!MISSING.equals(unconfirmedReason) || nowNanos - since < MAX_MISSING.toNanos()) {
+                members.put(
+                        host, new Member(unconfirmedReason, since, last == null ? nowNanos : last.lastReachableNanos));
             }
         }
-        return new StoreMembers(members, left);
+        return new StoreMembers(members, departed);
     }
 
     /** Compensates for a pause of this process, during which no probes ran, so that no host appears unreachable. */
     StoreMembers compensateForPause(long nanos) {
         Map<InstanceKey, Member> all = new HashMap<>();
-        members.forEach((host, member) ->
-                all.put(host, new Member(member.doubt, member.sinceNanos, member.answeredNanos + nanos)));
-        return new StoreMembers(all, left);
+        members.forEach((host, member) -> all.put(
+                host, new Member(member.unconfirmedReason, member.sinceNanos, member.lastReachableNanos + nanos)));
+        return new StoreMembers(all, departed);
     }
 
     /**
      * Drops two kinds of hosts from the store: unreachable hosts that host discovery omits or reports as unhealthy, and
      * unlisted running hosts that have stopped replicating from the store's primary. Must be called frequently.
      */
-    StoreMembers dropUnreachable(HostContact contact, long nowNanos) {
+    StoreMembers dropUnreachable(HostProbeStatus probeStatus, long nowNanos) {
         Map<InstanceKey, Member> remaining = new HashMap<>();
-        Set<InstanceKey> gone = new HashSet<>(left);
+        Set<InstanceKey> gone = new HashSet<>(departed);
         members.forEach((host, member) -> {
-            boolean answers = contact.answers(host);
-            boolean isUnnamed = UNNAMED.equals(member.doubt);
-            long since = isUnnamed && contact.follows(host) ? nowNanos : member.sinceNanos;
-            if (isUnnamed && nowNanos - since >= MAX_MISSING.toNanos()) {
+            boolean isReachable = probeStatus.isReachable(host);
+            boolean isUnlisted = UNLISTED.equals(member.unconfirmedReason);
+            long since = isUnlisted && probeStatus.replicatesFromPrimary(host) ? nowNanos : member.sinceNanos;
+            if (isUnlisted && nowNanos - since >= MAX_MISSING.toNanos()) {
                 gone.add(host);
-            } else if (answers) {
-                remaining.put(host, new Member(member.doubt, since, nowNanos));
-            } else if (member.doubt == null
-                    || isUnnamed // host discovery has verified that this unlisted server is running
-                    || nowNanos - member.answeredNanos < MAX_SILENT.toNanos()) {
+            } else if (isReachable) {
+                remaining.put(host, new Member(member.unconfirmedReason, since, nowNanos));
+            } else if (member.unconfirmedReason == null
+                    || isUnlisted // host discovery has verified that this unlisted server is running
+                    || nowNanos - member.lastReachableNanos < MAX_UNREACHABLE.toNanos()) {
                 remaining.put(host, member);
             }
         });
@@ -118,16 +121,17 @@ record StoreMembers(Map<InstanceKey, Member> members, Set<InstanceKey> left) {
     /** Returns whether a host has recently become unreachable, so that host discovery may soon report a failover. */
     boolean isAnyRecentlyUnreachable(long nowNanos) {
         return members.values().stream()
-                .map(member -> nowNanos - member.answeredNanos)
-                .anyMatch(silent -> silent >= MAX_SILENT.toNanos() && silent < MAX_MISSING.toNanos());
+                .map(member -> nowNanos - member.lastReachableNanos)
+                .anyMatch(unreachableNanos ->
+                        unreachableNanos >= MAX_UNREACHABLE.toNanos() && unreachableNanos < MAX_MISSING.toNanos());
     }
 
     /** Returns whether the host list mentions any current member of the store, in any state. */
-    boolean isAnyIn(HostList answer) {
+    boolean isAnyMemberListedIn(DiscoveredHosts answer) {
         return members.keySet().stream()
                 .anyMatch(host -> answer.hosts().contains(host)
-                        || answer.unsure().containsKey(host)
-                        || answer.unnamed().contains(host)
+                        || answer.unconfirmed().containsKey(host)
+                        || answer.unlisted().contains(host)
                         || answer.removed().contains(host));
     }
 
@@ -139,7 +143,7 @@ record StoreMembers(Map<InstanceKey, Member> members, Set<InstanceKey> left) {
     /** Returns the hosts that are kept in the store although the latest fetch did not list them as members. */
     Set<InstanceKey> unconfirmedHosts() {
         return members.entrySet().stream()
-                .filter(host -> host.getValue().doubt != null)
+                .filter(host -> host.getValue().unconfirmedReason != null)
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
     }
@@ -148,10 +152,10 @@ record StoreMembers(Map<InstanceKey, Member> members, Set<InstanceKey> left) {
      * Describes the hosts that stay in the store although host discovery does not list them as members, each with the
      * reason. Returns null if there are none.
      */
-    @Nullable String kept() {
+    @Nullable String describeKeptHosts() {
         String kept = members.entrySet().stream()
-                .filter(host -> host.getValue().doubt != null)
-                .map(host -> host.getKey() + " (" + host.getValue().doubt + ")")
+                .filter(host -> host.getValue().unconfirmedReason != null)
+                .map(host -> host.getKey() + " (" + host.getValue().unconfirmedReason + ")")
                 .collect(Collectors.joining(", "));
         return kept.isEmpty() ? null : "kept while they answer: " + kept;
     }

@@ -5,16 +5,16 @@ import dev.freno.core.reading.Reading.Value;
 import dev.freno.core.rules.Rules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
-import dev.freno.core.store.MetricSpec.Ask;
+import dev.freno.core.store.MetricSpec.ProbeTarget;
 import dev.freno.core.time.Moment;
-import dev.freno.server.config.SignalSettings;
+import dev.freno.server.config.HttpMetricSettings;
 import dev.freno.server.config.StoreConfig;
 import dev.freno.server.events.Event;
-import dev.freno.server.events.Events;
+import dev.freno.server.events.EventPublisher;
 import dev.freno.server.stores.probe.HostChecks;
-import dev.freno.server.stores.probe.ServerSession.Follower;
+import dev.freno.server.stores.probe.ServerSession.ConsumerReading;
 import dev.freno.server.stores.probe.ServerSettings;
-import dev.freno.server.stores.topology.Roles;
+import dev.freno.server.stores.topology.ReplicationRoles;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -34,13 +34,13 @@ import java.util.stream.Stream;
  */
 final class CountedHosts {
     private final StoreConfig config;
-    private final HostChecks checks;
-    private final Supplier<Roles> roles;
-    private final Predicate<InstanceKey> leads;
-    private final Events events;
+    private final HostChecks httpChecks;
+    private final Supplier<ReplicationRoles> roles;
+    private final Predicate<InstanceKey> isPrimaryServer;
+    private final EventPublisher events;
     private List<InstanceKey> listed = List.of();
     /** The listed servers by lower-case host name. A host name that several listed servers share is left out. */
-    private Map<String, InstanceKey> alone = Map.of();
+    private Map<String, InstanceKey> soleServerByHostName = Map.of();
 
     private Rules rules = Rules.NONE;
 
@@ -48,43 +48,48 @@ final class CountedHosts {
      * The consumers (standbys and replication slots) that each primary has reported, by metric and then by primary,
      * because a store can have several clusters.
      */
-    private final Map<String, Map<InstanceKey, Map<InstanceKey, Follower>>> consumersByPrimary = new HashMap<>();
+    private final Map<String, Map<InstanceKey, Map<InstanceKey, ConsumerReading>>> consumersByPrimary = new HashMap<>();
 
     /**
      * For each metric, the names of its log consumers (such as replication slots) or Prometheus series, each with a
      * flag that is true if the consumer is abandoned and so no longer blocks jobs.
      */
-    private final Map<String, Map<InstanceKey, Boolean>> others = new HashMap<>();
+    private final Map<String, Map<InstanceKey, Boolean>> abandonedFlagsByMetric = new HashMap<>();
 
     /**
      * Creates the tracker of a store's hosts, with no hosts yet.
      *
      * @param roles supplies the present replication roles
-     * @param leads tests whether a server is a primary, and so has no lag
+     * @param isPrimaryServer tests whether a server is a primary, and so has no lag
      * @param events receives an event when a consumer is abandoned
      */
     CountedHosts(
-            StoreConfig config, HostChecks checks, Supplier<Roles> roles, Predicate<InstanceKey> leads, Events events) {
+            StoreConfig config,
+            HostChecks httpChecks,
+            Supplier<ReplicationRoles> roles,
+            Predicate<InstanceKey> isPrimaryServer,
+            EventPublisher events) {
         this.config = config;
-        this.checks = checks;
+        this.httpChecks = httpChecks;
         this.roles = roles;
-        this.leads = leads;
+        this.isPrimaryServer = isPrimaryServer;
         this.events = events;
     }
 
-    List<InstanceKey> listed() {
+    List<InstanceKey> listedHosts() {
         return listed;
     }
 
-    void listedChanged(List<InstanceKey> latest) {
+    void setListedHosts(List<InstanceKey> latest) {
         listed = latest;
-        alone = latest.stream().collect(Collectors.groupingBy(CountedHosts::hostName)).entrySet().stream()
-                .filter(there -> there.getValue().size() == 1)
-                .collect(Collectors.toUnmodifiableMap(
-                        Map.Entry::getKey, there -> there.getValue().getFirst()));
+        soleServerByHostName =
+                latest.stream().collect(Collectors.groupingBy(CountedHosts::lowerCaseHostName)).entrySet().stream()
+                        .filter(entry -> entry.getValue().size() == 1)
+                        .collect(Collectors.toUnmodifiableMap(
+                                Map.Entry::getKey, entry -> entry.getValue().getFirst()));
     }
 
-    private static String hostName(InstanceKey host) {
+    private static String lowerCaseHostName(InstanceKey host) {
         return host.host().toLowerCase(Locale.ROOT);
     }
 
@@ -92,8 +97,8 @@ final class CountedHosts {
      * Forgets the standbys and replication slots that were reported before the primary changed. The series of external
      * metrics are kept.
      */
-    void primariesChanged() {
-        others.keySet().retainAll(config.signals().keySet());
+    void forgetConsumers() {
+        abandonedFlagsByMetric.keySet().retainAll(config.httpMetrics().keySet());
         consumersByPrimary.clear();
     }
 
@@ -101,32 +106,33 @@ final class CountedHosts {
      * Records the consumers (standbys or replication slots) that one primary has reported, and returns the consumers of
      * all primaries. If two consumers have the same name, the worse reading counts.
      */
-    Map<InstanceKey, Follower> followers(MetricSpec metric, InstanceKey primary, Map<InstanceKey, Follower> latest) {
-        Map<InstanceKey, Map<InstanceKey, Follower>> byName =
+    Map<InstanceKey, ConsumerReading> mergeConsumersOfPrimary(
+            MetricSpec metric, InstanceKey primary, Map<InstanceKey, ConsumerReading> latest) {
+        Map<InstanceKey, Map<InstanceKey, ConsumerReading>> byName =
                 consumersByPrimary.computeIfAbsent(metric.name(), first -> new HashMap<>());
         byName.put(primary, latest);
-        Map<InstanceKey, Follower> all = new HashMap<>();
+        Map<InstanceKey, ConsumerReading> all = new HashMap<>();
         byName.values()
                 .forEach(ofPrimary ->
-                        ofPrimary.forEach((name, follower) -> all.merge(name, follower, CountedHosts::worse)));
+                        ofPrimary.forEach((name, consumer) -> all.merge(name, consumer, CountedHosts::worseOf)));
         return all;
     }
 
-    private static Follower worse(Follower one, Follower other) {
+    private static ConsumerReading worseOf(ConsumerReading one, ConsumerReading other) {
         return severity(one) >= severity(other) ? one : other;
     }
 
-    private static double severity(Follower follower) {
-        return follower.isAbandoned()
+    private static double severity(ConsumerReading consumer) {
+        return consumer.isAbandoned()
                 ? Double.NEGATIVE_INFINITY
-                : follower.reading() instanceof Value value ? value.value() : Double.POSITIVE_INFINITY;
+                : consumer.reading() instanceof Value value ? value.value() : Double.POSITIVE_INFINITY;
     }
 
     Rules rules() {
         return rules;
     }
 
-    void rulesChanged(Rules latest) {
+    void setRules(Rules latest) {
         rules = latest;
     }
 
@@ -134,15 +140,15 @@ final class CountedHosts {
      * Replaces the log consumers (such as replication slots) or Prometheus series of a metric. Returns whether any of
      * them was added or removed, was abandoned, or is no longer abandoned.
      */
-    boolean updateConsumers(MetricSpec metric, Map<InstanceKey, Follower> latest) {
+    boolean updateConsumers(MetricSpec metric, Map<InstanceKey, ConsumerReading> latest) {
         Map<InstanceKey, Boolean> byName = new HashMap<>();
-        latest.forEach((name, follower) -> byName.put(name, follower.isAbandoned()));
-        Map<InstanceKey, Boolean> before = others.getOrDefault(metric.name(), Map.of());
-        others.put(metric.name(), byName);
-        latest.forEach((name, follower) -> {
-            boolean isNews = follower.isAbandoned() && !Boolean.TRUE.equals(before.get(name));
-            if (isNews && follower.reading() instanceof Value value) {
-                events.publish(new Event.HostAbandoned(config.spec().key(), name, String.valueOf(value.note())));
+        latest.forEach((name, consumer) -> byName.put(name, consumer.isAbandoned()));
+        Map<InstanceKey, Boolean> before = abandonedFlagsByMetric.getOrDefault(metric.name(), Map.of());
+        abandonedFlagsByMetric.put(metric.name(), byName);
+        latest.forEach((name, consumer) -> {
+            boolean isNewlyAbandoned = consumer.isAbandoned() && !Boolean.TRUE.equals(before.get(name));
+            if (isNewlyAbandoned && consumer.reading() instanceof Value value) {
+                events.publish(new Event.ConsumerAbandoned(config.spec().key(), name, String.valueOf(value.note())));
             }
         });
         return !byName.equals(before);
@@ -152,9 +158,9 @@ final class CountedHosts {
      * Returns every host of the store: the listed servers, the standbys and replication slots that primaries report,
      * and the series of external metrics.
      */
-    Set<InstanceKey> all() {
+    Set<InstanceKey> allHosts() {
         Set<InstanceKey> all = new HashSet<>(listed);
-        others.values().forEach(byName -> all.addAll(byName.keySet()));
+        abandonedFlagsByMetric.values().forEach(byName -> all.addAll(byName.keySet()));
         return all;
     }
 
@@ -162,14 +168,15 @@ final class CountedHosts {
      * Returns the hosts that a metric is read from. A metric that exists only on the primary, such as the WAL retained
      * by replication slots, includes the primary even if the store does not list that server.
      */
-    Collection<InstanceKey> of(MetricSpec metric) {
-        Set<InstanceKey> byName = others.getOrDefault(metric.name(), Map.of()).keySet();
-        SignalSettings signal = config.signals().get(metric.name());
-        if (signal != null) {
-            return byName.isEmpty() ? List.of(signal.server()) : byName;
+    Collection<InstanceKey> hostsOfMetric(MetricSpec metric) {
+        Set<InstanceKey> byName =
+                abandonedFlagsByMetric.getOrDefault(metric.name(), Map.of()).keySet();
+        HttpMetricSettings externalMetric = config.httpMetrics().get(metric.name());
+        if (externalMetric != null) {
+            return byName.isEmpty() ? List.of(externalMetric.serverAddress()) : byName;
         }
         Set<InstanceKey> primaries = roles.get().primaries().keySet();
-        if (!metric.ask().isPrimary() || primaries.isEmpty()) {
+        if (!metric.probeTarget().isReadFromPrimary() || primaries.isEmpty()) {
             return listed;
         }
         Set<InstanceKey> all = new HashSet<>(primaries);
@@ -178,46 +185,49 @@ final class CountedHosts {
     }
 
     /** Returns the servers that an operator has skipped, among the listed ones and their replication sources. */
-    Set<InstanceKey> skipped(Moment now) {
+    Set<InstanceKey> skippedServers(Moment now) {
         String store = config.spec().key().name();
-        return rules.skipsHosts()
-                ? Stream.concat(listed.stream(), roles.get().followed().stream())
+        return rules.hasSkippedHosts()
+                ? Stream.concat(listed.stream(), roles.get().upstreamServers().stream())
                         .filter(host -> rules.isSkipped(host, store, now.epochMillis()))
                         .collect(Collectors.toUnmodifiableSet())
                 : Set.of();
     }
 
-    HostStatus status(MetricSpec metric, InstanceKey host, Moment now) {
-        if (metric.ask().isPrimary() && isProbedAsPrimary(metric, host)) {
+    HostStatus hostStatus(MetricSpec metric, InstanceKey host, Moment now) {
+        if (metric.probeTarget().isReadFromPrimary() && isProbedAsPrimary(metric, host)) {
             // A metric that exists only on the primary always counts there. Skip rules and HTTP checks concern a host's
             // replication lag, so they do not apply.
             return HostStatus.COUNTED;
         }
         // Prometheus labels a server's series with another port, such as the exporter's, so match the series to a
         // listed server by host name alone.
-        InstanceKey server = metric.ask() == Ask.ELSEWHERE ? alone.getOrDefault(hostName(host), host) : host;
-        if (config.ignores(host) || config.ignores(server)) {
+        InstanceKey server = metric.probeTarget() == ProbeTarget.ELSEWHERE
+                ? soleServerByHostName.getOrDefault(lowerCaseHostName(host), host)
+                : host;
+        if (config.ignoresHost(host) || config.ignoresHost(server)) {
             return HostStatus.IGNORED;
         }
-        boolean isPrimary = leads.test(host);
-        if (isPrimary && metric.ask() == Ask.ALL && isByPosition(metric)) {
+        boolean isPrimary = isPrimaryServer.test(host);
+        if (isPrimary && metric.probeTarget() == ProbeTarget.ALL && isLagByPosition(metric)) {
             return HostStatus.PRIMARY;
         }
         String store = config.spec().key().name();
         if (rules.isSkipped(host, store, now.epochMillis()) || rules.isSkipped(server, store, now.epochMillis())) {
             return HostStatus.SKIPPED;
         }
-        if (isPrimary && metric.ask() == Ask.REPLICAS) {
+        if (isPrimary && metric.probeTarget() == ProbeTarget.REPLICAS) {
             return HostStatus.PRIMARY;
         }
-        Boolean isAbandoned = others.getOrDefault(metric.name(), Map.of()).get(host);
-        if (metric.ask() == Ask.ELSEWHERE || isAbandoned != null) {
+        Boolean isAbandoned =
+                abandonedFlagsByMetric.getOrDefault(metric.name(), Map.of()).get(host);
+        if (metric.probeTarget() == ProbeTarget.ELSEWHERE || isAbandoned != null) {
             return Boolean.TRUE.equals(isAbandoned) ? HostStatus.ABANDONED : HostStatus.COUNTED;
         }
-        if (metric.ask().isPrimary()) {
+        if (metric.probeTarget().isReadFromPrimary()) {
             return HostStatus.JOINING;
         }
-        return switch (checks.result(host)) {
+        return switch (httpChecks.latestResult(host)) {
             case NOT_FOUND -> HostStatus.HTTP_CHECK_404;
             case AWAITED -> HostStatus.JOINING;
             case PASSED, FAILED -> HostStatus.COUNTED;
@@ -230,20 +240,24 @@ final class CountedHosts {
      * is a candidate.
      */
     private boolean isProbedAsPrimary(MetricSpec metric, InstanceKey host) {
-        Roles present = roles.get();
-        return present.isPrimary(host)
-                || (present.primaries().isEmpty() && (metric.ask() == Ask.FOLLOWERS || isOnlyHost(host)));
+        ReplicationRoles currentRoles = roles.get();
+        return currentRoles.isPrimary(host)
+                || (currentRoles.primaries().isEmpty()
+                        && (metric.probeTarget() == ProbeTarget.FOLLOWERS || isOnlyHost(host)));
     }
 
     private boolean isOnlyHost(InstanceKey host) {
-        return listed.stream().filter(each -> !config.ignores(each)).toList().equals(List.of(host));
+        return listed.stream()
+                .filter(each -> !config.ignoresHost(each))
+                .toList()
+                .equals(List.of(host));
     }
 
     /**
      * Returns whether a metric is a replication lag that is computed from GTID sets or LSNs. The primary is left out of
      * such a metric: otherwise the primary's lag of 0 would allow writes while no replica has a value.
      */
-    private boolean isByPosition(MetricSpec metric) {
-        return ServerSettings.isByPosition(config, config.spec().metrics().indexOf(metric));
+    private boolean isLagByPosition(MetricSpec metric) {
+        return ServerSettings.isLagByPosition(config, config.spec().metrics().indexOf(metric));
     }
 }

@@ -7,14 +7,14 @@ import dev.freno.core.reading.Reading.Failure;
 import dev.freno.core.reading.Reading.Value;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
-import dev.freno.core.time.Moments;
-import dev.freno.server.config.SignalSettings;
+import dev.freno.core.time.TimeSource;
+import dev.freno.server.config.HttpMetricSettings;
 import dev.freno.server.config.StoreConfig;
 import dev.freno.server.net.FetchException;
-import dev.freno.server.net.Fields;
-import dev.freno.server.net.ForeignJson;
 import dev.freno.server.net.HttpFetcher;
-import dev.freno.server.net.HttpFetcher.Page;
+import dev.freno.server.net.HttpFetcher.FetchedResponse;
+import dev.freno.server.net.JsonFields;
+import dev.freno.server.net.UntrustedJson;
 import io.vertx.core.json.Json;
 import java.io.IOException;
 import java.time.Duration;
@@ -38,20 +38,20 @@ import org.slf4j.LoggerFactory;
 final class ExternalMetricPoller implements Runnable {
     private static final Duration DEADLINE = Duration.ofSeconds(5);
     private static final int MAX_BODY_BYTES = 1 << 20;
-    private static final int MAX_QUOTED = 200;
+    private static final int MAX_QUOTED_LENGTH = 200;
     private static final Logger LOG = LoggerFactory.getLogger(ExternalMetricPoller.class);
 
-    private final SignalSettings settings;
+    private final HttpMetricSettings settings;
     private final HttpFetcher fetcher;
-    private final Moments moments;
+    private final TimeSource moments;
     private final Consumer<Map<InstanceKey, Reading>> listener;
     private volatile boolean isOpen = true;
 
     /** @param listener receives the reading of each series, by the name of the series */
     ExternalMetricPoller(
-            SignalSettings settings,
+            HttpMetricSettings settings,
             HttpFetcher fetcher,
-            Moments moments,
+            TimeSource moments,
             Consumer<Map<InstanceKey, Reading>> listener) {
         this.settings = settings;
         this.fetcher = fetcher;
@@ -63,17 +63,19 @@ final class ExternalMetricPoller implements Runnable {
      * Starts a poller for each external metric of a store. The callback receives the metric's index and its readings.
      */
     static List<ExternalMetricPoller> startAll(
-            StoreConfig store, RunningStore.Services parts, BiConsumer<Integer, Map<InstanceKey, Reading>> readings) {
+            StoreConfig store,
+            RunningStore.Services services,
+            BiConsumer<Integer, Map<InstanceKey, Reading>> readings) {
         List<ExternalMetricPoller> started = new ArrayList<>();
         List<MetricSpec> metrics = store.spec().metrics();
         for (int i = store.databaseMetrics().size(); i < metrics.size(); i++) {
             int metric = i;
-            SignalSettings settings =
-                    Objects.requireNonNull(store.signals().get(metrics.get(i).name()));
-            ExternalMetricPoller signal = new ExternalMetricPoller(
-                    settings, parts.fetcher(), parts.moments(), latest -> readings.accept(metric, latest));
-            parts.threads().start("freno-ask " + settings.server(), signal);
-            started.add(signal);
+            HttpMetricSettings settings = Objects.requireNonNull(
+                    store.httpMetrics().get(metrics.get(i).name()));
+            ExternalMetricPoller poller = new ExternalMetricPoller(
+                    settings, services.fetcher(), services.moments(), latest -> readings.accept(metric, latest));
+            services.threads().start("freno-ask " + settings.serverAddress(), poller);
+            started.add(poller);
         }
         return started;
     }
@@ -90,7 +92,9 @@ final class ExternalMetricPoller implements Runnable {
             }
             LockSupport.parkNanos(
                     this,
-                    askedNanos + SignalSettings.PAUSE.toNanos() - moments.now().nanos());
+                    askedNanos
+                            + HttpMetricSettings.MIN_FETCH_INTERVAL.toNanos()
+                            - moments.now().nanos());
         }
     }
 
@@ -100,47 +104,52 @@ final class ExternalMetricPoller implements Runnable {
 
     private Map<InstanceKey, Reading> fetchReadings(long askedNanos) {
         try {
-            Page page = HttpFetcher.await(fetcher.get(settings.url(), headers(), DEADLINE, MAX_BODY_BYTES)
-                    .toCompletionStage()
-                    .toCompletableFuture());
-            boolean isFine = page.status() / 100 == 2;
-            if (!isFine) {
+            FetchedResponse page =
+                    HttpFetcher.await(fetcher.get(settings.url(), requestHeaders(), DEADLINE, MAX_BODY_BYTES)
+                            .toCompletionStage()
+                            .toCompletableFuture());
+            boolean isSuccess = page.fetchStatus() / 100 == 2;
+            if (!isSuccess) {
                 String text = page.body()
-                        .getString(0, Math.min(MAX_QUOTED, page.body().length()));
-                return failedReadings(FailureKind.QUERY, "status " + page.status() + ": " + text, askedNanos);
+                        .getString(0, Math.min(MAX_QUOTED_LENGTH, page.body().length()));
+                return failedReadings(FailureKind.QUERY, "status " + page.fetchStatus() + ": " + text, askedNanos);
             }
-            Object answer = Fields.value(page.body().getBytes());
+            Object answer = JsonFields.parseValue(page.body().getBytes());
             if (answer == null) {
                 return failedReadings(FailureKind.NO_DATA, "an empty answer", askedNanos);
             }
             return settings.value() == null
-                    ? readSeries(answer instanceof Fields fields ? fields.fields("data") : new Fields(), askedNanos)
-                    : Map.of(settings.server(), reading(valueAt(answer, settings.value()), askedNanos));
+                    ? readSeries(
+                            answer instanceof JsonFields fields ? fields.getObject("data") : new JsonFields(),
+                            askedNanos)
+                    : Map.of(
+                            settings.serverAddress(),
+                            toReading(valueAtJsonPointer(answer, settings.value()), askedNanos));
         } catch (FetchException failed) {
             return failedReadings(FailureKind.CONNECT, String.valueOf(failed.getMessage()), askedNanos);
         } catch (IOException broken) {
             return failedReadings(
                     FailureKind.PARSE,
-                    String.valueOf(ForeignJson.refused(broken).getMessage()),
+                    String.valueOf(UntrustedJson.toFetchException(broken).getMessage()),
                     askedNanos);
         }
     }
 
-    private Map<String, String> headers() {
+    private Map<String, String> requestHeaders() {
         String token = settings.token().reveal();
         return token.isEmpty() ? Map.of() : Map.of("Authorization", "Bearer " + token);
     }
 
     private Map<InstanceKey, Reading> failedReadings(FailureKind kind, String detail, long askedNanos) {
-        return Map.of(settings.server(), new Failure(kind, detail, askedNanos));
+        return Map.of(settings.serverAddress(), new Failure(kind, detail, askedNanos));
     }
 
     /** Converts a Prometheus query result into readings. If several series have the same name, the worst one counts. */
-    private Map<InstanceKey, Reading> readSeries(Fields data, long askedNanos) {
-        List<?> result = data.list("result");
-        String type = data.text("resultType");
+    private Map<InstanceKey, Reading> readSeries(JsonFields data, long askedNanos) {
+        List<?> result = data.getList("result");
+        String type = data.getString("resultType");
         if (type.equals("scalar")) {
-            return Map.of(settings.server(), reading(valueAt(result, "/1"), askedNanos));
+            return Map.of(settings.serverAddress(), toReading(valueAtJsonPointer(result, "/1"), askedNanos));
         }
         if (!type.equals("vector")) {
             return failedReadings(
@@ -154,47 +163,50 @@ final class ExternalMetricPoller implements Runnable {
         }
         Map<InstanceKey, Reading> readings = new HashMap<>();
         for (Object series : result) {
-            InstanceKey name = valueAt(series, "/metric") instanceof Fields labels ? name(labels) : settings.server();
-            readings.merge(name, reading(valueAt(series, "/value/1"), askedNanos), ExternalMetricPoller::worse);
+            InstanceKey name = valueAtJsonPointer(series, "/metric") instanceof JsonFields labels
+                    ? seriesName(labels)
+                    : settings.serverAddress();
+            readings.merge(
+                    name, toReading(valueAtJsonPointer(series, "/value/1"), askedNanos), ExternalMetricPoller::worseOf);
         }
         return readings;
     }
 
-    private static Reading worse(Reading one, Reading other) {
+    private static Reading worseOf(Reading one, Reading other) {
         return one instanceof Value value && other instanceof Value second
                 ? value.value() >= second.value() ? one : other
                 : one instanceof Failure ? one : other;
     }
 
     /** Names a Prometheus series by its {@code instance} label, or else by the values of its other labels. */
-    private InstanceKey name(Fields labels) {
+    private InstanceKey seriesName(JsonFields labels) {
         String values = labels.keySet().stream()
                 .filter(label -> !label.equals("__name__"))
-                .map(label -> labels.text(label).replaceAll("[^A-Za-z0-9_]+", "-"))
+                .map(label -> labels.getString(label).replaceAll("[^A-Za-z0-9_]+", "-"))
                 .collect(Collectors.joining("."));
-        for (String name : List.of(labels.text("instance"), values)) {
+        for (String name : List.of(labels.getString("instance"), values)) {
             try {
                 return InstanceKey.parse(name, InstanceKey.NO_PORT);
             } catch (IllegalArgumentException noName) {
                 // This label text is not a valid host name, so try the next way of naming the series.
             }
         }
-        return settings.server();
+        return settings.serverAddress();
     }
 
     /** Returns the value at a JSON pointer; null if the document has no such value. */
-    private static @Nullable Object valueAt(@Nullable Object document, String pointer) {
+    private static @Nullable Object valueAtJsonPointer(@Nullable Object document, String pointer) {
         Object found = document;
         for (JsonPointer rest = JsonPointer.compile(pointer); !rest.matches(); rest = rest.tail()) {
             int index = rest.getMatchingIndex();
             found = found instanceof List<?> list
                     ? index >= 0 && index < list.size() ? list.get(index) : null
-                    : found instanceof Fields fields ? fields.get(rest.getMatchingProperty()) : null;
+                    : found instanceof JsonFields fields ? fields.get(rest.getMatchingProperty()) : null;
         }
         return found;
     }
 
-    private static Reading reading(@Nullable Object found, long askedNanos) {
+    private static Reading toReading(@Nullable Object found, long askedNanos) {
         double value = Double.NaN;
         try {
             value = found instanceof Number number
@@ -204,12 +216,12 @@ final class ExternalMetricPoller implements Runnable {
             // The text is not a number. The value stays NaN, and is reported below as missing data.
         }
         return Double.isFinite(value)
-                ? Reading.measured(value, askedNanos)
-                : new Failure(FailureKind.NO_DATA, "no number: " + shortened(found), askedNanos);
+                ? Reading.ofMeasurement(value, askedNanos)
+                : new Failure(FailureKind.NO_DATA, "no number: " + toTruncatedJson(found), askedNanos);
     }
 
-    private static String shortened(@Nullable Object found) {
+    private static String toTruncatedJson(@Nullable Object found) {
         String text = found == null ? "nothing is there" : Json.encode(found);
-        return text.length() <= MAX_QUOTED ? text : text.substring(0, MAX_QUOTED) + "…";
+        return text.length() <= MAX_QUOTED_LENGTH ? text : text.substring(0, MAX_QUOTED_LENGTH) + "…";
     }
 }

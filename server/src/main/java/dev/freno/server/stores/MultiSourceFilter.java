@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
  * unrelated primary is down, no job can write to it, so that outage must not cause checks to be refused. Guarded by the
  * store's lock.
  */
-record MultiSourceFilter(Servers servers) {
+record MultiSourceFilter(ProbedServers servers) {
     /**
      * Returns the primaries against which a multi-source replica's lag is measured. A primary that is down is left out
      * if it has no transactions in common with the primary that all listed replicas replicate from.
@@ -22,7 +22,7 @@ record MultiSourceFilter(Servers servers) {
         }
         Map<InstanceKey, Set<InstanceKey>> primariesOf = servers.roles().primariesOf();
         Set<InstanceKey> common = primaries.stream()
-                .filter(primary -> servers.listed().stream()
+                .filter(primary -> servers.listedHosts().stream()
                         .allMatch(replica ->
                                 primariesOf.getOrDefault(replica, primaries).contains(primary)))
                 .collect(Collectors.toUnmodifiableSet());
@@ -37,8 +37,8 @@ record MultiSourceFilter(Servers servers) {
     /** Returns whether neither freno nor any replica is connected to the primary. */
     private boolean isDisconnected(InstanceKey primary) {
         return !servers.isConnected(primary)
-                && servers.asked().values().stream()
-                        .map(Server::state)
+                && servers.probedServers().values().stream()
+                        .map(ProbedServer::status)
                         .filter(state -> state != null)
                         .flatMap(state -> state.sources().stream())
                         .noneMatch(source ->
@@ -46,12 +46,12 @@ record MultiSourceFilter(Servers servers) {
     }
 
     private boolean mayShareHistory(InstanceKey one, InstanceKey other) {
-        Position position = servers.positions().newest(one);
-        Position otherPosition = servers.positions().newest(other);
+        Position position = servers.primaryPositions().latestPosition(one);
+        Position otherPosition = servers.primaryPositions().latestPosition(other);
         Map<InstanceKey, String> ids = servers.roles().primaries();
         return position == null
                 || otherPosition == null
-                || position.hasAnyOf(ids.getOrDefault(other, ""))
-                || otherPosition.hasAnyOf(ids.getOrDefault(one, ""));
+                || position.hasTransactionsOf(ids.getOrDefault(other, ""))
+                || otherPosition.hasTransactionsOf(ids.getOrDefault(one, ""));
     }
 }

@@ -6,9 +6,9 @@ import dev.freno.core.reading.Reading;
 import dev.freno.core.reading.Reading.Failure;
 import dev.freno.core.reading.Reading.Value;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.core.store.MetricSpec.Ask;
+import dev.freno.core.store.MetricSpec.ProbeTarget;
 import dev.freno.core.time.Moment;
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.StoreConfig;
 import dev.freno.server.stores.probe.ProbeIntervals;
 import dev.freno.server.stores.probe.ServerSettings;
@@ -21,27 +21,28 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Prepares the readings of a store's hosts for reports, and adds advice to failures. Guarded by the store's lock. */
-record ReportDetails(StoreConfig config, Servers servers, ProbeIntervals pace, Moments moments) {
-    private static final double NANOS = 1e9;
+record ReportDetails(StoreConfig config, ProbedServers servers, ProbeIntervals intervals, TimeSource moments) {
+    private static final double NANOS_PER_SECOND = 1e9;
 
     /** A report mentions the time of the next login attempt only if that attempt is at least this far away. */
-    private static final long SOON_NANOS = Duration.ofMinutes(1).toNanos();
+    private static final long MIN_REPORTED_LOGIN_DELAY_NANOS =
+            Duration.ofMinutes(1).toNanos();
 
     /**
      * Returns the readings of all hosts, with advice added to each failure. For a dormant store, each lag is reduced by
      * the probe interval, because rare probes of the primary make the measured lag look longer.
      */
-    List<List<HostReading>> readable(List<List<HostReading>> hosts, boolean isDormant) {
+    List<List<HostReading>> prepareForReport(List<List<HostReading>> hosts, boolean isDormant) {
         Moment now = moments.now();
         return IntStream.range(0, hosts.size())
                 .mapToObj(metric -> {
-                    double error = isDormant && ServerSettings.isByPosition(config, metric)
-                            ? pace.interval().toNanos() / NANOS
+                    double overestimateSeconds = isDormant && ServerSettings.isLagByPosition(config, metric)
+                            ? intervals.baseInterval().toNanos() / NANOS_PER_SECOND
                             : 0;
                     return hosts.get(metric).stream()
                             .map(host -> isReplicaMetricOnPrimary(host, metric)
                                     ? withReading(host, null)
-                                    : readable(host, error, now))
+                                    : prepareForReport(host, overestimateSeconds, now))
                             .toList();
                 })
                 .toList();
@@ -53,23 +54,28 @@ record ReportDetails(StoreConfig config, Servers servers, ProbeIntervals pace, M
      */
     private boolean isReplicaMetricOnPrimary(HostReading host, int metric) {
         return host.status() == HostStatus.PRIMARY
-                && config.spec().metrics().get(metric).ask() == Ask.REPLICAS;
+                && config.spec().metrics().get(metric).probeTarget() == ProbeTarget.REPLICAS;
     }
 
-    /** @param error the number of seconds by which the measured lag may be too high */
-    private HostReading readable(HostReading host, double error, Moment now) {
+    /** @param overestimateSeconds the number of seconds by which the measured lag may be too high */
+    private HostReading prepareForReport(HostReading host, double overestimateSeconds, Moment now) {
         return switch (host.reading()) {
             case Failure failure -> {
-                String more = adviceFor(host.host(), now);
-                yield more == null
+                String advice = adviceForFailure(host.host(), now);
+                yield advice == null
                         ? host
                         : withReading(
                                 host,
-                                new Failure(failure.kind(), failure.why().within("", "; " + more), failure.atNanos()));
+                                new Failure(
+                                        failure.kind(),
+                                        failure.why().withPrefixAndSuffix("", "; " + advice),
+                                        failure.atNanos()));
             }
             case Value lag
-            when error > 0 && !lag.mayJump() ->
-                withReading(host, new Value(Math.max(0, lag.value() - error), lag.atNanos(), false, lag.note()));
+            when overestimateSeconds > 0 && !lag.mayJump() ->
+                withReading(
+                        host,
+                        new Value(Math.max(0, lag.value() - overestimateSeconds), lag.atNanos(), false, lag.note()));
             case Value value -> host;
             case null -> host;
         };
@@ -80,25 +86,26 @@ record ReportDetails(StoreConfig config, Servers servers, ProbeIntervals pace, M
                 host.host(), host.status(), host.sinceNanos(), latest, host.graceUntilNanos(), host.trend());
     }
 
-    private @Nullable String adviceFor(InstanceKey host, Moment now) {
-        Server server = servers.asked().get(host);
+    private @Nullable String adviceForFailure(InstanceKey host, Moment now) {
+        ProbedServer server = servers.probedServers().get(host);
         // A replication source that the store does not list may never allow freno's login. The metrics of the primary
         // can then never be read, so advise the operator to set Watch for them.
-        boolean isClosed = server != null
-                && server.state() == null
-                && server.failure() != null
-                && server.failure().kind().isRefusal()
-                && !servers.listed().contains(host);
+        boolean deniesLogin = server != null
+                && server.status() == null
+                && server.connectionFailure() != null
+                && server.connectionFailure().kind().isLoginRefused()
+                && !servers.listedHosts().contains(host);
         String next = describeNextLogin(host, now);
-        return isClosed
+        return deniesLogin
                 ? "if it never will, set Watch for the metrics of the primary" + (next == null ? "" : "; " + next)
                 : next;
     }
 
     private @Nullable String describeNextLogin(InstanceKey host, Moment now) {
-        Server server = servers.asked().get(host);
-        long waitNanos = server == null || server.failure() == null ? 0 : server.loop.nextLoginNanos() - now.nanos();
-        return waitNanos < SOON_NANOS
+        ProbedServer server = servers.probedServers().get(host);
+        long waitNanos =
+                server == null || server.connectionFailure() == null ? 0 : server.loop.nextLoginNanos() - now.nanos();
+        return waitNanos < MIN_REPORTED_LOGIN_DELAY_NANOS
                 ? null
                 : "freno logs in again at "
                         + Instant.ofEpochMilli(now.epochMillis())

@@ -4,15 +4,15 @@ import dev.freno.core.check.StoreState;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.Moment;
-import dev.freno.server.config.SourceSettings;
+import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.config.StoreConfig;
 import dev.freno.server.events.Event;
-import dev.freno.server.sources.HostSource;
-import dev.freno.server.sources.Inventory;
-import dev.freno.server.sources.StoreInventory;
-import dev.freno.server.stores.check.Dormancy;
+import dev.freno.server.sources.HostDiscoverySource;
+import dev.freno.server.sources.HostInventory;
+import dev.freno.server.sources.StoreHostInventory;
+import dev.freno.server.stores.check.DormancySettings;
 import dev.freno.server.stores.check.LiveStore;
-import dev.freno.server.stores.check.Stores;
+import dev.freno.server.stores.check.StoreRegistry;
 import dev.freno.server.stores.report.StoreReport;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,30 +36,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Manages the stores that are configured under {@code Stores}: {@link #start} starts them, {@link #replace} exchanges
+ * Manages the stores that are configured under {@code Stores}: {@link #start} starts them, {@link #reloadStores} exchanges
  * them on a reload while checks continue, and {@link #close} stops them.
  *
  * <p>A store with a changed configuration is built next to the old one, and replaces it once its hosts have been
- * probed. If the hosts or host discovery do not answer, the new store takes over after {@link #readLimit} anyway, and
+ * probed. If the hosts or host discovery do not answer, the new store takes over after {@link #firstReadingsTimeout} anyway, and
  * refuses checks until it has readings.
  *
- * <p>Thread-safe. Checks never wait for a reload, because they read {@link Stores}, which is replaced atomically.
+ * <p>Thread-safe. Checks never wait for a reload, because they read {@link StoreRegistry}, which is replaced atomically.
  */
 public final class RunningStores implements AutoCloseable {
     /** The time allowed for a new store's first readings. A store with a high lag threshold gets more. */
-    private static final Duration READ_LIMIT = Duration.ofSeconds(10);
+    private static final Duration FIRST_READINGS_TIMEOUT = Duration.ofSeconds(10);
 
-    private static final Duration LONGEST_READ_LIMIT = Duration.ofMinutes(5);
+    private static final Duration MAX_FIRST_READINGS_TIMEOUT = Duration.ofMinutes(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(RunningStores.class);
     private static final long TICK_MILLIS = 20;
 
-    private final Services parts;
+    private final Services services;
     /** The stores that answer checks. Reports read this map without the lock. */
     private final Map<StoreKey, StartedStore> serving = new ConcurrentHashMap<>();
 
     /** The stores that a reload has created, and that are waiting for their first readings. */
-    private final Map<StoreKey, StartedStore> coming = new ConcurrentHashMap<>();
+    private final Map<StoreKey, StartedStore> pending = new ConcurrentHashMap<>();
 
     private final ScheduledExecutorService thread;
     private Map<StoreKey, StoreConfig> configured = Map.of();
@@ -73,11 +73,11 @@ public final class RunningStores implements AutoCloseable {
      * @param changed called after the set of served stores has changed
      */
     public record Services(
-            Stores stores,
-            Dormancy dormancy,
-            Inventory inventory,
-            Function<SourceSettings, HostSource> sources,
-            GroupToStores group,
+            StoreRegistry stores,
+            DormancySettings dormancy,
+            HostInventory inventory,
+            Function<HostDiscoverySettings, HostDiscoverySource> sources,
+            GroupChangeDispatcher group,
             RunningStore.Services shared,
             ScheduledExecutorService thread,
             Runnable changed) {}
@@ -85,13 +85,13 @@ public final class RunningStores implements AutoCloseable {
     /**
      * A started store with its host discovery.
      *
-     * @param read completes when the store may answer checks
+     * @param firstReadings completes when the store may answer checks
      * @param replaced the store from before the reload, perhaps under another name; null if there is none
      */
     private record StartedStore(
             RunningStore store,
-            StoreInventory hosts,
-            CompletableFuture<Void> read,
+            StoreHostInventory hosts,
+            CompletableFuture<Void> firstReadings,
             @Nullable StartedStore replaced) {
         StoreKey key() {
             return store.key();
@@ -102,12 +102,12 @@ public final class RunningStores implements AutoCloseable {
         }
     }
 
-    public RunningStores(Services parts) {
-        this.parts = parts;
-        this.thread = parts.thread();
+    public RunningStores(Services services) {
+        this.services = services;
+        this.thread = services.thread();
     }
 
-    public static ScheduledExecutorService newThread() {
+    public static ScheduledExecutorService newTimerThread() {
         return Executors.newSingleThreadScheduledExecutor(
                 Thread.ofPlatform().daemon().name("freno-stores").factory());
     }
@@ -118,20 +118,20 @@ public final class RunningStores implements AutoCloseable {
      * @throws IllegalArgumentException if a store cannot be served; the message names the store and the reason
      */
     public synchronized void start(List<StoreConfig> stores) {
-        configured = byKey(stores);
-        serving.putAll(begin(build(stores), List.of()));
-        publish();
-        var _ = thread.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        configured = indexByKey(stores);
+        serving.putAll(startStores(buildStores(stores), List.of()));
+        publishServedStores();
+        var _ = thread.scheduleWithFixedDelay(this::runTimers, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Runs the timers of all stores. A bug in one store must not stop the others. */
-    private void tick() {
-        Moment now = parts.shared().moments().now();
-        for (Map<StoreKey, StartedStore> stores : List.of(serving, coming)) {
+    private void runTimers() {
+        Moment now = services.shared().moments().now();
+        for (Map<StoreKey, StartedStore> stores : List.of(serving, pending)) {
             for (StartedStore running : stores.values()) {
                 try {
                     running.store().setDiscoveryDown(running.hosts().state().isFailing());
-                    running.store().tick(now);
+                    running.store().runTimers(now);
                 } catch (RuntimeException | Error e) {
                     LOG.error("a step of {} failed", running.store().key(), e);
                 }
@@ -145,109 +145,114 @@ public final class RunningStores implements AutoCloseable {
      *
      * @throws IllegalArgumentException if a store cannot be served; nothing has changed in that case
      */
-    public synchronized Event.ConfigurationReloaded replace(List<StoreConfig> stores) {
-        List<RunningStore> made = build(stores.stream()
-                .filter(store -> !isRunning(store, serving) && !isRunning(store, coming))
+    public synchronized Event.ConfigurationReloaded reloadStores(List<StoreConfig> stores) {
+        List<RunningStore> newStores = buildStores(stores.stream()
+                .filter(store -> !isRunningWithConfig(store, serving) && !isRunningWithConfig(store, pending))
                 .toList());
         Map<StoreKey, StoreConfig> before = configured;
-        configured = byKey(stores);
-        List<StartedStore> gone = new ArrayList<>();
-        remove(
-                coming,
+        configured = indexByKey(stores);
+        List<StartedStore> removedStores = new ArrayList<>();
+        moveMatchingStores(
+                pending,
                 next -> !next.store()
                         .config()
                         .equals(configured.get(next.store().key())),
-                gone);
-        remove(serving, this::isObsolete, gone);
-        serving.values().forEach(running -> running.store().tryAgain());
-        coming.values().forEach(running -> running.store().tryAgain());
-        Map<StoreKey, StartedStore> begun = begin(made, gone);
-        coming.putAll(begun);
-        publish();
-        stopStores(gone);
-        for (StartedStore next : begun.values()) {
-            var _ = next.read().thenRun(this::takeOverSoon);
+                removedStores);
+        moveMatchingStores(serving, this::isObsolete, removedStores);
+        serving.values().forEach(running -> running.store().retryRefusedLogins());
+        pending.values().forEach(running -> running.store().retryRefusedLogins());
+        Map<StoreKey, StartedStore> startedStores = startStores(newStores, removedStores);
+        pending.putAll(startedStores);
+        publishServedStores();
+        stopStores(removedStores);
+        for (StartedStore next : startedStores.values()) {
+            var _ = next.firstReadings().thenRun(this::scheduleServeReadyStores);
         }
-        takeOverSoon(); // a new store may have been waiting for a required store that is now removed
-        return changes(before, configured);
+        scheduleServeReadyStores(); // a new store may have been waiting for a required store that is now removed
+        return describeChanges(before, configured);
     }
 
-    private static Event.ConfigurationReloaded changes(
+    private static Event.ConfigurationReloaded describeChanges(
             Map<StoreKey, StoreConfig> before, Map<StoreKey, StoreConfig> after) {
-        List<StoreKey> added = subtract(after, before);
+        List<StoreKey> added = keysMissingFrom(after, before);
         List<StoreKey> changed = after.keySet().stream()
                 .filter(store -> before.containsKey(store) && !Objects.equals(after.get(store), before.get(store)))
                 .sorted()
                 .toList();
         return new Event.ConfigurationReloaded(
-                added, changed, subtract(before, after), after.size() - added.size() - changed.size());
+                added, changed, keysMissingFrom(before, after), after.size() - added.size() - changed.size());
     }
 
-    private static List<StoreKey> subtract(Map<StoreKey, StoreConfig> stores, Map<StoreKey, StoreConfig> others) {
+    private static List<StoreKey> keysMissingFrom(
+            Map<StoreKey, StoreConfig> stores, Map<StoreKey, StoreConfig> others) {
         return stores.keySet().stream()
                 .filter(store -> !others.containsKey(store))
                 .sorted()
                 .toList();
     }
 
-    private static Map<StoreKey, StoreConfig> byKey(List<StoreConfig> stores) {
+    private static Map<StoreKey, StoreConfig> indexByKey(List<StoreConfig> stores) {
         return stores.stream().collect(Collectors.toMap(store -> store.spec().key(), Function.identity()));
     }
 
-    private static boolean isRunning(StoreConfig config, Map<StoreKey, StartedStore> stores) {
+    private static boolean isRunningWithConfig(StoreConfig config, Map<StoreKey, StartedStore> stores) {
         StartedStore found = stores.get(config.spec().key());
         return found != null && found.store().config().equals(config);
     }
 
     /** Moves the stores that match a filter from the map to the list, and returns whether any store matched. */
-    private static boolean remove(
-            Map<StoreKey, StartedStore> stores, Predicate<StartedStore> which, List<StartedStore> removed) {
-        List<StartedStore> found = stores.values().stream().filter(which).toList();
+    private static boolean moveMatchingStores(
+            Map<StoreKey, StartedStore> stores, Predicate<StartedStore> filter, List<StartedStore> removed) {
+        List<StartedStore> found = stores.values().stream().filter(filter).toList();
         stores.values().removeAll(found);
         return removed.addAll(found);
     }
 
     /** Creates and validates the stores, without starting any probe. */
-    private List<RunningStore> build(List<StoreConfig> stores) {
-        Moment now = parts.shared().moments().now();
-        List<RunningStore> made = new ArrayList<>();
+    private List<RunningStore> buildStores(List<StoreConfig> stores) {
+        Moment now = services.shared().moments().now();
+        List<RunningStore> newStores = new ArrayList<>();
         for (StoreConfig store : stores) {
             try {
-                LiveStore live = new LiveStore(store.spec(), parts.dormancy().of(store, now.nanos()));
-                made.add(new RunningStore(store, live, parts.shared()));
+                LiveStore live =
+                        new LiveStore(store.spec(), services.dormancy().newReadingsTracker(store, now.nanos()));
+                newStores.add(new RunningStore(store, live, services.shared()));
                 // Create the store's host discovery only to validate its settings, such as a certificate file.
-                var _ = parts.sources().apply(store.source());
+                var _ = services.sources().apply(store.source());
             } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException("store " + store.spec().key() + ": " + e.getMessage(), e);
             }
         }
-        return made;
+        return newStores;
     }
 
     /**
      * Starts the probes and the host discovery of new stores.
      *
-     * @param gone the removed stores; a new store may be one of these under a new name
+     * @param removedStores the removed stores; a new store may be one of these under a new name
      */
-    private Map<StoreKey, StartedStore> begin(List<RunningStore> made, List<StartedStore> gone) {
+    private Map<StoreKey, StartedStore> startStores(List<RunningStore> newStores, List<StartedStore> removedStores) {
         Map<RunningStore, StartedStore> replaced = new HashMap<>();
-        for (RunningStore store : made) {
+        for (RunningStore store : newStores) {
             StartedStore same = serving.get(store.key());
-            StartedStore before = same == null ? findRenamedStore(store.config(), gone, replaced.values()) : same;
+            StartedStore before =
+                    same == null ? findRenamedStore(store.config(), removedStores, replaced.values()) : same;
             if (before != null) {
                 replaced.put(store, before);
-                store.begin(before.store());
+                store.prepareToReplace(before.store());
             }
         }
-        parts.group().add(made);
-        Map<StoreKey, StartedStore> begun = new HashMap<>();
-        for (RunningStore store : made) {
+        services.group().addStores(newStores);
+        Map<StoreKey, StartedStore> startedStores = new HashMap<>();
+        for (RunningStore store : newStores) {
             StartedStore before = replaced.get(store);
-            Duration limit = before == null ? READ_LIMIT : readLimit(store.config());
-            begun.put(
-                    store.key(), new StartedStore(store, startHostDiscovery(store, before), store.read(limit), before));
+            Duration limit = before == null ? FIRST_READINGS_TIMEOUT : firstReadingsTimeout(store.config());
+            startedStores.put(
+                    store.key(),
+                    new StartedStore(
+                            store, startHostDiscovery(store, before), store.awaitFirstReadings(limit), before));
         }
-        return begun;
+        return startedStores;
     }
 
     /**
@@ -255,14 +260,14 @@ public final class RunningStores implements AutoCloseable {
      * collects readings. The time grows with the lag threshold: to measure a lag of 30 s, the new store needs the
      * primary's positions of the last 30 s.
      */
-    static Duration readLimit(StoreConfig store) {
+    static Duration firstReadingsTimeout(StoreConfig store) {
         double highest = store.spec().metrics().stream()
-                .filter(MetricSpec::isAge)
+                .filter(MetricSpec::isAgeOfLastWrite)
                 .mapToDouble(MetricSpec::threshold)
                 .max()
                 .orElse(0);
-        long seconds = (long) Math.min(highest + 2, (double) LONGEST_READ_LIMIT.toSeconds());
-        return Duration.ofSeconds(Math.max(seconds, READ_LIMIT.toSeconds()));
+        long seconds = (long) Math.min(highest + 2, (double) MAX_FIRST_READINGS_TIMEOUT.toSeconds());
+        return Duration.ofSeconds(Math.max(seconds, FIRST_READINGS_TIMEOUT.toSeconds()));
     }
 
     /**
@@ -272,8 +277,8 @@ public final class RunningStores implements AutoCloseable {
      * @param taken the old stores that already have a successor
      */
     private @Nullable StartedStore findRenamedStore(
-            StoreConfig store, List<StartedStore> gone, Collection<StartedStore> taken) {
-        return Stream.concat(gone.stream(), serving.values().stream())
+            StoreConfig store, List<StartedStore> removedStores, Collection<StartedStore> taken) {
+        return Stream.concat(removedStores.stream(), serving.values().stream())
                 .filter(old -> !configured.containsKey(old.key())
                         && old.key().type().equals(store.spec().key().type())
                         && old.store().config().source().equals(store.source()))
@@ -283,22 +288,22 @@ public final class RunningStores implements AutoCloseable {
                 .orElse(null);
     }
 
-    private StoreInventory startHostDiscovery(RunningStore store, @Nullable StartedStore before) {
-        SourceSettings source = store.config().source();
+    private StoreHostInventory startHostDiscovery(RunningStore store, @Nullable StartedStore before) {
+        HostDiscoverySettings source = store.config().source();
         if (before != null && before.store().config().source().equals(source)) {
-            parts.inventory().share(before.hosts(), store.key(), store, store::hostsChanged);
+            services.inventory().subscribe(before.hosts(), store.key(), store, store::hostsChanged);
             return before.hosts();
         }
-        return parts.inventory()
-                .watch(
+        return services.inventory()
+                .watchStore(
                         store.key(),
-                        parts.sources().apply(source),
+                        services.sources().apply(source),
                         store,
                         store::hostsChanged,
                         before == null ? null : before.hosts());
     }
 
-    private void takeOverSoon() {
+    private void scheduleServeReadyStores() {
         try {
             thread.execute(this::serveReadyStores);
         } catch (RejectedExecutionException closed) {
@@ -312,23 +317,23 @@ public final class RunningStores implements AutoCloseable {
      */
     private synchronized void serveReadyStores() {
         List<StartedStore> ready = new ArrayList<>();
-        List<StartedStore> gone = new ArrayList<>();
-        if (remove(coming, this::isReady, ready)) {
+        List<StartedStore> removedStores = new ArrayList<>();
+        if (moveMatchingStores(pending, this::isReadyToServe, ready)) {
             for (StartedStore next : ready) {
                 if (next.replaced() != null) {
-                    next.store().serve(next.replaced().store());
+                    next.store().takeOverChecksFrom(next.replaced().store());
                 }
-                StartedStore replaced =
-                        serving.put(next.key(), new StartedStore(next.store(), next.hosts(), next.read(), null));
+                StartedStore replaced = serving.put(
+                        next.key(), new StartedStore(next.store(), next.hosts(), next.firstReadings(), null));
                 if (replaced != null) {
-                    gone.add(replaced);
+                    removedStores.add(replaced);
                 }
             }
-            publish();
-            if (remove(serving, this::isObsolete, gone)) {
-                publish();
+            publishServedStores();
+            if (moveMatchingStores(serving, this::isObsolete, removedStores)) {
+                publishServedStores();
             }
-            stopStores(gone);
+            stopStores(removedStores);
         }
     }
 
@@ -337,16 +342,16 @@ public final class RunningStores implements AutoCloseable {
      * requires have their first readings. The fallback store, which answers checks for unknown store names, is replaced
      * only when the new fallback store has its readings, too.
      */
-    private boolean isReady(StartedStore next) {
+    private boolean isReadyToServe(StartedStore next) {
         StartedStore present = serving.get(next.key());
-        return next.read().isDone()
+        return next.firstReadings().isDone()
                 && (present == null
                         || !present.isFallback()
-                        || fallbacks(coming, next.key().type())
-                                .allMatch(other -> other.read().isDone()))
+                        || fallbackStores(pending, next.key().type())
+                                .allMatch(other -> other.firstReadings().isDone()))
                 && next.store().config().spec().policy().required().stream()
-                        .map(coming::get)
-                        .allMatch(required -> required == null || isReady(required));
+                        .map(pending::get)
+                        .allMatch(required -> required == null || isReadyToServe(required));
     }
 
     /** Returns whether a store has left the configuration, and is no longer needed as a required or fallback store. */
@@ -356,36 +361,39 @@ public final class RunningStores implements AutoCloseable {
         }
         boolean isRequired = serving.values().stream()
                 .filter(other -> configured.containsKey(other.key()))
-                .anyMatch(other -> parts.stores().required(other.store().live()).containsKey(old.key()));
+                .anyMatch(other -> services.stores()
+                        .requiredStores(other.store().liveStore())
+                        .containsKey(old.key()));
         boolean isLastFallback = old.isFallback()
-                && fallbacks(serving, old.key().type()).count() == 1
+                && fallbackStores(serving, old.key().type()).count() == 1
                 && configured.values().stream()
                         .anyMatch(next -> next.spec().policy().fallback()
                                 && next.spec().key().type().equals(old.key().type()));
         return !isRequired && !isLastFallback;
     }
 
-    private static Stream<StartedStore> fallbacks(Map<StoreKey, StartedStore> stores, String type) {
+    private static Stream<StartedStore> fallbackStores(Map<StoreKey, StartedStore> stores, String type) {
         return stores.values().stream()
                 .filter(store -> store.isFallback() && store.key().type().equals(type));
     }
 
-    private void publish() {
-        parts.stores()
-                .replace(
+    private void publishServedStores() {
+        services.stores()
+                .replaceStores(
                         serving.values().stream()
-                                .map(running -> running.store().live())
+                                .map(running -> running.store().liveStore())
                                 .toList(),
-                        coming.values().stream()
+                        pending.values().stream()
                                 .map(running -> running.store().config().spec())
                                 .toList());
-        parts.changed().run();
+        services.changed().run();
     }
 
-    private void stopStores(Collection<StartedStore> gone) {
-        parts.group().remove(gone.stream().map(StartedStore::store).toList());
-        gone.forEach(running -> parts.inventory().forget(running.hosts(), running.store()));
-        gone.forEach(running -> running.store().stop());
+    private void stopStores(Collection<StartedStore> removedStores) {
+        services.group()
+                .removeStores(removedStores.stream().map(StartedStore::store).toList());
+        removedStores.forEach(running -> services.inventory().unsubscribe(running.hosts(), running.store()));
+        removedStores.forEach(running -> running.store().stop());
     }
 
     /** Returns the report of a store; null if the store is not served. */
@@ -394,23 +402,27 @@ public final class RunningStores implements AutoCloseable {
         if (found == null) {
             return null;
         }
-        Stores stores = parts.stores();
-        LiveStore live = found.store().live();
+        StoreRegistry stores = services.stores();
+        LiveStore live = found.store().liveStore();
         Map<StoreKey, StoreState> required = new HashMap<>(stores.requiredStates(live));
-        Moment now = parts.shared().moments().now();
+        Moment now = services.shared().moments().now();
         required.replaceAll((key, state) -> {
             StartedStore other = serving.get(key);
-            return other != null && other.store().live().isDormant()
-                    ? other.store().report(other.hosts().state()).lastKnown(now).state()
+            return other != null && other.store().liveStore().isDormant()
+                    ? other.store()
+                            .report(other.hosts().state())
+                            .withLastKnownValues(now)
+                            .state()
                     : state;
         });
         return found.store()
                 .report(found.hosts().state())
-                .requiring(required, stores.refusal(live), stores.unhealthyElsewhere(live, now.nanos()));
+                .withRequiredStores(
+                        required, stores.refusalPeriod(live), stores.unhealthyInShareDomain(live, now.nanos()));
     }
 
     /** Returns the stores that answer checks at present. Thread-safe. */
-    public List<RunningStore> all() {
+    public List<RunningStore> servedStores() {
         return serving.values().stream().map(StartedStore::store).toList();
     }
 
@@ -419,8 +431,8 @@ public final class RunningStores implements AutoCloseable {
     public synchronized void close() {
         var _ = thread.shutdownNow();
         List<StartedStore> all = new ArrayList<>(serving.values());
-        all.addAll(coming.values());
-        coming.clear();
+        all.addAll(pending.values());
+        pending.clear();
         stopStores(all);
     }
 }

@@ -6,7 +6,7 @@ import at.favre.lib.crypto.bcrypt.BCrypt;
 import at.favre.lib.crypto.bcrypt.BCrypt.Version;
 import dev.freno.core.time.Moment;
 import dev.freno.server.access.AccessControl.LoginResult;
-import dev.freno.server.access.PasswordLogins.FailedLoginLimiter;
+import dev.freno.server.access.PasswordVerifier.FailedLoginLimiter;
 import dev.freno.server.config.AccessLevel;
 import dev.freno.server.config.AccessSettings;
 import dev.freno.server.config.AccessSettings.User;
@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 
 class AccessControlTest {
     private static final int CHEAP = 4;
-    private static final LoginResult WRONG = new LoginResult.Wrong();
-    private static final LoginResult LIMITED = new LoginResult.Limited();
+    private static final LoginResult WRONG = new LoginResult.WrongCredentials();
+    private static final LoginResult LIMITED = new LoginResult.RateLimited();
 
     private long nanos;
     private int guesses;
@@ -49,7 +49,7 @@ class AccessControlTest {
     }
 
     private LoginResult login(String name, String password, String address) {
-        return access.judge(basic(name, password), address)
+        return access.authenticate(basic(name, password), address)
                 .orTimeout(60, TimeUnit.SECONDS)
                 .join();
     }
@@ -62,21 +62,22 @@ class AccessControlTest {
 
     @Test
     void judge_whenThePasswordIsRight_knowsItAtOnceFromThenOn() {
-        assertThat(access.known(basic("alice", "right"))).isNull();
+        assertThat(access.authenticateWithoutBlocking(basic("alice", "right"))).isNull();
         Caller alice = new Caller("alice", AccessLevel.OPERATE);
-        assertThat(login("alice", "right", "10.0.0.1")).isEqualTo(new LoginResult.Known(alice));
-        assertThat(access.known(basic("alice", "right"))).isEqualTo(alice);
-        assertThat(access.known(basic("alice", "wrong"))).isNull();
+        assertThat(login("alice", "right", "10.0.0.1")).isEqualTo(new LoginResult.Authenticated(alice));
+        assertThat(access.authenticateWithoutBlocking(basic("alice", "right"))).isEqualTo(alice);
+        assertThat(access.authenticateWithoutBlocking(basic("alice", "wrong"))).isNull();
     }
 
     @Test
     void apply_whenThePasswordIsAnother_forgetsTheOldOne() {
         for (Version version : new Version[] {Version.VERSION_2B, Version.VERSION_2Y}) {
             login("alice", "right", "10.0.0.1");
-            access.apply(alice("new", version));
-            assertThat(access.known(basic("alice", "right"))).isNull();
+            access.applySettings(alice("new", version));
+            assertThat(access.authenticateWithoutBlocking(basic("alice", "right")))
+                    .isNull();
             assertThat(login("alice", "right", "10.0.0.1")).isEqualTo(WRONG);
-            assertThat(login("alice", "new", "10.0.0.1")).isInstanceOf(LoginResult.Known.class);
+            assertThat(login("alice", "new", "10.0.0.1")).isInstanceOf(LoginResult.Authenticated.class);
         }
     }
 
@@ -84,8 +85,8 @@ class AccessControlTest {
     void judge_whenAnAddressHasTriedTooOften_looksAtNoMoreForTenMinutes() {
         guess(FailedLoginLimiter.PER_ADDRESS, "somebody", "10.0.0.1");
         assertThat(login("alice", "right", "10.0.0.1")).isEqualTo(LIMITED);
-        assertThat(login("alice", "right", "10.0.0.2")).isInstanceOf(LoginResult.Known.class);
-        assertThat(login("alice", "right", "10.0.0.1")).isInstanceOf(LoginResult.Known.class);
+        assertThat(login("alice", "right", "10.0.0.2")).isInstanceOf(LoginResult.Authenticated.class);
+        assertThat(login("alice", "right", "10.0.0.1")).isInstanceOf(LoginResult.Authenticated.class);
         assertThat(login("alice", "guess", "10.0.0.1")).isEqualTo(LIMITED);
         nanos += FailedLoginLimiter.WINDOW.plus(Duration.ofSeconds(1)).toNanos();
         assertThat(login("alice", "guess", "10.0.0.1")).isEqualTo(WRONG);
@@ -97,7 +98,7 @@ class AccessControlTest {
         for (int i = 0; i < 2 * FailedLoginLimiter.PER_ADDRESS; i++) {
             assertThat(login("alice", "old", "10.0.0.1")).isEqualTo(WRONG);
         }
-        assertThat(login("alice", "right", "10.0.0.1")).isInstanceOf(LoginResult.Known.class);
+        assertThat(login("alice", "right", "10.0.0.1")).isInstanceOf(LoginResult.Authenticated.class);
     }
 
     /** Strangers with many addresses can guess little, and cannot keep a user out who has not logged in yet. */
@@ -106,10 +107,10 @@ class AccessControlTest {
         for (int i = 0; i < FailedLoginLimiter.PER_NAME / FailedLoginLimiter.PER_ADDRESS; i++) {
             guess(FailedLoginLimiter.PER_ADDRESS, "alice", "10.0.1." + i);
         }
-        guess(FailedLoginLimiter.FOR_A_TRIED_NAME, "alice", "10.0.0.1");
+        guess(FailedLoginLimiter.PER_ADDRESS_FOR_ATTACKED_NAME, "alice", "10.0.0.1");
         assertThat(login("alice", "guess", "10.0.0.1")).isEqualTo(LIMITED);
-        guess(FailedLoginLimiter.FOR_A_TRIED_NAME - 1, "alice", "10.0.0.2");
-        assertThat(login("alice", "right", "10.0.0.2")).isInstanceOf(LoginResult.Known.class);
+        guess(FailedLoginLimiter.PER_ADDRESS_FOR_ATTACKED_NAME - 1, "alice", "10.0.0.2");
+        assertThat(login("alice", "right", "10.0.0.2")).isInstanceOf(LoginResult.Authenticated.class);
     }
 
     @Test
@@ -121,12 +122,14 @@ class AccessControlTest {
 
     @Test
     void caller_whoIsKnown_mayNeverLessThanEverybody() {
-        assertThat(access.identities().certified(() -> "ops").may(AccessLevel.OBSERVE))
+        assertThat(access.identities().authenticateByCertificate(() -> "ops").hasAccessLevel(AccessLevel.OBSERVE))
                 .isTrue();
-        assertThat(access.identities().certified(() -> "other")).isEqualTo(Caller.anonymous(AccessLevel.ASK));
-        access.apply(
+        assertThat(access.identities().authenticateByCertificate(() -> "other"))
+                .isEqualTo(Caller.anonymous(AccessLevel.ASK));
+        access.applySettings(
                 new AccessSettings(AccessLevel.OPERATE, Map.of(), Map.of(), Map.of("ops", AccessLevel.OBSERVE), null));
-        assertThat(access.identities().certified(() -> "ops")).isEqualTo(new Caller("ops", AccessLevel.OPERATE));
+        assertThat(access.identities().authenticateByCertificate(() -> "ops"))
+                .isEqualTo(new Caller("ops", AccessLevel.OPERATE));
     }
 
     @Test
@@ -155,9 +158,9 @@ class AccessControlTest {
                 Map.of("job", token(AccessLevel.OPERATE)),
                 Map.of("ann", AccessLevel.ASK, "eve", AccessLevel.ASK),
                 null);
-        assertThat(AccessControl.changes(before, after))
+        assertThat(AccessControl.describeChanges(before, after))
                 .isEqualTo(new Event.AccessChanged(List.of("eve"), List.of("ann", "everybody", "job"), List.of("bob")));
-        assertThat(AccessControl.changes(before, before)).isNull();
+        assertThat(AccessControl.describeChanges(before, before)).isNull();
     }
 
     private static AccessSettings.Token token(AccessLevel level) {

@@ -10,20 +10,20 @@ class CredentialsTest {
 
     @Test
     void matches_whenTheHashIsOfAnotherProgram_knowsThePassword() {
-        assertThat(Credentials.matches("alice123", OF_PROMETHEUS)).isTrue();
-        assertThat(Credentials.matches("alice124", OF_PROMETHEUS)).isFalse();
+        assertThat(Credentials.passwordMatches("alice123", OF_PROMETHEUS)).isTrue();
+        assertThat(Credentials.passwordMatches("alice124", OF_PROMETHEUS)).isFalse();
     }
 
     @Test
     void matches_whenAPasswordIsEmptyOrVeryLong_saysNo() {
-        assertThat(Credentials.matches("", OF_PROMETHEUS)).isFalse();
-        assertThat(Credentials.matches("ü".repeat(4000), OF_PROMETHEUS)).isFalse();
+        assertThat(Credentials.passwordMatches("", OF_PROMETHEUS)).isFalse();
+        assertThat(Credentials.passwordMatches("ü".repeat(4000), OF_PROMETHEUS)).isFalse();
     }
 
     @Test
     void hash_isAnotherOneEachTimeAndMatches() {
         String hash = Credentials.hashPassword("schlüssel".toCharArray());
         assertThat(hash).startsWith("$2y$10$").isNotEqualTo(Credentials.hashPassword("schlüssel".toCharArray()));
-        assertThat(Credentials.matches("schlüssel", hash)).isTrue();
+        assertThat(Credentials.passwordMatches("schlüssel", hash)).isTrue();
     }
 }

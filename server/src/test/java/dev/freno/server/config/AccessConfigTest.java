@@ -37,7 +37,7 @@ class AccessConfigTest {
     }
 
     private AccessSettings access(String keys) {
-        return fixture.config(with(keys)).access();
+        return fixture.validConfig(with(keys)).access();
     }
 
     private List<String> problems(String keys) {
@@ -56,12 +56,14 @@ class AccessConfigTest {
 
     @Test
     void openAccess_isToldOnlyWhereStrangersMayGiveCommands() {
-        assertThat(fixture.config(with("\"ListenPort\": 1")).openAccess()).contains("\"Anonymous\": \"ask\"");
-        assertThat(fixture.config(with("\"Anonymous\": \"observe\"")).openAccess())
+        assertThat(fixture.validConfig(with("\"ListenPort\": 1")).openAccessWarning())
+                .contains("\"Anonymous\": \"ask\"");
+        assertThat(fixture.validConfig(with("\"Anonymous\": \"observe\"")).openAccessWarning())
                 .isNull();
-        assertThat(fixture.config(with("\"ListenHost\": \"127.0.0.2\"")).openAccess())
+        assertThat(fixture.validConfig(with("\"ListenHost\": \"127.0.0.2\"")).openAccessWarning())
                 .isNull();
-        assertThat(fixture.config(with("\"ListenHost\": \"::1\"")).openAccess()).isNull();
+        assertThat(fixture.validConfig(with("\"ListenHost\": \"::1\"")).openAccessWarning())
+                .isNull();
     }
 
     @Test
@@ -133,7 +135,7 @@ class AccessConfigTest {
 
     @Test
     void accessFile_addsToWhatIsConfigured() {
-        Path file = fixture.write("access.json", "{\"tokens\": {\"job\": \"" + SHA256 + "\"}}");
+        Path file = fixture.writeFile("access.json", "{\"tokens\": {\"job\": \"" + SHA256 + "\"}}");
         AccessSettings access =
                 access("\"AccessFile\": \"access.json\", \"basic_auth_users\": {\"alice\": \"" + HASH + "\"}");
         assertThat(access.tokens()).containsOnlyKeys("job");
@@ -147,7 +149,7 @@ class AccessConfigTest {
                 .singleElement()
                 .asString()
                 .contains("no such file");
-        Path file = fixture.write("access.json", "{\"Anonymous\": \"administer\"}");
+        Path file = fixture.writeFile("access.json", "{\"Anonymous\": \"administer\"}");
         assertThat(problems("\"AccessFile\": \"" + file + "\""))
                 .singleElement()
                 .asString()
@@ -157,7 +159,7 @@ class AccessConfigTest {
     /** It was an exception, and no problem. */
     @Test
     void accessFile_thatEndsTooEarly_isAProblem() {
-        fixture.write("access.json", "{\n  \"tokens\": {}\n");
+        fixture.writeFile("access.json", "{\n  \"tokens\": {}\n");
         assertThat(problems("\"AccessFile\": \"access.json\""))
                 .singleElement()
                 .asString()
@@ -166,7 +168,7 @@ class AccessConfigTest {
 
     @Test
     void accessFile_thatOurCommandsWrite_isReadAndKeepsTheRest() throws IOException {
-        Path file = fixture.write("access.json", "{\"client_certificates\": {\"ops\": \"operate\"}}");
+        Path file = fixture.writeFile("access.json", "{\"client_certificates\": {\"ops\": \"operate\"}}");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
         String token = Credentials.newToken(new Random(1));
         AccessFile written = AccessFile.read(file);
@@ -189,7 +191,7 @@ class AccessConfigTest {
 
     @Test
     void accessFile_ofTheFirstRelease_isRead() {
-        Path file = fixture.write("access.json", ConfigFixture.resource("/golden/access-1.0.json"));
+        Path file = fixture.writeFile("access.json", ConfigFixture.readResource("/golden/access-1.0.json"));
         assertThat(access("\"AccessFile\": \"access.json\""))
                 .isEqualTo(new AccessSettings(
                         AccessLevel.OPERATE,
@@ -205,7 +207,7 @@ class AccessConfigTest {
 
     @Test
     void accessFile_withComments_isNotChanged() {
-        Path file = fixture.write("access.json", "{ // ours\n}");
+        Path file = fixture.writeFile("access.json", "{ // ours\n}");
         assertThat(catchThrowable(() -> AccessFile.read(file)))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("comments");

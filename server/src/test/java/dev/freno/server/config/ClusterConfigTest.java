@@ -1,15 +1,15 @@
 package dev.freno.server.config;
 
-import static dev.freno.server.config.ConfigFixture.bareCluster;
-import static dev.freno.server.config.ConfigFixture.cluster;
-import static dev.freno.server.config.ConfigFixture.mySql;
+import static dev.freno.server.config.ConfigFixture.configWithBareCluster;
+import static dev.freno.server.config.ConfigFixture.configWithCluster;
+import static dev.freno.server.config.ConfigFixture.configWithMySql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
-import dev.freno.core.store.MetricSpec.Ask;
+import dev.freno.core.store.MetricSpec.ProbeTarget;
 import dev.freno.server.config.ConfigLoader.ConfigResult;
-import dev.freno.server.config.SourceSettings.Dns.Records;
+import dev.freno.server.config.HostDiscoverySettings.Dns.RecordType;
 import dev.freno.server.stores.mysql.MetricQuery;
 import dev.freno.server.stores.mysql.MySqlSettings;
 import java.io.IOException;
@@ -46,7 +46,7 @@ class ClusterConfigTest {
     }
 
     private StoreConfig overriding(String keys) {
-        return fixture.store(mySql(GLOBAL + keys + "}}}"));
+        return fixture.loadSingleStore(configWithMySql(GLOBAL + keys + "}}}"));
     }
 
     @Test
@@ -56,7 +56,7 @@ class ClusterConfigTest {
                 + "\"IgnoreHostsThreshold\":0,\"JoinGraceSeconds\":0,\"HttpCheckPort\":0,\"IgnoreHosts\":[],\"Collation\":\"\","
                 + "\"TLS\":{\"Mode\":\"disabled\"}");
         assertThat(store)
-                .isEqualTo(fixture.store(mySql("{\"ThrottleThreshold\":0,\"Clusters\":{\"c\":{"
+                .isEqualTo(fixture.loadSingleStore(configWithMySql("{\"ThrottleThreshold\":0,\"Clusters\":{\"c\":{"
                         + "\"StaticHostsSettings\":{\"Hosts\":[\"h\"]}}}}")));
     }
 
@@ -65,7 +65,8 @@ class ClusterConfigTest {
         assertThat(overriding("\"Port\":1").spec().joinGraceNanos()).isEqualTo(30_000_000_000L);
         assertThat(overriding("\"JoinGraceSeconds\":86400").spec().joinGraceNanos())
                 .isEqualTo(86_400_000_000_000L);
-        assertThat(fixture.store(cluster("")).spec().joinGraceNanos()).isZero();
+        assertThat(fixture.loadSingleStore(configWithCluster("")).spec().joinGraceNanos())
+                .isZero();
     }
 
     @Test
@@ -77,8 +78,8 @@ class ClusterConfigTest {
 
     @Test
     void load_whenAClusterGivesNull_itInherits() {
-        ConfigResult result = fixture.load(mySql(GLOBAL + "\"ThrottleThreshold\":null}}}"));
-        assertThat(ConfigFixture.config(result)
+        ConfigResult result = fixture.load(configWithMySql(GLOBAL + "\"ThrottleThreshold\":null}}}"));
+        assertThat(ConfigFixture.validConfig(result)
                         .stores()
                         .getFirst()
                         .spec()
@@ -105,12 +106,12 @@ class ClusterConfigTest {
     }
 
     private MetricSpec metric(String keys) {
-        return fixture.store(cluster(keys)).spec().metrics().getFirst();
+        return fixture.loadSingleStore(configWithCluster(keys)).spec().metrics().getFirst();
     }
 
     @Test
     void load_whenFreshnessIsNotAboveTheInterval_warns() {
-        assertThat(fixture.warnings(fixture.load(cluster("\"FreshnessMillis\":50"))))
+        assertThat(fixture.warnings(fixture.load(configWithCluster("\"FreshnessMillis\":50"))))
                 .containsExactly("freno.json:1: Stores.MySQL.Clusters.c.FreshnessMillis: 50 is not above"
                         + " ProbeIntervalMillis, so values turn stale before the next probe");
     }
@@ -118,16 +119,17 @@ class ClusterConfigTest {
     /** Thresholds below 0.1 s were kept by the replicas' own word without a warning, which can be 0 at 0.9 s behind. */
     @Test
     void load_whenTheThresholdIsLow_asksForPositionsAsLongAsTheyCanKeepIt() {
-        assertThat(kindOf(fixture.store(cluster("\"ThrottleThreshold\":0.02"))).queries())
-                .containsExactly(MetricQuery.Named.USUAL_LAG);
-        ConfigResult lower = fixture.load(cluster("\"ThrottleThreshold\":0.019"));
-        assertThat(kindOf(ConfigFixture.config(lower).stores().getFirst()).queries())
-                .containsExactly(MetricQuery.Named.COARSE_LAG);
+        assertThat(kindOf(fixture.loadSingleStore(configWithCluster("\"ThrottleThreshold\":0.02")))
+                        .queries())
+                .containsExactly(MetricQuery.BuiltInQuery.USUAL_LAG);
+        ConfigResult lower = fixture.load(configWithCluster("\"ThrottleThreshold\":0.019"));
+        assertThat(kindOf(ConfigFixture.validConfig(lower).stores().getFirst()).queries())
+                .containsExactly(MetricQuery.BuiltInQuery.COARSE_LAG);
         assertThat(fixture.warnings(lower)).singleElement().asString().contains("uses Seconds_Behind_Source");
         // The primary has no lag: with it in the list, every check was 500.
-        assertThat(metric("\"ThrottleThreshold\":0.019").ask()).isEqualTo(MetricSpec.Ask.REPLICAS);
+        assertThat(metric("\"ThrottleThreshold\":0.019").probeTarget()).isEqualTo(MetricSpec.ProbeTarget.REPLICAS);
         assertThat(fixture.warnings(
-                        fixture.load(cluster("\"ThrottleThreshold\":0,\"MetricQuery\":\"replication-lag\""))))
+                        fixture.load(configWithCluster("\"ThrottleThreshold\":0,\"MetricQuery\":\"replication-lag\""))))
                 .isEmpty();
     }
 
@@ -136,7 +138,7 @@ class ClusterConfigTest {
     @CsvSource({"0.01, too low for a lag", "0.05, too low for a lag"})
     void load_whenTheThresholdIsTooLowForTheLagByPosition_warns(String threshold, String expected) {
         assertThat(fixture.warnings(
-                        fixture.load(cluster("\"MetricQuery\":\"lag\",\"ThrottleThreshold\":" + threshold))))
+                        fixture.load(configWithCluster("\"MetricQuery\":\"lag\",\"ThrottleThreshold\":" + threshold))))
                 .singleElement()
                 .asString()
                 .contains(expected);
@@ -144,25 +146,27 @@ class ClusterConfigTest {
 
     @Test
     void load_whenMetricsAreNamed_theyReplaceTheDefaultInTheOrderOfTheFile() {
-        StoreConfig store = fixture.store(
-                cluster("\"MetricQuery\":\"select 9\",\"Metrics\":{\"z\":{},\"a\":{\"metricquery\":\"show status like"
+        StoreConfig store = fixture.loadSingleStore(configWithCluster(
+                "\"MetricQuery\":\"select 9\",\"Metrics\":{\"z\":{},\"a\":{\"metricquery\":\"show status like"
                         + " 'x'\",\"ThrottleThreshold\":7,\"FreshnessMillis\":2000}}"));
         assertThat(store.spec().metrics())
                 .containsExactly(new MetricSpec("z", 1, 1_200_000_000L), new MetricSpec("a", 7, 2_000_000_000L));
         assertThat(kindOf(store).queries())
-                .containsExactly(new MetricQuery.Select("select 9"), new MetricQuery.Show("show status like 'x'"));
+                .containsExactly(
+                        new MetricQuery.SelectQuery("select 9"), new MetricQuery.ShowQuery("show status like 'x'"));
     }
 
     @Test
     void load_whenItIsSaidWhoIsAskedAndWhoLeads_soItIs() {
-        StoreConfig store = fixture.store(cluster("\"Primary\":\"db1.example\",\"Metrics\":{\"lag\":{},\"load\":"
-                + "{\"MetricQuery\":\"threads-running\",\"Ask\":\"primary\"},"
-                + "\"all\":{\"MetricQuery\":\"threads-running\"}}"));
+        StoreConfig store = fixture.loadSingleStore(
+                configWithCluster("\"Primary\":\"db1.example\",\"Metrics\":{\"lag\":{},\"load\":"
+                        + "{\"MetricQuery\":\"threads-running\",\"Ask\":\"primary\"},"
+                        + "\"all\":{\"MetricQuery\":\"threads-running\"}}"));
         assertThat(kindOf(store).primary()).isEqualTo(new InstanceKey("db1.example", 3306));
         assertThat(store.spec().metrics())
-                .extracting(MetricSpec::ask)
-                .containsExactly(Ask.REPLICAS, Ask.PRIMARY, Ask.ALL);
-        assertThat(fixture.problems(cluster("\"Ask\":\"somebody\"")))
+                .extracting(MetricSpec::probeTarget)
+                .containsExactly(ProbeTarget.REPLICAS, ProbeTarget.PRIMARY, ProbeTarget.ALL);
+        assertThat(fixture.problems(configWithCluster("\"Ask\":\"somebody\"")))
                 .singleElement()
                 .asString()
                 .contains("Ask: 'somebody'");
@@ -172,23 +176,24 @@ class ClusterConfigTest {
     @Test
     void load_whenAskIsNotMeantForALag_itHasNoEffectOnIt() {
         String sessions = "\"Metrics\":{\"sessions\":{\"MetricQuery\":\"select 1\",\"ThrottleThreshold\":40}";
-        ConfigResult result =
-                fixture.load(cluster("\"Ask\":\"primary\"," + sessions + "}").replace("MySQL", "PostgreSQL"));
-        assertThat(ConfigFixture.config(result).stores().getFirst().spec().metrics())
-                .filteredOn(metric -> metric.ask() == Ask.ALL || metric.ask() == Ask.PRIMARY)
-                .extracting(metric -> metric.name() + " " + metric.ask())
+        ConfigResult result = fixture.load(
+                configWithCluster("\"Ask\":\"primary\"," + sessions + "}").replace("MySQL", "PostgreSQL"));
+        assertThat(ConfigFixture.validConfig(result).stores().getFirst().spec().metrics())
+                .filteredOn(metric ->
+                        metric.probeTarget() == ProbeTarget.ALL || metric.probeTarget() == ProbeTarget.PRIMARY)
+                .extracting(metric -> metric.name() + " " + metric.probeTarget())
                 .containsExactly("lag ALL", "unreplayed ALL", "sessions PRIMARY");
         assertThat(fixture.warnings(result)).anyMatch(warning -> warning.contains("Ask: has no effect on lag: "));
 
         String heartbeat = ",\"lag\":{\"MetricQuery\":\"heartbeat:m.h\"}}";
-        assertThat(fixture.store(cluster("\"Ask\":\"primary\"," + sessions + heartbeat))
+        assertThat(fixture.loadSingleStore(configWithCluster("\"Ask\":\"primary\"," + sessions + heartbeat))
                         .spec()
                         .metrics())
-                .extracting(MetricSpec::ask)
-                .containsExactly(Ask.PRIMARY, Ask.ALL);
+                .extracting(MetricSpec::probeTarget)
+                .containsExactly(ProbeTarget.PRIMARY, ProbeTarget.ALL);
         assertThat(metric("\"MetricQuery\":\"heartbeat:m.h\",\"Ask\":\"primary\"")
-                        .ask())
-                .isEqualTo(Ask.PRIMARY);
+                        .probeTarget())
+                .isEqualTo(ProbeTarget.PRIMARY);
     }
 
     /** On PostgreSQL, such a store refused all writes without a warning. */
@@ -196,7 +201,7 @@ class ClusterConfigTest {
     void load_whenTheThresholdIsBelowTheAgeOfAnswers_warns() {
         for (String threshold : List.of("0", "0.005")) {
             String keys = "\"ThrottleThreshold\":" + threshold;
-            assertThat(fixture.warnings(fixture.load(cluster(keys).replace("MySQL", "PostgreSQL"))))
+            assertThat(fixture.warnings(fixture.load(configWithCluster(keys).replace("MySQL", "PostgreSQL"))))
                     .singleElement()
                     .asString()
                     .contains("c.ThrottleThreshold: too low for a lag");
@@ -209,37 +214,38 @@ class ClusterConfigTest {
         String load = "\"load\":{\"MetricQuery\":\"threads-running\",\"ThrottleThreshold\":40}";
         String other = "\"q\":{\"Json\":{\"URL\":\"http://q\",\"Value\":\"/q\"},\"ThrottleThreshold\":9}";
         for (String metrics : List.of(load, load + ",\"busy\":{}", load + "," + other)) {
-            assertThat(fixture.warnings(fixture.load(cluster("\"Metrics\":{" + metrics + "}"))))
+            assertThat(fixture.warnings(fixture.load(configWithCluster("\"Metrics\":{" + metrics + "}"))))
                     .singleElement()
                     .asString()
                     .contains("c.Metrics: without a lag, ");
         }
         for (String metrics : List.of(other, load + ",\"lag\":{}", load + ",\"own\":{\"MetricQuery\":\"select 1\"}")) {
-            assertThat(fixture.warnings(fixture.load(cluster("\"Metrics\":{" + metrics + "}"))))
+            assertThat(fixture.warnings(fixture.load(configWithCluster("\"Metrics\":{" + metrics + "}"))))
                     .isEmpty();
         }
-        assertThat(fixture.warnings(fixture.load(cluster("\"MetricQuery\":\"threads-running\""))))
+        assertThat(fixture.warnings(fixture.load(configWithCluster("\"MetricQuery\":\"threads-running\""))))
                 .isEmpty();
     }
 
     /** It was the lag, with a threshold of 40 s. */
     @Test
     void load_whenAMetricHasTheNameOfALoad_itIsThat() {
-        StoreConfig store = fixture.store(cluster("\"MetricQuery\":\"heartbeat:m.h\",\"Metrics\":{\"lag\":{},"
-                + "\"threads-running\":{\"ThrottleThreshold\":40},\"busy\":{},\"other\":{}}"));
+        StoreConfig store =
+                fixture.loadSingleStore(configWithCluster("\"MetricQuery\":\"heartbeat:m.h\",\"Metrics\":{\"lag\":{},"
+                        + "\"threads-running\":{\"ThrottleThreshold\":40},\"busy\":{},\"other\":{}}"));
         assertThat(kindOf(store).queries())
                 .extracting(MetricQuery::text)
                 .containsExactly("heartbeat:m.h", "threads-running", "busy", "heartbeat:m.h");
-        assertThat(store.spec().metrics()).extracting(MetricSpec::watch).containsExactly(false, false, true, false);
-        assertThat(kindOf(fixture.store(cluster("\"Metrics\":{\"lag\":{},\"replication-lag\":{}}")))
+        assertThat(store.spec().metrics()).extracting(MetricSpec::watchOnly).containsExactly(false, false, true, false);
+        assertThat(kindOf(fixture.loadSingleStore(configWithCluster("\"Metrics\":{\"lag\":{},\"replication-lag\":{}}")))
                         .queries())
-                .containsOnly(MetricQuery.Named.USUAL_LAG);
+                .containsOnly(MetricQuery.BuiltInQuery.USUAL_LAG);
     }
 
     /** Without a port it had 3306, whatever the other servers of the store have. */
     @Test
     void load_whenThePrimaryHasNoPort_itHasThatOfTheStore() {
-        assertThat(kindOf(fixture.store(cluster("\"Primary\":\"db1\",\"Port\":3310")))
+        assertThat(kindOf(fixture.loadSingleStore(configWithCluster("\"Primary\":\"db1\",\"Port\":3310")))
                         .primary())
                 .isEqualTo(new InstanceKey("db1", 3310));
     }
@@ -248,12 +254,12 @@ class ClusterConfigTest {
     @Test
     void load_whenBusyHasNoThreshold_itIsOnlyWatched() {
         String busy = "\"busy\":{\"MetricQuery\":\"busy\"";
-        StoreConfig store = fixture.store(cluster("\"Metrics\":{\"lag\":{}," + busy + "},"
+        StoreConfig store = fixture.loadSingleStore(configWithCluster("\"Metrics\":{\"lag\":{}," + busy + "},"
                 + busy.replace("y\":{", "ier\":{") + ",\"ThrottleThreshold\":8}}"));
-        assertThat(store.spec().metrics()).extracting(MetricSpec::watch).containsExactly(false, true, false);
+        assertThat(store.spec().metrics()).extracting(MetricSpec::watchOnly).containsExactly(false, true, false);
         assertThat(store.spec().metrics())
-                .extracting(MetricSpec::ask)
-                .containsExactly(Ask.REPLICAS, Ask.PRIMARY, Ask.PRIMARY);
+                .extracting(MetricSpec::probeTarget)
+                .containsExactly(ProbeTarget.REPLICAS, ProbeTarget.PRIMARY, ProbeTarget.PRIMARY);
     }
 
     /** Listed first, it refused writes above 1 session: the threshold of the lag. */
@@ -267,9 +273,12 @@ class ClusterConfigTest {
             "ThrottleThreshold":2,"Metrics":{"busy":{"MetricQuery":"busy","ThrottleThreshold":8}}        | 8  | false
             """)
     void load_whenBusyIsFirst_onlyAThresholdForItCounts(String keys, double threshold, boolean isWatched) {
-        MetricSpec busy = fixture.store(cluster(keys)).spec().metrics().getFirst();
+        MetricSpec busy = fixture.loadSingleStore(configWithCluster(keys))
+                .spec()
+                .metrics()
+                .getFirst();
         assertThat(busy.threshold()).isEqualTo(threshold);
-        assertThat(busy.watch()).isEqualTo(isWatched);
+        assertThat(busy.watchOnly()).isEqualTo(isWatched);
     }
 
     @Test
@@ -281,7 +290,7 @@ class ClusterConfigTest {
     @ParameterizedTest
     @MethodSource("queries")
     void load_whenTheQueryIsOfAKnownKind_itIsTaken(String configured, String expected) {
-        assertThat(kindOf(fixture.store(cluster("\"MetricQuery\":\"" + configured + "\"")))
+        assertThat(kindOf(fixture.loadSingleStore(configWithCluster("\"MetricQuery\":\"" + configured + "\"")))
                         .queries())
                 .extracting(MetricQuery::text)
                 .containsExactly(expected);
@@ -300,11 +309,11 @@ class ClusterConfigTest {
     /** D42. */
     @Test
     void load_whenHostsAreIpv6_theyAreRead() {
-        SourceSettings source = fixture.store(
-                        bareCluster("\"StaticHostsSettings\":{\"Hosts\":[\"[::1]:3306\",\"fe80::1\",\"[fd00::2]\"]}"))
+        HostDiscoverySettings source = fixture.loadSingleStore(configWithBareCluster(
+                        "\"StaticHostsSettings\":{\"Hosts\":[\"[::1]:3306\",\"fe80::1\",\"[fd00::2]\"]}"))
                 .source();
         assertThat(source)
-                .isEqualTo(new SourceSettings.Static(List.of(
+                .isEqualTo(new HostDiscoverySettings.StaticList(List.of(
                         new InstanceKey("::1", 3306),
                         new InstanceKey("fe80::1", 3306),
                         new InstanceKey("fd00::2", 3306))));
@@ -317,14 +326,14 @@ class ClusterConfigTest {
         String vitess = "\"VitessSettings\":{\"API\":\"http://v/api/\",\"Keyspace\":\"k\"}";
         String dns = "\"DnsSettings\":{\"Name\":\"replicas\"}";
         String fixed = "\"StaticHostsSettings\":{\"Hosts\":[\"h\"]}";
-        assertThat(source(fixed, dns, vitess, proxySql, haProxy)).isInstanceOf(SourceSettings.HaProxy.class);
-        assertThat(source(fixed, dns, vitess, proxySql)).isInstanceOf(SourceSettings.ProxySql.class);
+        assertThat(source(fixed, dns, vitess, proxySql, haProxy)).isInstanceOf(HostDiscoverySettings.HaProxy.class);
+        assertThat(source(fixed, dns, vitess, proxySql)).isInstanceOf(HostDiscoverySettings.ProxySql.class);
         assertThat(source(fixed, dns, vitess))
-                .isEqualTo(new SourceSettings.Vitess(
+                .isEqualTo(new HostDiscoverySettings.Vitess(
                         URI.create("http://v/api"), "k", "", List.of(), Duration.ofSeconds(5)));
-        assertThat(source(fixed, dns)).isInstanceOf(SourceSettings.Dns.class);
-        assertThat(source(fixed)).isInstanceOf(SourceSettings.Static.class);
-        assertThat(fixture.warnings(fixture.load(bareCluster(fixed + "," + vitess))))
+        assertThat(source(fixed, dns)).isInstanceOf(HostDiscoverySettings.Dns.class);
+        assertThat(source(fixed)).isInstanceOf(HostDiscoverySettings.StaticList.class);
+        assertThat(fixture.warnings(fixture.load(configWithBareCluster(fixed + "," + vitess))))
                 .containsExactly("freno.json:1: Stores.MySQL.Clusters.c.StaticHostsSettings: not used, since"
                         + " VitessSettings comes first");
     }
@@ -334,25 +343,26 @@ class ClusterConfigTest {
     void load_whenTheVitessApiHasABlankBeforeItOrAHostNamedLikeItsScheme_isRead() {
         for (String address : List.of("https://u:hunter2@v", "http://http")) {
             assertThat(source("\"VitessSettings\":{\"API\":\" " + address + "/\",\"Keyspace\":\"k\"}"))
-                    .isEqualTo(new SourceSettings.Vitess(
+                    .isEqualTo(new HostDiscoverySettings.Vitess(
                             URI.create(address + "/api"), "k", "", List.of(), Duration.ofSeconds(5)));
         }
     }
 
-    private SourceSettings source(String... sources) {
-        return fixture.store(bareCluster(String.join(",", sources))).source();
+    private HostDiscoverySettings source(String... sources) {
+        return fixture.loadSingleStore(configWithBareCluster(String.join(",", sources)))
+                .source();
     }
 
     @Test
     void load_whenHostsAreADnsName_typeAndPortHaveDefaults() {
         assertThat(source("\"DnsSettings\":{\"Name\":\"replicas\"}"))
-                .isEqualTo(new SourceSettings.Dns("replicas", Records.ADDRESSES, 3306));
+                .isEqualTo(new HostDiscoverySettings.Dns("replicas", RecordType.ADDRESSES, 3306));
         assertThat(source("\"Port\":3310,\"DnsSettings\":{\"Name\":\"_m._tcp.db.example.\",\"Port\":0,\"Type\":\"\"}"))
-                .isEqualTo(new SourceSettings.Dns("_m._tcp.db.example.", Records.ADDRESSES, 3310));
+                .isEqualTo(new HostDiscoverySettings.Dns("_m._tcp.db.example.", RecordType.ADDRESSES, 3310));
         assertThat(source("\"Port\":3310,\"DnsSettings\":{\"Name\":\"db\",\"Port\":3311,\"Type\":\"aAaA\"}"))
-                .isEqualTo(new SourceSettings.Dns("db", Records.AAAA, 3311));
-        assertThat(fixture.warnings(
-                        fixture.load(bareCluster("\"DnsSettings\":{\"Name\":\"db\",\"Port\":3311,\"Type\":\"srv\"}"))))
+                .isEqualTo(new HostDiscoverySettings.Dns("db", RecordType.AAAA, 3311));
+        assertThat(fixture.warnings(fixture.load(
+                        configWithBareCluster("\"DnsSettings\":{\"Name\":\"db\",\"Port\":3311,\"Type\":\"srv\"}"))))
                 .containsExactly("freno.json:1: Stores.MySQL.Clusters.c.DnsSettings.Port: not used, since SRV records"
                         + " have ports of their own");
     }
@@ -366,7 +376,7 @@ class ClusterConfigTest {
                                 + "\"IgnoreServerTTLSecs\":0}",
                         "\"VitessSettings\":{\"API\":\"\",\"Cells\":null,\"Keyspace\":\"\",\"Shard\":\"\",\"TimeoutSecs\":0}",
                         "\"StaticHostsSettings\":{\"Hosts\":[\"h\"]}"))
-                .isInstanceOf(SourceSettings.Static.class);
+                .isInstanceOf(HostDiscoverySettings.StaticList.class);
     }
 
     /** ProxySQL's own default was refused as missing. */
@@ -374,7 +384,7 @@ class ClusterConfigTest {
     void load_whenTheHostgroupIs0_takesIt() {
         assertThat(source("\"ProxySQLSettings\":{\"Addresses\":[\"a\"],\"User\":\"u\",\"HostgroupID\":0}"))
                 .isInstanceOfSatisfying(
-                        SourceSettings.ProxySql.class,
+                        HostDiscoverySettings.ProxySql.class,
                         settings -> assertThat(settings.hostgroup()).isZero());
     }
 
@@ -385,15 +395,15 @@ class ClusterConfigTest {
                         "\"ProxySQLAddresses\":[\"a\"]",
                         "\"ProxySQLUser\":\"u\"",
                         "\"ProxySQLSettings\":{\"HostgroupID\":0}"))
-                .isInstanceOf(SourceSettings.ProxySql.class);
+                .isInstanceOf(HostDiscoverySettings.ProxySql.class);
     }
 
     @Test
     void load_whenHaProxyHasAddresses_eachMayBeAHostOrAUrl() {
-        SourceSettings source = source("\"Port\":3400,\"HAProxySettings\":{\"PoolName\":\"p\",\"Addresses\":"
+        HostDiscoverySettings source = source("\"Port\":3400,\"HAProxySettings\":{\"PoolName\":\"p\",\"Addresses\":"
                 + "\" ,h1, h2:81,[::1]:82,https://u:pw@h_3:83/stats/,,\"}");
         assertThat(source)
-                .isEqualTo(new SourceSettings.HaProxy(
+                .isEqualTo(new HostDiscoverySettings.HaProxy(
                         List.of(
                                 URI.create("http://h1:80"),
                                 URI.create("http://h2:81"),
@@ -419,24 +429,26 @@ class ClusterConfigTest {
         Path ca = Files.writeString(directory.resolve("ca.pem"), "");
         String global = "{\"TLS\":{\"Mode\":\"VERIFY-FULL\",\"CA\":\"" + ca
                 + "\"},\"ThrottleThreshold\":1,\"Clusters\":{" + "\"c\":{\"StaticHostsSettings\":{\"Hosts\":[\"h\"]}";
-        Tls inherited = kindOf(fixture.store(mySql(global + "}}}"))).tls();
-        assertThat(inherited.mode()).isEqualTo(Tls.Mode.VERIFY_FULL);
+        TlsSettings inherited =
+                kindOf(fixture.loadSingleStore(configWithMySql(global + "}}}"))).tls();
+        assertThat(inherited.mode()).isEqualTo(TlsSettings.Mode.VERIFY_FULL);
         assertThat(inherited.ca()).isEqualTo(ca);
-        assertThat(kindOf(fixture.store(mySql(global + ",\"TLS\":{\"CA\":\"\"}}}}")))
+        assertThat(kindOf(fixture.loadSingleStore(configWithMySql(global + ",\"TLS\":{\"CA\":\"\"}}}}")))
                         .tls())
-                .isEqualTo(new Tls(Tls.Mode.VERIFY_FULL, null));
-        assertThat(kindOf(fixture.store(mySql(global + ",\"TLS\":{\"Mode\":\"required\",\"CA\":\"\"}}}}")))
+                .isEqualTo(new TlsSettings(TlsSettings.Mode.VERIFY_FULL, null));
+        assertThat(kindOf(fixture.loadSingleStore(
+                                configWithMySql(global + ",\"TLS\":{\"Mode\":\"required\",\"CA\":\"\"}}}}")))
                         .tls())
-                .isEqualTo(new Tls(Tls.Mode.REQUIRED, null));
+                .isEqualTo(new TlsSettings(TlsSettings.Mode.REQUIRED, null));
     }
 
     @Test
     void ignores_whenAHostContainsAConfiguredText_itIsIgnored() {
-        StoreConfig store = fixture.store(cluster("\"IgnoreHosts\":[\"east\",\":3307\",\"=db1\"]"));
-        assertThat(store.ignores(new InstanceKey("db-east-1", 3306))).isTrue();
-        assertThat(store.ignores(new InstanceKey("db-west-1", 3307))).isTrue();
-        assertThat(store.ignores(new InstanceKey("db-west-1", 3306))).isFalse();
-        assertThat(store.ignores(new InstanceKey("db1", 3306))).isTrue();
-        assertThat(store.ignores(new InstanceKey("db10", 3306))).isFalse();
+        StoreConfig store = fixture.loadSingleStore(configWithCluster("\"IgnoreHosts\":[\"east\",\":3307\",\"=db1\"]"));
+        assertThat(store.ignoresHost(new InstanceKey("db-east-1", 3306))).isTrue();
+        assertThat(store.ignoresHost(new InstanceKey("db-west-1", 3307))).isTrue();
+        assertThat(store.ignoresHost(new InstanceKey("db-west-1", 3306))).isFalse();
+        assertThat(store.ignoresHost(new InstanceKey("db1", 3306))).isTrue();
+        assertThat(store.ignoresHost(new InstanceKey("db10", 3306))).isFalse();
     }
 }

@@ -6,7 +6,7 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.server.Features;
 import dev.freno.server.config.ConfigLoader.ConfigResult;
 import dev.freno.server.config.ConfigLoader.ConfigSources;
-import dev.freno.server.config.ConfigLoader.Overrides;
+import dev.freno.server.config.ConfigLoader.FlagOverrides;
 import dev.freno.server.stores.mysql.MySqlSettings;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -35,26 +35,26 @@ class ConfigFilesTest {
     }
 
     private ConfigResult load(ConfigSources sources) {
-        return ConfigLoader.load(sources, Overrides.NONE, Map.of(), Features.PLUGINS);
+        return ConfigLoader.load(sources, FlagOverrides.NONE, Map.of(), Features.PLUGINS);
     }
 
     @Test
     void usual_isTheSystemsFileThenTheLocalOne() {
-        assertThat(ConfigSources.USUAL.files())
+        assertThat(ConfigSources.DEFAULT.readConfigFiles())
                 .containsExactly(Path.of("/etc/freno.conf.json"), Path.of("conf/freno.conf.json"));
-        assertThat(ConfigSources.USUAL.mustExist()).isFalse();
+        assertThat(ConfigSources.DEFAULT.mustExist()).isFalse();
     }
 
     /** D36. */
     @Test
     void load_whenTheNamedFileIsMissing_isAProblem() {
-        assertThat(fixture.problems(load(ConfigSources.only(directory.resolve("none.json")))))
+        assertThat(fixture.problems(load(ConfigSources.singleFile(directory.resolve("none.json")))))
                 .containsExactly("none.json: no such file");
     }
 
     @Test
     void load_whenTheNamedFileIsADirectory_isAProblem() {
-        assertThat(fixture.problems(load(ConfigSources.only(directory))))
+        assertThat(fixture.problems(load(ConfigSources.singleFile(directory))))
                 .singleElement()
                 .asString()
                 .contains("cannot be read");
@@ -62,7 +62,7 @@ class ConfigFilesTest {
 
     @Test
     void load_whenAUsualFileIsMissing_theOtherIsRead() {
-        Path file = fixture.write("a.json", "{\"RaftDataDir\":\"/d\"}");
+        Path file = fixture.writeFile("a.json", "{\"RaftDataDir\":\"/d\"}");
         assertThat(load(new ConfigSources(List.of(directory.resolve("none"), file), false)))
                 .isInstanceOf(ConfigResult.Loaded.class);
         assertThat(load(new ConfigSources(List.of(file, directory.resolve("none")), false)))
@@ -73,8 +73,8 @@ class ConfigFilesTest {
     void load_whenThereIsNoFile_flagsAloneCanDo() {
         ConfigSources none = new ConfigSources(List.of(directory.resolve("none")), false);
         ConfigResult result =
-                ConfigLoader.load(none, new Overrides(null, "/d", null, null, false), Map.of(), Features.PLUGINS);
-        assertThat(ConfigFixture.config(result).listenPort()).isEqualTo(8087);
+                ConfigLoader.load(none, new FlagOverrides(null, "/d", null, null, false), Map.of(), Features.PLUGINS);
+        assertThat(ConfigFixture.validConfig(result).listenPort()).isEqualTo(8087);
         assertThat(fixture.warnings(result)).containsExactly("configuration: no file found, looked for none");
         assertThat(fixture.problems(load(none)))
                 .containsExactly("configuration: RaftDataDir: either RaftDataDir or BackendMySQLHost must be set");
@@ -82,40 +82,41 @@ class ConfigFilesTest {
 
     @Test
     void load_whenALaterFileGivesAKey_itOverridesOnlyThatKey() {
-        Path first = fixture.write(
+        Path first = fixture.writeFile(
                 "1.json",
                 "{\"listenport\":1,\"RaftDataDir\":\"/1\",\"Domain\":\"d\",\"Stores\":{\"MySQL\":{\"User\":\"u\","
                         + "\"ThrottleThreshold\":1,\"Clusters\":{\"b\":{\"StaticHostsSettings\":{\"Hosts\":[\"b1\"]}},"
                         + "\"a\":{\"Port\":3310,\"StaticHostsSettings\":{\"Hosts\":[\"a1\",\"a2\"]}}}}}}");
-        Path second = fixture.write(
+        Path second = fixture.writeFile(
                 "2.json",
                 "{\"ListenPort\":2,\"Domain\":null,\"STORES\":{\"mysql\":{\"Clusters\":{\"a\":{"
                         + "\"statichostssettings\":{\"hosts\":[\"a3\"]}},\"B\":{\"StaticHostsSettings\":{\"Hosts\":"
                         + "[\"c1\"]}}}}}}");
-        NodeConfig config = ConfigFixture.config(load(new ConfigSources(List.of(first, second), false)));
+        NodeConfig config = ConfigFixture.validConfig(load(new ConfigSources(List.of(first, second), false)));
         assertThat(config.listenPort()).isEqualTo(2);
         assertThat(config.identity().domain()).isEqualTo("d");
         assertThat(config.stores())
                 .extracting(store -> store.spec().key().name())
                 .containsExactly("B", "a", "b");
         assertThat(config.stores().get(1).source())
-                .isEqualTo(new SourceSettings.Static(List.of(new InstanceKey("a3", 3310))));
+                .isEqualTo(new HostDiscoverySettings.StaticList(List.of(new InstanceKey("a3", 3310))));
         assertThat(((MySqlSettings) config.stores().get(1).kind()).user()).isEqualTo("u");
     }
 
     @Test
     void load_whenAnOverriddenValueIsWrong_theProblemNamesTheFileThatCounts() {
-        Path first = fixture.write("1.json", "{\"RaftDataDir\":\"/d\",\"ListenPort\":1}");
-        Path second = fixture.write("2.json", "{\n\"ListenPort\":true}");
+        Path first = fixture.writeFile("1.json", "{\"RaftDataDir\":\"/d\",\"ListenPort\":1}");
+        Path second = fixture.writeFile("2.json", "{\n\"ListenPort\":true}");
         assertThat(fixture.problems(load(new ConfigSources(List.of(first, second), false))))
                 .containsExactly("2.json:2: ListenPort: expected an integer, found true");
     }
 
     @Test
     void load_whenKeysAreInAnyCase_theyMatch() {
-        NodeConfig config = fixture.config("{\"LISTENPORT\":9,\"raftdatadir\":\"/d\",\"defaultthrottlettlminutes\":0,"
-                + "\"stores\":{\"MYSQL\":{\"throttlethreshold\":3,\"clusters\":{\"Main\":{\"METRICS\":{\"M\":{}},"
-                + "\"statichostssettings\":{\"HOSTS\":[\"h\"]}}}}}}");
+        NodeConfig config =
+                fixture.validConfig("{\"LISTENPORT\":9,\"raftdatadir\":\"/d\",\"defaultthrottlettlminutes\":0,"
+                        + "\"stores\":{\"MYSQL\":{\"throttlethreshold\":3,\"clusters\":{\"Main\":{\"METRICS\":{\"M\":{}},"
+                        + "\"statichostssettings\":{\"HOSTS\":[\"h\"]}}}}}}");
         assertThat(config.listenPort()).isEqualTo(9);
         assertThat(config.defaultThrottleTtl()).isZero();
         assertThat(config.stores().getFirst().spec().key().name()).isEqualTo("Main");
@@ -129,12 +130,12 @@ class ConfigFilesTest {
     @Test
     void load_whenVariablesAreNamed_eachIsReplacedOnce() {
         ConfigResult result = fixture.load(
-                ConfigFixture.mySql(
+                ConfigFixture.configWithMySql(
                         "{\"User\":\"${A}-${B}${A}\",\"Password\":\"p$${B}$\",\"ThrottleThreshold\":1,"
                                 + "\"Clusters\":{\"c\":{\"HAProxySettings\":{\"PoolName\":\"${E}p\",\"Addresses\":\"${HOSTS}\"}}}}"),
-                Overrides.NONE,
+                FlagOverrides.NONE,
                 Map.of("A", "a", "B", "${A}\\$1", "E", "", "HOSTS", "h1,h2:81"));
-        StoreConfig store = ConfigFixture.config(result).stores().getFirst();
+        StoreConfig store = ConfigFixture.validConfig(result).stores().getFirst();
         assertThat(((MySqlSettings) store.kind()).user()).isEqualTo("a-${A}\\$1a");
         assertThat(((MySqlSettings) store.kind()).password().reveal()).isEqualTo("p$${A}\\$1$");
         assertThat(store.source().toString())
@@ -147,7 +148,7 @@ class ConfigFilesTest {
     @Test
     void load_whenAVariableEndsWithALineEnd_warns() {
         ConfigResult result =
-                fixture.load("{\"RaftDataDir\":\"/d${X}\"}", Overrides.NONE, Map.of("X", "secret\n", "Y", "\n"));
+                fixture.load("{\"RaftDataDir\":\"/d${X}\"}", FlagOverrides.NONE, Map.of("X", "secret\n", "Y", "\n"));
         assertThat(result.warnings())
                 .singleElement()
                 .asString()
@@ -187,7 +188,7 @@ class ConfigFilesTest {
 
     @Test
     void load_whenTheFileHasComments_passesOverThem() {
-        NodeConfig config = fixture.config("// a\n{/* b */ \"RaftDataDir\": \"/d\", // \"ListenPort\": 1\n"
+        NodeConfig config = fixture.validConfig("// a\n{/* b */ \"RaftDataDir\": \"/d\", // \"ListenPort\": 1\n"
                 + "\"HttpAdvertise\": \"h:1\"} // http://c");
         assertThat(config.listenPort()).isEqualTo(8087);
         assertThat(config.httpAdvertise()).isEqualTo(new InstanceKey("h", 1));
@@ -219,7 +220,7 @@ class ConfigFilesTest {
         Path file = directory.resolve("marked.json");
         Files.writeString(
                 file, "\uFEFF{\r\n\"RaftDataDir\": \"/d\", \"Domain\": \"ä\"\r\n}\r\n", Charset.forName(charset));
-        NodeConfig config = ConfigFixture.config(load(ConfigSources.only(file)));
+        NodeConfig config = ConfigFixture.validConfig(load(ConfigSources.singleFile(file)));
         assertThat(config.identity().domain()).isEqualTo("ä");
     }
 
@@ -228,7 +229,7 @@ class ConfigFilesTest {
     void load_whenAFileInUtf16LacksAComma_theProblemSaysWhere() throws IOException {
         Path file = directory.resolve("wide.json");
         Files.writeString(file, "\uFEFF{\"Domain\": \"d\"\n \"RaftDataDir\": \"/d\"}", StandardCharsets.UTF_16LE);
-        assertThat(load(ConfigSources.only(file)))
+        assertThat(load(ConfigSources.singleFile(file)))
                 .asString()
                 .contains(":2: not valid JSON in line 2, column 2")
                 .doesNotContain("too many");
@@ -257,7 +258,7 @@ class ConfigFilesTest {
 
     @Test
     void load_whenAStringIsTooLong_isAProblem() {
-        assertThat(fixture.problems("{\"Domain\":\"" + "x".repeat(JsonFile.MAX_TEXT + 1) + "\"}"))
+        assertThat(fixture.problems("{\"Domain\":\"" + "x".repeat(JsonFile.MAX_STRING_LENGTH + 1) + "\"}"))
                 .singleElement()
                 .asString()
                 .contains("not valid JSON");
@@ -268,14 +269,14 @@ class ConfigFilesTest {
     @ParameterizedTest
     @ValueSource(strings = {"mysql-backend.json", "smallest.json"})
     void load_whenTheFileWasMadeForTheOriginal_itLoads(String name) {
-        assertLoads(ConfigFixture.resource("/config/original/" + name));
+        assertLoads(ConfigFixture.readResource("/config/original/" + name));
     }
 
     /** A difference: whoever reaches the raft port of the original's group controls it. */
     @Tag("all-features")
     @Test
     void load_whenTheOriginalsFileHasThreeRaftNodes_itNeedsOneMoreLine() {
-        String file = ConfigFixture.resource("/config/original/raft.json");
+        String file = ConfigFixture.readResource("/config/original/raft.json");
 
         assertThat(fixture.problems(file))
                 .anySatisfy(problem -> assertThat(problem).contains("GroupSecret", "RaftInsecure"));
@@ -285,7 +286,7 @@ class ConfigFilesTest {
     private void assertLoads(String file) {
         ConfigResult result = fixture.load(
                 file,
-                Overrides.NONE,
+                FlagOverrides.NONE,
                 Map.of(
                         "lag_user",
                         "u",

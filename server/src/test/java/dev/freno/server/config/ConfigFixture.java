@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.server.Features;
 import dev.freno.server.config.ConfigLoader.ConfigResult;
 import dev.freno.server.config.ConfigLoader.ConfigSources;
-import dev.freno.server.config.ConfigLoader.Overrides;
+import dev.freno.server.config.ConfigLoader.FlagOverrides;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -24,7 +24,7 @@ public final class ConfigFixture {
         this.directory = directory;
     }
 
-    public Path write(String name, String content) {
+    public Path writeFile(String name, String content) {
         try {
             return Files.writeString(directory.resolve(name), content);
         } catch (IOException failed) {
@@ -33,47 +33,48 @@ public final class ConfigFixture {
     }
 
     /** What is configured where a file says nothing but what it must. */
-    public static NodeConfig minimal() {
-        Overrides flags = new Overrides(null, "/d", null, null, false);
-        return config(ConfigLoader.load(new ConfigSources(List.of(), false), flags, Map.of(), Features.PLUGINS));
+    public static NodeConfig minimalConfig() {
+        FlagOverrides flags = new FlagOverrides(null, "/d", null, null, false);
+        return validConfig(ConfigLoader.load(new ConfigSources(List.of(), false), flags, Map.of(), Features.PLUGINS));
     }
 
-    public ConfigResult load(String content, Overrides flags, Map<String, String> environment) {
+    public ConfigResult load(String content, FlagOverrides flags, Map<String, String> environment) {
         return ConfigLoader.load(
-                ConfigSources.only(write("freno.json", content)), flags, environment, Features.PLUGINS);
+                ConfigSources.singleFile(writeFile("freno.json", content)), flags, environment, Features.PLUGINS);
     }
 
     public ConfigResult load(String content) {
-        return load(content, Overrides.NONE, Map.of());
+        return load(content, FlagOverrides.NONE, Map.of());
     }
 
-    public NodeConfig config(String content) {
-        return config(load(content));
+    public NodeConfig validConfig(String content) {
+        return validConfig(load(content));
     }
 
-    public static NodeConfig config(ConfigResult result) {
+    public static NodeConfig validConfig(ConfigResult result) {
         assertThat(result).isInstanceOf(ConfigResult.Loaded.class);
         return ((ConfigResult.Loaded) result).config();
     }
 
     /** A whole configuration with this as its {@code Stores.MySQL}. */
-    public static String mySql(String content) {
+    public static String configWithMySql(String content) {
         return "{\"RaftDataDir\":\"/d\",\"Stores\":{\"MySQL\":" + content + "}}";
     }
 
     /** A whole configuration with one cluster {@code c} of one static host, and these further keys in it. */
-    public static String cluster(String keys) {
-        return mySql("{\"ThrottleThreshold\":1,\"Clusters\":{\"c\":{\"StaticHostsSettings\":{\"Hosts\":[\"h\"]}"
-                + (keys.isEmpty() ? "" : "," + keys) + "}}}");
+    public static String configWithCluster(String keys) {
+        return configWithMySql(
+                "{\"ThrottleThreshold\":1,\"Clusters\":{\"c\":{\"StaticHostsSettings\":{\"Hosts\":[\"h\"]}"
+                        + (keys.isEmpty() ? "" : "," + keys) + "}}}");
     }
 
     /** A whole configuration with one cluster {@code c} of only these keys. */
-    public static String bareCluster(String keys) {
-        return mySql("{\"ThrottleThreshold\":1,\"Clusters\":{\"c\":{" + keys + "}}}");
+    public static String configWithBareCluster(String keys) {
+        return configWithMySql("{\"ThrottleThreshold\":1,\"Clusters\":{\"c\":{" + keys + "}}}");
     }
 
-    public StoreConfig store(String content) {
-        List<StoreConfig> stores = config(content).stores();
+    public StoreConfig loadSingleStore(String content) {
+        List<StoreConfig> stores = validConfig(content).stores();
         assertThat(stores).hasSize(1);
         return stores.getFirst();
     }
@@ -82,7 +83,7 @@ public final class ConfigFixture {
     public List<String> problems(ConfigResult result) {
         return result instanceof ConfigResult.Invalid invalid
                 ? invalid.problems().stream()
-                        .map(problem -> shorten(problem.toString()))
+                        .map(problem -> stripDirectory(problem.toString()))
                         .toList()
                 : List.of();
     }
@@ -93,15 +94,15 @@ public final class ConfigFixture {
 
     public List<String> warnings(ConfigResult result) {
         return result.warnings().stream()
-                .map(warning -> shorten(warning.toString()))
+                .map(warning -> stripDirectory(warning.toString()))
                 .toList();
     }
 
-    private String shorten(String text) {
+    private String stripDirectory(String text) {
         return text.replace(directory + "/", "");
     }
 
-    public static String resource(String name) {
+    public static String readResource(String name) {
         try (@Nullable InputStream in = ConfigFixture.class.getResourceAsStream(name)) {
             assertThat(in).as(name).isNotNull();
             return new String(in == null ? new byte[0] : in.readAllBytes(), StandardCharsets.UTF_8);

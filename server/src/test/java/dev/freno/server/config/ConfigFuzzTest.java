@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.freno.server.config.ConfigLoader.ConfigResult;
-import dev.freno.server.config.ConfigLoader.Overrides;
+import dev.freno.server.config.ConfigLoader.FlagOverrides;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -55,11 +55,11 @@ class ConfigFuzzTest {
     @Test
     void load_whenValuesAreReplacedAtRandom_neverThrows() {
         ConfigFixture fixture = new ConfigFixture(directory);
-        String full = ConfigFixture.resource("/config/full.json");
+        String full = ConfigFixture.readResource("/config/full.json");
         for (int seed = 0; seed < 300; seed++) {
             String content = mutate(full, new Random(seed));
             assertThatCode(() -> {
-                        ConfigResult result = fixture.load(content, Overrides.NONE, ENVIRONMENT);
+                        ConfigResult result = fixture.load(content, FlagOverrides.NONE, ENVIRONMENT);
                         assertThat(result.toString()).doesNotContain("statspw");
                     })
                     .as("seed %d: %s", seed, content)
@@ -70,10 +70,10 @@ class ConfigFuzzTest {
     @Test
     void load_whenTheFileEndsAnywhere_neverThrows() {
         ConfigFixture fixture = new ConfigFixture(directory);
-        String full = ConfigFixture.resource("/config/full.json");
+        String full = ConfigFixture.readResource("/config/full.json");
         for (int end = 0; end < full.length(); end += 1 + full.length() / 300) {
             String content = full.substring(0, end) + "\n";
-            assertThatCode(() -> fixture.load(content, Overrides.NONE, ENVIRONMENT))
+            assertThatCode(() -> fixture.load(content, FlagOverrides.NONE, ENVIRONMENT))
                     .as(content)
                     .doesNotThrowAnyException();
         }

@@ -50,8 +50,8 @@ class ConfigKeysTest {
     private ConfigFixture fixture;
 
     /** A key and where it stands in a file. */
-    record Placed(String path, ConfigKeys.Key key) {
-        static Placed of(ConfigKeys.Table table, ConfigKeys.Key key) {
+    record Placed(String path, ConfigKeys.KeyDescription key) {
+        static Placed of(ConfigKeys.KeyTable table, ConfigKeys.KeyDescription key) {
             int dot = key.name().lastIndexOf('.');
             String around = dot < 0 ? "" : key.name().substring(0, dot);
             String path = table.path()
@@ -124,7 +124,7 @@ class ConfigKeysTest {
     @ParameterizedTest
     @MethodSource("keys")
     void value_ofAnotherType_isRefused(Placed placed) {
-        String takes = placed.key().takes();
+        String takes = placed.key().typeAndBounds();
         String wrong = takes.startsWith("string") || takes.startsWith("`") ? "5" : "\"nonsense\"";
         String expected = takes.startsWith("list of strings")
                 ? "a list of strings"
@@ -143,7 +143,7 @@ class ConfigKeysTest {
     @ParameterizedTest
     @MethodSource("keys")
     void value_outOfItsBounds_isRefused(Placed placed) {
-        String takes = placed.key().takes();
+        String takes = placed.key().typeAndBounds();
         Matcher bounds = BOUNDS.matcher(takes);
         if (bounds.matches()) {
             long least = Long.parseLong(bounds.group(1) == null ? bounds.group(3) : bounds.group(1));
@@ -166,16 +166,16 @@ class ConfigKeysTest {
     @ParameterizedTest
     @MethodSource("keys")
     void byDefault_isWhatAMissingKeyMeans(Placed placed) {
-        if (!placed.key().byDefault().isEmpty()) {
+        if (!placed.key().defaultValue().isEmpty()) {
             ObjectNode without = base();
             at(without, placed.path()).remove(placed.name());
 
             ConfigResult missing = load(without);
-            ConfigResult given = load(placed, placed.key().byDefault());
+            ConfigResult given = load(placed, placed.key().defaultValue());
 
             assertThat(fixture.problems(given)).isEqualTo(fixture.problems(missing));
             if (missing instanceof ConfigResult.Loaded) {
-                assertThat(ConfigFixture.config(given)).isEqualTo(ConfigFixture.config(missing));
+                assertThat(ConfigFixture.validConfig(given)).isEqualTo(ConfigFixture.validConfig(missing));
             }
         }
     }
@@ -269,34 +269,34 @@ class ConfigKeysTest {
         return names.stream().map(name -> name.toLowerCase(Locale.ROOT)).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private static String rendered(ConfigKeys.Table table) {
+    private static String rendered(ConfigKeys.KeyTable table) {
         return "| key | value | meaning |\n|---|---|---|\n"
                 + table.keys().stream()
-                        .map(key -> "| `" + key.name() + "` | " + value(key) + " | " + key.meaning() + " |\n")
+                        .map(key -> "| `" + key.name() + "` | " + value(key) + " | " + key.description() + " |\n")
                         .collect(Collectors.joining());
     }
 
     /** The default, which shows the type, and what else is possible. */
-    private static String value(ConfigKeys.Key key) {
-        String byDefault = "`" + key.byDefault() + "`";
-        if (key.byDefault().isEmpty()) {
-            return key.takes();
+    private static String value(ConfigKeys.KeyDescription key) {
+        String byDefault = "`" + key.defaultValue() + "`";
+        if (key.defaultValue().isEmpty()) {
+            return key.typeAndBounds();
         }
-        if (key.takes().startsWith("`")) {
+        if (key.typeAndBounds().startsWith("`")) {
             String chosen = byDefault.replace("\"", "");
-            return key.takes().replace(chosen, "**" + chosen + "**");
+            return key.typeAndBounds().replace(chosen, "**" + chosen + "**");
         }
-        String others = key.takes().replaceFirst("^(string|boolean|integer|list of strings)[:,]? ?", "");
+        String others = key.typeAndBounds().replaceFirst("^(string|boolean|integer|list of strings)[:,]? ?", "");
         return byDefault + (others.isEmpty() ? "" : " (" + others + ")");
     }
 
-    private static String begin(ConfigKeys.Table table) {
+    private static String begin(ConfigKeys.KeyTable table) {
         return "<!-- begin: " + table.name() + ", rendered from ConfigKeys -->\n";
     }
 
     private static String withTables(String page) {
         String changed = page;
-        for (ConfigKeys.Table table : new ConfigKeys(Features.PLUGINS.features()).tables()) {
+        for (ConfigKeys.KeyTable table : new ConfigKeys(Features.PLUGINS.features()).tables()) {
             int from = changed.indexOf(begin(table)) + begin(table).length();
             int to = changed.indexOf("<!-- end -->", from);
             assertThat(from)

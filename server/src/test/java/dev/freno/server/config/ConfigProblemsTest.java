@@ -1,12 +1,12 @@
 package dev.freno.server.config;
 
-import static dev.freno.server.config.ConfigFixture.bareCluster;
-import static dev.freno.server.config.ConfigFixture.cluster;
-import static dev.freno.server.config.ConfigFixture.mySql;
+import static dev.freno.server.config.ConfigFixture.configWithBareCluster;
+import static dev.freno.server.config.ConfigFixture.configWithCluster;
+import static dev.freno.server.config.ConfigFixture.configWithMySql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.server.config.ConfigLoader.ConfigResult;
-import dev.freno.server.config.ConfigLoader.Overrides;
+import dev.freno.server.config.ConfigLoader.FlagOverrides;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -36,17 +36,18 @@ class ConfigProblemsTest {
     @Tag("all-features")
     @Test
     void load_whenMuchIsWrong_everythingIsReportedAtOnce() {
-        ConfigResult result = fixture.load(ConfigFixture.resource("/config/wrong.json"));
+        ConfigResult result = fixture.load(ConfigFixture.readResource("/config/wrong.json"));
         List<String> found = Stream.concat(
                         fixture.problems(result).stream(),
                         fixture.warnings(result).stream().map(warning -> "warning: " + warning))
                 .toList();
-        assertThat(String.join("\n", found) + "\n").isEqualTo(ConfigFixture.resource("/golden/config-problems.txt"));
+        assertThat(String.join("\n", found) + "\n")
+                .isEqualTo(ConfigFixture.readResource("/golden/config-problems.txt"));
     }
 
     @Test
     void load_whenPasswordsAreWrong_noneIsShown() {
-        ConfigResult result = fixture.load(ConfigFixture.resource("/config/wrong.json"));
+        ConfigResult result = fixture.load(ConfigFixture.readResource("/config/wrong.json"));
         assertThat(result.toString()).doesNotContain("hunter2").doesNotContain("123456");
     }
 
@@ -101,7 +102,7 @@ class ConfigProblemsTest {
     @ParameterizedTest
     @MethodSource("clusterProblems")
     void load_whenAClusterKeyIsWrong_namesIt(String keys, String problem) {
-        assertThat(fixture.problems(cluster(keys))).containsExactly(CLUSTER + problem);
+        assertThat(fixture.problems(configWithCluster(keys))).containsExactly(CLUSTER + problem);
     }
 
     static Stream<Arguments> clusterProblems() {
@@ -161,7 +162,7 @@ class ConfigProblemsTest {
     @ParameterizedTest
     @MethodSource("sourceProblems")
     void load_whenASourceIsWrong_namesIt(String keys, String problem) {
-        assertThat(fixture.problems(bareCluster(keys))).containsExactly(CLUSTER + problem);
+        assertThat(fixture.problems(configWithBareCluster(keys))).containsExactly(CLUSTER + problem);
     }
 
     static Stream<Arguments> sourceProblems() {
@@ -230,7 +231,7 @@ class ConfigProblemsTest {
     /** D14. */
     @Test
     void load_whenAClusterIsNull_isAProblem() {
-        assertThat(fixture.problems(mySql("{\"Clusters\":{\"a\":null}}")))
+        assertThat(fixture.problems(configWithMySql("{\"Clusters\":{\"a\":null}}")))
                 .containsExactly("freno.json:1: Stores.MySQL.Clusters.a: expected an object, found null");
     }
 
@@ -238,7 +239,7 @@ class ConfigProblemsTest {
     @Test
     void load_whenAClusterHasAnImpossibleName_isAProblem() {
         for (String name : List.of("", "a/b", "a\\u0007", "a\\u009b", "a\\u2028", "m ", " m", "n".repeat(129))) {
-            assertThat(fixture.problems(mySql("{\"ThrottleThreshold\":1,\"Clusters\":{\"" + name
+            assertThat(fixture.problems(configWithMySql("{\"ThrottleThreshold\":1,\"Clusters\":{\"" + name
                             + "\":{\"StaticHostsSettings\":{\"Hosts\":[\"h\"]}}}}")))
                     .singleElement()
                     .asString()
@@ -250,7 +251,7 @@ class ConfigProblemsTest {
     @Test
     void load_whenAClusterRequiresOneWithoutAName_isAProblem() {
         String hosts = "\"StaticHostsSettings\":{\"Hosts\":[\"h\"]}";
-        assertThat(fixture.problems(mySql("{\"ThrottleThreshold\":1,\"Clusters\":{\"\":{" + hosts
+        assertThat(fixture.problems(configWithMySql("{\"ThrottleThreshold\":1,\"Clusters\":{\"\":{" + hosts
                         + "},\"a\":{\"RequiredClusters\":[\"\"]," + hosts + "}}}")))
                 .singleElement()
                 .asString()
@@ -260,16 +261,17 @@ class ConfigProblemsTest {
     @Test
     void load_whenAClusterIsGivenTwice_isAProblem() {
         String hosts = "{\"StaticHostsSettings\":{\"Hosts\":[\"h\"]}}";
-        assertThat(fixture.problems(
-                        mySql("{\"Clusters\":{\"a\":" + hosts + ",\n\"a\":" + hosts + ",\"A\":" + hosts + "}}")))
+        assertThat(fixture.problems(configWithMySql(
+                        "{\"Clusters\":{\"a\":" + hosts + ",\n\"a\":" + hosts + ",\"A\":" + hosts + "}}")))
                 .containsExactly("freno.json:2: Stores.MySQL.Clusters.a: given twice: also in line 1");
     }
 
     /** A wrong default is found even where every cluster overrides it, or none is there. */
     @Test
     void load_whenOnlyTheSettingsForAllClustersAreWrong_isAProblem() {
-        assertThat(fixture.problems(mySql("{\"CacheMillis\":-1,\"MetricQuery\":\"drop\",\"TLS\":{\"Mode\":\"x\"},"
-                        + "\"ProxySQLAddresses\":[\"a b\"],\"VitessCells\":[1]}")))
+        assertThat(fixture.problems(
+                        configWithMySql("{\"CacheMillis\":-1,\"MetricQuery\":\"drop\",\"TLS\":{\"Mode\":\"x\"},"
+                                + "\"ProxySQLAddresses\":[\"a b\"],\"VitessCells\":[1]}")))
                 .hasSize(5);
     }
 
@@ -303,7 +305,7 @@ class ConfigProblemsTest {
                 .asString()
                 .startsWith("freno.json:1: RaftDataDir: 'data' is another path if ")
                 .contains(" " + Path.of("data").toAbsolutePath() + ";");
-        Overrides flags = new Overrides(null, "data", null, null, false);
+        FlagOverrides flags = new FlagOverrides(null, "data", null, null, false);
         assertThat(fixture.warnings(fixture.load("{}", flags, Map.of()))).isEmpty();
     }
 
@@ -311,12 +313,12 @@ class ConfigProblemsTest {
     @Test
     void load_whenAMetricOfAnotherProgramHasNoThreshold_warnsThatItHasThatOfTheLag() {
         String queue = "\"Metrics\":{\"queue\":{\"Json\":{\"URL\":\"http://q\",\"Value\":\"/n\"}%s}}";
-        assertThat(fixture.warnings(fixture.load(cluster(queue.formatted("")))))
+        assertThat(fixture.warnings(fixture.load(configWithCluster(queue.formatted("")))))
                 .singleElement()
                 .asString()
                 .startsWith(
                         CLUSTER + ".Metrics.queue: refuses writes above 1.0, the ThrottleThreshold of Stores.MySQL,");
-        assertThat(fixture.warnings(fixture.load(cluster(queue.formatted(",\"ThrottleThreshold\":40")))))
+        assertThat(fixture.warnings(fixture.load(configWithCluster(queue.formatted(",\"ThrottleThreshold\":40")))))
                 .isEmpty();
     }
 
@@ -339,12 +341,14 @@ class ConfigProblemsTest {
     /** It was the lag, with a threshold of 40 s, though somebody had meant a queue. */
     @Test
     void load_whenPrometheusIsMisspelt_isAProblem() {
-        assertThat(fixture.problems(cluster("\"Metrics\":{\"lag\":{},\"queue\":{\"Promethus\":{\"URL\":\"http://p\"},"
-                        + "\"ThrottleThreshold\":40}}")))
+        assertThat(fixture.problems(
+                        configWithCluster("\"Metrics\":{\"lag\":{},\"queue\":{\"Promethus\":{\"URL\":\"http://p\"},"
+                                + "\"ThrottleThreshold\":40}}")))
                 .singleElement()
                 .asString()
                 .startsWith(CLUSTER + ".Metrics.queue.Promethus: unknown key, ");
-        assertThat(fixture.problems(cluster("\"Metrics\":{\"replicas\":{\"Note\":\"\",\"ThrottleThreshold\":5}}")))
+        assertThat(fixture.problems(
+                        configWithCluster("\"Metrics\":{\"replicas\":{\"Note\":\"\",\"ThrottleThreshold\":5}}")))
                 .isEmpty();
     }
 
@@ -352,6 +356,6 @@ class ConfigProblemsTest {
     void load_whenATextIsLongOrHasLineBreaks_theProblemIsOneBoundedLine() {
         String problem = fixture.problems("{\"RaftDataDir\":\"/d\",\"RaftBind\":\"a\\nb" + "x".repeat(5000) + ":1\"}")
                 .getFirst();
-        assertThat(problem).doesNotContain("\n").hasSizeLessThan(2 * Context.MAX_LENGTH);
+        assertThat(problem).doesNotContain("\n").hasSizeLessThan(2 * ConfigReadContext.MAX_LENGTH);
     }
 }

@@ -7,7 +7,7 @@ import dev.freno.lab.LabCertificates;
 import dev.freno.server.Features;
 import dev.freno.server.config.ConfigLoader.ConfigResult;
 import dev.freno.server.config.ConfigLoader.ConfigSources;
-import dev.freno.server.config.ConfigLoader.Overrides;
+import dev.freno.server.config.ConfigLoader.FlagOverrides;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -103,8 +103,8 @@ class ConfigurationSamplesTest {
 
         // The state directory is where an installed node has its data.
         ConfigSources sources =
-                ConfigSources.only(fixture.write("freno.json", text)).withState(directory);
-        ConfigResult result = ConfigLoader.load(sources, Overrides.NONE, environment, Features.PLUGINS);
+                ConfigSources.singleFile(fixture.writeFile("freno.json", text)).withStateDirectory(directory);
+        ConfigResult result = ConfigLoader.load(sources, FlagOverrides.NONE, environment, Features.PLUGINS);
 
         assertThat(fixture.problems(result)).isEmpty();
         assertThat(fixture.warnings(result)).isEmpty();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.lab.LabCertificates;
 import dev.freno.server.Features;
 import dev.freno.server.config.ConfigLoader.ConfigSources;
-import dev.freno.server.config.ConfigLoader.Overrides;
+import dev.freno.server.config.ConfigLoader.FlagOverrides;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +26,7 @@ class GroupConfigTest {
     }
 
     private GroupSettings group(String content) {
-        return fixture.config(content).group();
+        return fixture.validConfig(content).group();
     }
 
     private static GroupSettings.Raft raft(String bind, String... nodes) {
@@ -106,7 +106,7 @@ class GroupConfigTest {
                         + "\"BackendMySQLSchema\":\"s\",\"BackendMySQLUser\":\"u\",\"BackendMySQLPassword\":\"p\","
                         + "\"BackendMySQLPort\":3307,\"BackendMySQLCollation\":\"utf8mb4_bin\"}"))
                 .isEqualTo(new GroupSettings.MySqlBackend(
-                        "db", 3307, "s", "u", new Secret("p"), "utf8mb4_bin", Tls.DISABLED, false, List.of()));
+                        "db", 3307, "s", "u", new Secret("p"), "utf8mb4_bin", TlsSettings.DISABLED, false, List.of()));
     }
 
     /** Without a word, operators believed that certificates protected the nodes. */
@@ -146,7 +146,8 @@ class GroupConfigTest {
     void load_whenNeitherGroupIsConfigured_isAProblem() {
         assertThat(fixture.problems("{}"))
                 .containsExactly("freno.json: RaftDataDir: either RaftDataDir or BackendMySQLHost must be set");
-        assertThat(fixture.problems(fixture.load("{\"BackendMySQLHost\":\"${H}\"}", Overrides.NONE, Map.of("H", ""))))
+        assertThat(fixture.problems(
+                        fixture.load("{\"BackendMySQLHost\":\"${H}\"}", FlagOverrides.NONE, Map.of("H", ""))))
                 .containsExactly("freno.json: RaftDataDir: either RaftDataDir or BackendMySQLHost must be set");
         assertThat(fixture.problems("{\"BackendMySQLHost\":\"${H}\"}"))
                 .containsExactly("freno.json:1: BackendMySQLHost: environment variable ${H} is not set");
@@ -162,19 +163,19 @@ class GroupConfigTest {
     }
 
     private Path dataDir(String content, Path state) {
-        ConfigSources sources =
-                ConfigSources.only(fixture.write("freno.json", content)).withState(state);
+        ConfigSources sources = ConfigSources.singleFile(fixture.writeFile("freno.json", content))
+                .withStateDirectory(state);
         NodeConfig config =
-                ConfigFixture.config(ConfigLoader.load(sources, Overrides.NONE, Map.of(), Features.PLUGINS));
+                ConfigFixture.validConfig(ConfigLoader.load(sources, FlagOverrides.NONE, Map.of(), Features.PLUGINS));
         return ((GroupSettings.Raft) config.group()).dataDir();
     }
 
     @Test
     void load_whenTheDomainIsEmpty_itIsDataCenterAndEnvironment() {
-        assertThat(fixture.config(
+        assertThat(fixture.validConfig(
                                 "{\"RaftDataDir\":\"/d\",\"DataCenter\":\"dc\",\"Environment\":\"e\",\"Domain\":\"\"}")
                         .identity())
-                .isEqualTo(new NodeConfig.Identity("dc", "e", "dc:e", ""));
+                .isEqualTo(new NodeConfig.NodeIdentity("dc", "e", "dc:e", ""));
     }
 
     /** The command of a service is fixed, so that the flag could not be given to it. */
@@ -182,19 +183,19 @@ class GroupConfigTest {
     void load_whenLeadershipIsForced_itIsForBothKindsOfGroups() {
         for (String group :
                 List.of("\"RaftDataDir\":\"/d\"", "\"BackendMySQLHost\":\"h\",\"BackendMySQLSchema\":\"s\"")) {
-            NodeConfig usual = fixture.config("{" + group + "}");
-            NodeConfig forced = fixture.config("{" + group + ",\"ForceLeadership\":true}");
+            NodeConfig usual = fixture.validConfig("{" + group + "}");
+            NodeConfig forced = fixture.validConfig("{" + group + ",\"ForceLeadership\":true}");
             assertThat(usual.group().forceLeadership()).isFalse();
             assertThat(forced.group().forceLeadership()).isTrue();
-            assertThat(forced.waitingForRestart(usual)).containsExactly("ForceLeadership");
+            assertThat(forced.keysNeedingRestart(usual)).containsExactly("ForceLeadership");
         }
     }
 
     /** D36: a flag can supply what the files lack, since it counts before validation. */
     @Test
     void load_whenFlagsAreGiven_theyOverrideBeforeValidation() {
-        Overrides flags = new Overrides(7, "/f", "f:1", " f:1, g:2 ,", true);
-        NodeConfig config = ConfigFixture.config(fixture.load(
+        FlagOverrides flags = new FlagOverrides(7, "/f", "f:1", " f:1, g:2 ,", true);
+        NodeConfig config = ConfigFixture.validConfig(fixture.load(
                 "{\"RaftInsecure\":true,\"ListenPort\":-5,\"RaftBind\":7,\"RaftNodes\":\"x\"}", flags, Map.of()));
         assertThat(config.listenPort()).isEqualTo(7);
         assertThat(config.group())
@@ -204,16 +205,16 @@ class GroupConfigTest {
 
     @Test
     void load_whenFlagsAreEmpty_theyChangeNothing() {
-        Overrides flags = new Overrides(0, "", "", "", false);
-        NodeConfig config = ConfigFixture.config(fixture.load(
+        FlagOverrides flags = new FlagOverrides(0, "", "", "", false);
+        NodeConfig config = ConfigFixture.validConfig(fixture.load(
                 "{\"RaftDataDir\":\"/d\",\"RaftBind\":\"h:1\",\"ForceLeadership\":true}", flags, Map.of()));
-        assertThat(config.untilRestart()).containsEntry("ForceLeadership", true);
+        assertThat(config.restartOnlyValues()).containsEntry("ForceLeadership", true);
         assertThat(config.listenPort()).isEqualTo(8087);
     }
 
     @Test
     void load_whenAFlagIsWrong_theProblemNamesIt() {
-        Overrides flags = new Overrides(70_000, "/f", "nope", null, false);
+        FlagOverrides flags = new FlagOverrides(70_000, "/f", "nope", null, false);
         assertThat(fixture.problems(fixture.load("{}", flags, Map.of())))
                 .containsExactly(
                         "--http-port: ListenPort: 70000 is not within 0 to 65535",
@@ -264,7 +265,7 @@ class GroupConfigTest {
     @Test
     void load_whenPemFilesOfAGroupCannotBeUsed_isAProblem() {
         LabCertificates made = LabCertificates.create(directory);
-        Path text = fixture.write("text.pem", "not PEM");
+        Path text = fixture.writeFile("text.pem", "not PEM");
         String wrong = tls(made.authority(), made.serverKey(), text, "");
         assertThat(fixture.problems("{\"RaftDataDir\":\"/d\"," + wrong + "}"))
                 .satisfiesExactly(

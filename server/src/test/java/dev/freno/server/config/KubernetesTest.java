@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import dev.freno.server.config.ConfigLoader.ConfigResult;
-import dev.freno.server.config.ConfigLoader.Overrides;
+import dev.freno.server.config.ConfigLoader.FlagOverrides;
 import io.kubernetes.client.custom.Quantity;
 import io.kubernetes.client.openapi.JSON;
 import io.kubernetes.client.openapi.models.V1ConfigMap;
@@ -138,12 +138,12 @@ class KubernetesTest {
         ConfigFixture fixture = new ConfigFixture(directory);
         ConfigResult result = fixture.load(
                 object("ConfigMap", "freno").at("/data/freno.conf.json").asString(),
-                Overrides.NONE,
+                FlagOverrides.NONE,
                 environment(set, pod));
 
         assertThat(fixture.problems(result)).isEmpty();
         assertThat(fixture.warnings(result)).isEmpty();
-        NodeConfig config = ConfigFixture.config(result);
+        NodeConfig config = ConfigFixture.validConfig(result);
         assertThat(config.stores()).hasSize(1);
         assertThat(config.group())
                 .isEqualTo(new GroupSettings.Raft(

@@ -21,7 +21,7 @@ class LocalSettingsTest {
         Path one = Files.writeString(directory.resolve("one.json"), first);
         Path two = Files.writeString(directory.resolve("two.json"), second);
         ConfigSources sources = new ConfigSources(List.of(one, two, directory.resolve("none")), false);
-        return ConfigLoader.local(sources.withState(Path.of("/state")), Map.of());
+        return ConfigLoader.loadLocalSettings(sources.withStateDirectory(Path.of("/state")), Map.of());
     }
 
     @Test
@@ -47,7 +47,7 @@ class LocalSettingsTest {
     @Test
     void local_withoutAnyFile_knowsNothing() {
         LocalSettings found =
-                ConfigLoader.local(new ConfigSources(List.of(directory.resolve("none")), false), Map.of());
+                ConfigLoader.loadLocalSettings(new ConfigSources(List.of(directory.resolve("none")), false), Map.of());
         assertThat(found.file()).isNull();
         assertThat(found.unreadable()).isNull();
     }

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.core.store.Measure;
 import dev.freno.core.store.MetricSpec;
+import dev.freno.core.store.QuantityKind;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.lab.LabCertificates;
 import dev.freno.server.config.ConfigLoader.ConfigResult;
-import dev.freno.server.config.ConfigLoader.Overrides;
-import dev.freno.server.config.NodeConfig.BrowserSettings;
+import dev.freno.server.config.ConfigLoader.FlagOverrides;
+import dev.freno.server.config.NodeConfig.BrowserProtection;
 import dev.freno.server.config.NodeConfig.WebSettings;
 import dev.freno.server.config.StoreConfig.ProbeSettings;
 import dev.freno.server.stores.mysql.MetricQuery;
@@ -57,39 +57,40 @@ class NodeConfigTest {
 
     /** A key has a file of its own. */
     private static String full(String file) {
-        return ConfigFixture.resource(file).replace("\"Key\": \"${PEM}\"", "\"Key\": \"${KEY}\"");
+        return ConfigFixture.readResource(file).replace("\"Key\": \"${PEM}\"", "\"Key\": \"${KEY}\"");
     }
 
     @Test
     void load_whenOnlyTheDataDirIsGiven_everythingElseHasItsDefault() {
-        NodeConfig config = fixture.config("{\"RaftDataDir\":\"/var/lib/freno\"}");
+        NodeConfig config = fixture.validConfig("{\"RaftDataDir\":\"/var/lib/freno\"}");
         assertThat(config)
                 .isEqualTo(new NodeConfig(
                         8087,
                         null,
                         WebSettings.DEFAULT,
-                        BrowserSettings.DEFAULT,
+                        BrowserProtection.DEFAULT,
                         AccessSettings.DEFAULT,
                         TrustedProxies.NONE,
-                        new NodeConfig.Identity("", "", ":", ""),
+                        new NodeConfig.NodeIdentity("", "", ":", ""),
                         new GroupSettings.Raft(
                                 "127.0.0.1:10008", List.of("127.0.0.1:10008"), Path.of("/var/lib/freno"), false),
                         List.of(),
-                        new NodeConfig.Following(Duration.ofSeconds(1), NodeConfig.FollowerRequests.FORWARD),
+                        new NodeConfig.FollowerSettings(Duration.ofSeconds(1), NodeConfig.FollowerRequestMode.FORWARD),
                         Duration.ofMinutes(60),
                         Path.of("/var/lib/freno"),
                         Duration.ofDays(2),
                         config.features(),
-                        config.untilRestart()));
+                        config.restartOnlyValues()));
     }
 
     @Test
     void stateDirectory_withAMySqlBackend_isThereIfItIsNamed() {
         String backend = "{\"BackendMySQLHost\":\"db\",\"BackendMySQLSchema\":\"freno\",\"HistoryHours\":500%s}";
 
-        assertThat(fixture.config(backend.formatted("")).stateDirectory()).isNull();
-        assertThat(fixture.config(backend.formatted("")).keptPast()).isEqualTo(Duration.ofHours(500));
-        assertThat(fixture.config(backend.formatted(",\"RaftDataDir\":\"/data\""))
+        assertThat(fixture.validConfig(backend.formatted("")).stateDirectory()).isNull();
+        assertThat(fixture.validConfig(backend.formatted("")).historyRetention())
+                .isEqualTo(Duration.ofHours(500));
+        assertThat(fixture.validConfig(backend.formatted(",\"RaftDataDir\":\"/data\""))
                         .stateDirectory())
                 .isEqualTo(Path.of("/data"));
     }
@@ -98,7 +99,7 @@ class NodeConfigTest {
     @Test
     void load_whenAClusterHasItsOwnPortAndNoVitess_knowsTheKeysAllTheSame() {
         ConfigResult result =
-                fixture.load(ConfigFixture.mySql("{\"Port\":3307,\"ThrottleThreshold\":1,\"Clusters\":{\"c\":"
+                fixture.load(ConfigFixture.configWithMySql("{\"Port\":3307,\"ThrottleThreshold\":1,\"Clusters\":{\"c\":"
                         + "{\"Port\":3308,\"VitessCells\":[\"a\"],\"StaticHostsSettings\":{\"Hosts\":[\"h\"]}}}}"));
         assertThat(fixture.warnings(result)).isEmpty();
     }
@@ -106,22 +107,32 @@ class NodeConfigTest {
     @Test
     void load_whenAClusterNamesOnlyHosts_everythingElseHasItsDefault() {
         ConfigResult result = fixture.load(
-                ConfigFixture.mySql("{\"Clusters\":{\"c\":{\"StaticHostsSettings\":{\"Hosts\":[\"h\"]}}}}"));
-        assertThat(ConfigFixture.config(result).stores())
+                ConfigFixture.configWithMySql("{\"Clusters\":{\"c\":{\"StaticHostsSettings\":{\"Hosts\":[\"h\"]}}}}"));
+        assertThat(ConfigFixture.validConfig(result).stores())
                 .containsExactly(new StoreConfig(
                         new StoreSpec(
                                 new StoreKey("mysql", "c"),
                                 List.of(new MetricSpec(
-                                        "default", 1, 1_700_000_000L, Measure.AGE, false, MetricSpec.Ask.REPLICAS)),
+                                        "default",
+                                        1,
+                                        1_700_000_000L,
+                                        QuantityKind.AGE,
+                                        false,
+                                        MetricSpec.ProbeTarget.REPLICAS)),
                                 IgnoreRules.NONE),
                         new MySqlSettings(
-                                "", Secret.NONE, "", Tls.DISABLED, null, List.of(MetricQuery.Named.USUAL_LAG)),
+                                "",
+                                Secret.NONE,
+                                "",
+                                TlsSettings.DISABLED,
+                                null,
+                                List.of(MetricQuery.BuiltInQuery.USUAL_LAG)),
                         new ProbeSettings(Duration.ofMillis(50), Duration.ZERO, Duration.ofSeconds(1)),
-                        new SourceSettings.Static(List.of(new InstanceKey("h", 3306))),
+                        new HostDiscoverySettings.StaticList(List.of(new InstanceKey("h", 3306))),
                         List.of(),
                         null,
                         Map.of(),
-                        ConfigFixture.config(result).stores().getFirst().features()));
+                        ConfigFixture.validConfig(result).stores().getFirst().features()));
         assertThat(fixture.warnings(result)).isEmpty();
     }
 
@@ -130,18 +141,19 @@ class NodeConfigTest {
     @ParameterizedTest
     @ValueSource(strings = {"/config/full.json", "/golden/config-1.0.json"})
     void load_whenEveryKeyIsGiven_eachHasItsPlace(String file) {
-        ConfigResult result = fixture.load(full(file), Overrides.NONE, environment);
+        ConfigResult result = fixture.load(full(file), FlagOverrides.NONE, environment);
         assertThat(fixture.problems(result)).isEmpty();
         assertThat(result.warnings()).isEmpty();
-        NodeConfig config = ConfigFixture.config(result);
+        NodeConfig config = ConfigFixture.validConfig(result);
         assertThat(config.listenPort()).isEqualTo(9777);
-        assertThat(config.identity()).isEqualTo(new NodeConfig.Identity("dc1", "prod", "orders", "shop"));
+        assertThat(config.identity()).isEqualTo(new NodeConfig.NodeIdentity("dc1", "prod", "orders", "shop"));
         assertThat(config.httpAdvertise()).isEqualTo(new InstanceKey("node1.example", 9777));
-        assertThat(config.access()).isEqualTo(AccessSettings.everybodyMay(AccessLevel.ASK));
+        assertThat(config.access()).isEqualTo(AccessSettings.withAnonymousLevel(AccessLevel.ASK));
         assertThat(config.proxies()).isEqualTo(new TrustedProxies(List.of(TrustedProxies.Network.parse("10.0.0.0/8"))));
-        assertThat(config.browsers()).isEqualTo(new BrowserSettings(Set.of("freno.example"), false));
-        assertThat(config.following())
-                .isEqualTo(new NodeConfig.Following(Duration.ofMillis(500), NodeConfig.FollowerRequests.REFUSE));
+        assertThat(config.browsers()).isEqualTo(new BrowserProtection(Set.of("freno.example"), false));
+        assertThat(config.followerSettings())
+                .isEqualTo(
+                        new NodeConfig.FollowerSettings(Duration.ofMillis(500), NodeConfig.FollowerRequestMode.REFUSE));
         assertThat(config.group())
                 .isEqualTo(new GroupSettings.Raft(
                         "10.0.0.1:9888",
@@ -158,8 +170,8 @@ class NodeConfigTest {
                                 GroupSecret.parse(OLD_SECRET)),
                         true));
         assertThat(config.defaultThrottleTtl()).isEqualTo(Duration.ofMinutes(90));
-        assertThat(config.untilRestart()).containsEntry("EnableProfiling", true);
-        assertThat(config.keptPast()).isEqualTo(Duration.ofHours(12));
+        assertThat(config.restartOnlyValues()).containsEntry("EnableProfiling", true);
+        assertThat(config.historyRetention()).isEqualTo(Duration.ofHours(12));
         assertThat(config.stores())
                 .extracting(store -> store.spec().key().name())
                 .containsExactly("a", "h", "p", "v", "w");
@@ -182,13 +194,13 @@ class NodeConfigTest {
                         "other",
                         new Secret("pw"),
                         "utf8mb4_bin",
-                        Tls.DISABLED,
+                        TlsSettings.DISABLED,
                         null,
                         List.of(
-                                new MetricQuery.Select("select lag from beat"),
-                                new MetricQuery.Show("show global status like 'threads_running'"))),
+                                new MetricQuery.SelectQuery("select lag from beat"),
+                                new MetricQuery.ShowQuery("show global status like 'threads_running'"))),
                 new ProbeSettings(Duration.ofMillis(100), Duration.ofMillis(250), Duration.ofMillis(400)),
-                new SourceSettings.Static(List.of(
+                new HostDiscoverySettings.StaticList(List.of(
                         new InstanceKey("db1", 3310), new InstanceKey("10.1.1.1", 3307), new InstanceKey("::1", 3306))),
                 List.of("-backup-"),
                 new StoreConfig.HttpCheck(8080, "is-it-up"),
@@ -207,16 +219,16 @@ class NodeConfigTest {
                         "freno",
                         new Secret("s3cret"),
                         "utf8mb4_general_ci",
-                        new Tls(Tls.Mode.VERIFY_FULL, null),
+                        new TlsSettings(TlsSettings.Mode.VERIFY_FULL, null),
                         null,
-                        List.of(new MetricQuery.Select("select 1"))),
+                        List.of(new MetricQuery.SelectQuery("select 1"))),
                 new ProbeSettings(
                         Duration.ofMillis(200),
                         Duration.ofMillis(500),
                         Duration.ofSeconds(1),
                         Duration.ofMillis(800),
                         Duration.ofSeconds(10)),
-                new SourceSettings.HaProxy(List.of(URI.create("http://proxy:1001")), "pool", 3308),
+                new HostDiscoverySettings.HaProxy(List.of(URI.create("http://proxy:1001")), "pool", 3308),
                 List.of("us-east-1"),
                 new StoreConfig.HttpCheck(9200, "health"),
                 Map.of(),
@@ -225,29 +237,31 @@ class NodeConfigTest {
 
     @Test
     void load_whenSourcesInherit_theyTakeWhatTheyLackFromStoresMySql() {
-        NodeConfig config = ConfigFixture.config(fixture.load(full("/config/full.json"), Overrides.NONE, environment));
+        NodeConfig config =
+                ConfigFixture.validConfig(fixture.load(full("/config/full.json"), FlagOverrides.NONE, environment));
         assertThat(config.stores().get(2).source())
-                .isEqualTo(new SourceSettings.ProxySql(
+                .isEqualTo(new HostDiscoverySettings.ProxySql(
                         List.of(new InstanceKey("psql1", 6032), new InstanceKey("psql2", 6033)),
                         "stats",
                         new Secret("statspw"),
-                        new Tls(Tls.Mode.VERIFY_FULL, null),
+                        new TlsSettings(TlsSettings.Mode.VERIFY_FULL, null),
                         7,
                         Duration.ofSeconds(20)));
         assertThat(config.stores().get(3).source())
-                .isEqualTo(new SourceSettings.Vitess(
+                .isEqualTo(new HostDiscoverySettings.Vitess(
                         URI.create("https://vtctld.example.com/api"),
                         "ks",
                         "-80",
                         List.of("cell1", "cell2"),
                         Duration.ofSeconds(3)));
         assertThat(config.stores().get(4).source())
-                .isEqualTo(new SourceSettings.Dns("replicas.shop", SourceSettings.Dns.Records.A, 3311));
+                .isEqualTo(
+                        new HostDiscoverySettings.Dns("replicas.shop", HostDiscoverySettings.Dns.RecordType.A, 3311));
     }
 
     @Test
     void toString_whenThereArePasswords_showsNone() {
-        ConfigResult result = fixture.load(full("/config/full.json"), Overrides.NONE, environment);
+        ConfigResult result = fixture.load(full("/config/full.json"), FlagOverrides.NONE, environment);
         assertThat(result.toString()).doesNotContain("s3cret", "statspw", "\"pw\"", "=pw");
     }
 }

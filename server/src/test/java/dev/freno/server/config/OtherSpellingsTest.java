@@ -1,10 +1,10 @@
 package dev.freno.server.config;
 
-import static dev.freno.server.config.ConfigFixture.cluster;
+import static dev.freno.server.config.ConfigFixture.configWithCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.server.config.ConfigLoader.ConfigResult;
-import dev.freno.server.config.ConfigLoader.Overrides;
+import dev.freno.server.config.ConfigLoader.FlagOverrides;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -38,13 +38,13 @@ class OtherSpellingsTest {
     void load_whenASectionHasItsOtherName_hasTheSameStores(String alias, String section) {
         ConfigResult result = fixture.load(stores("\"" + alias + "\": {" + ONE_CLUSTER + "}"));
         assertThat(result.warnings()).isEmpty();
-        assertThat(ConfigFixture.config(result).stores())
-                .containsExactly(fixture.store(stores("\"" + section + "\": {" + ONE_CLUSTER + "}")));
+        assertThat(ConfigFixture.validConfig(result).stores())
+                .containsExactly(fixture.loadSingleStore(stores("\"" + section + "\": {" + ONE_CLUSTER + "}")));
     }
 
     @Test
     void load_whenBothNamesAreUsed_eachSectionHasItsOwnDefaults() {
-        NodeConfig config = fixture.config(stores("\"MySQL\": {\"ThrottleThreshold\": 2, " + ONE_CLUSTER
+        NodeConfig config = fixture.validConfig(stores("\"MySQL\": {\"ThrottleThreshold\": 2, " + ONE_CLUSTER
                 + "}, \"MariaDB\": {\"ThrottleThreshold\": 3, " + ONE_CLUSTER.replace("\"c\"", "\"d\"") + "}"));
         assertThat(config.stores().stream().map(store -> store.spec().key() + " " + threshold(store)))
                 .containsExactly("mysql/c 2.0", "mysql/d 3.0");
@@ -63,15 +63,15 @@ class OtherSpellingsTest {
                 stores("\"MariaDB\": {\"ThrottelThreshold\": 1, " + ONE_CLUSTER + "}"),
                 stores("\"MariaDB\": \"db1\""),
                 stores("\"MySQL\": {" + ONE_CLUSTER + "}, \"MariaDB\": {" + ONE_CLUSTER + "}"),
-                cluster("\"SSLMode\": \"sometimes\""),
-                cluster("\"SSLMode\": \"${UNSET}\""),
-                cluster("\"SSLMode\": \"verify-full\", \"TLS\": {\"Mode\": \"disabled\"}"),
-                cluster("\"SSLMode\": \"verify-full\", \"SSLRootCert\": \"/no/such/file\""),
-                cluster("\"SSL\": true"),
-                cluster("\"UseTLS\": true"),
-                cluster("\"SSL\": {\"Mode\": \"verify-full\", \"Cipher\": \"x\"}"),
-                cluster("\"TLS\": {\"Verify\": true}"),
-                cluster("\"TLS\": {\"CA\": \"/ca.pem\"}"));
+                configWithCluster("\"SSLMode\": \"sometimes\""),
+                configWithCluster("\"SSLMode\": \"${UNSET}\""),
+                configWithCluster("\"SSLMode\": \"verify-full\", \"TLS\": {\"Mode\": \"disabled\"}"),
+                configWithCluster("\"SSLMode\": \"verify-full\", \"SSLRootCert\": \"/no/such/file\""),
+                configWithCluster("\"SSL\": true"),
+                configWithCluster("\"UseTLS\": true"),
+                configWithCluster("\"SSL\": {\"Mode\": \"verify-full\", \"Cipher\": \"x\"}"),
+                configWithCluster("\"TLS\": {\"Verify\": true}"),
+                configWithCluster("\"TLS\": {\"CA\": \"/ca.pem\"}"));
     }
 
     /** Such files were called fine. They must still load, because they did in earlier versions. */
@@ -86,7 +86,7 @@ class OtherSpellingsTest {
     @ParameterizedTest
     @ValueSource(strings = {"\"AccessLog\": 1", "\"CacheTTLSecs\": 1", "\"_SSLMode\": \"require\"", "\"SSL\": false"})
     void load_whenAnUnknownKeyIsHarmless_onlyWarns(String key) {
-        ConfigResult result = fixture.load(cluster(key));
+        ConfigResult result = fixture.load(configWithCluster(key));
         assertThat(fixture.warnings(result)).singleElement().asString().contains("unknown key");
         assertThat(result.ignoredSettings()).isEmpty();
     }
@@ -101,18 +101,19 @@ class OtherSpellingsTest {
             "SSL": {"Mode": "verify-full"} | verify-full
             """)
     void load_whenTlsIsWrittenAsForAClient_meansTheSameMode(String keys, String mode) {
-        assertThat(fixture.load(cluster(keys)).ignoredSettings()).isEmpty();
-        assertThat(fixture.store(cluster(keys)))
-                .isEqualTo(fixture.store(cluster("\"TLS\": {\"Mode\": \"" + mode + "\"}")));
+        assertThat(fixture.load(configWithCluster(keys)).ignoredSettings()).isEmpty();
+        assertThat(fixture.loadSingleStore(configWithCluster(keys)))
+                .isEqualTo(fixture.loadSingleStore(configWithCluster("\"TLS\": {\"Mode\": \"" + mode + "\"}")));
     }
 
     @Test
     void load_whenSslModeIsNextToClusters_theClustersInheritIt() {
-        String ca = fixture.write("ca.pem", "x").toString();
-        assertThat(fixture.store(stores("\"Postgres\": {\"SSLMode\": \"verify-ca\", \"SSLRootCert\": \"" + ca + "\", "
-                        + ONE_CLUSTER + "}")))
-                .isEqualTo(fixture.store(stores("\"PostgreSQL\": {\"TLS\": {\"Mode\": \"verify-ca\", \"CA\": \"" + ca
-                        + "\"}, " + ONE_CLUSTER + "}")));
+        String ca = fixture.writeFile("ca.pem", "x").toString();
+        assertThat(fixture.loadSingleStore(stores("\"Postgres\": {\"SSLMode\": \"verify-ca\", \"SSLRootCert\": \"" + ca
+                        + "\", " + ONE_CLUSTER + "}")))
+                .isEqualTo(
+                        fixture.loadSingleStore(stores("\"PostgreSQL\": {\"TLS\": {\"Mode\": \"verify-ca\", \"CA\": \""
+                                + ca + "\"}, " + ONE_CLUSTER + "}")));
     }
 
     @Test
@@ -125,17 +126,17 @@ class OtherSpellingsTest {
     void load_whenNumbersAndFlagsComeFromVariables_usesTheirValues() {
         String keys = "\"ThrottleThreshold\": \"${LAG}\", \"CacheMillis\": \"${CACHE:-20}\", \"Port\": \"${PORT:-1}\","
                 + " \"Foresight\": \"${ON}\"";
-        ConfigResult result =
-                fixture.load(cluster(keys), Overrides.NONE, Map.of("LAG", "2.5", "PORT", "3307", "ON", "true"));
-        assertThat(ConfigFixture.config(result).stores())
-                .containsExactly(fixture.store(cluster(
+        ConfigResult result = fixture.load(
+                configWithCluster(keys), FlagOverrides.NONE, Map.of("LAG", "2.5", "PORT", "3307", "ON", "true"));
+        assertThat(ConfigFixture.validConfig(result).stores())
+                .containsExactly(fixture.loadSingleStore(configWithCluster(
                         "\"ThrottleThreshold\": 2.5, \"CacheMillis\": 20, \"Port\": 3307, \"Foresight\": true")));
     }
 
     @Test
     void load_whenAVariableIsNoNumber_doesNotShowItsValue() {
-        assertThat(fixture.problems(
-                        fixture.load(cluster("\"Port\": \"${P}\""), Overrides.NONE, Map.of("P", "hunter2"))))
+        assertThat(fixture.problems(fixture.load(
+                        configWithCluster("\"Port\": \"${P}\""), FlagOverrides.NONE, Map.of("P", "hunter2"))))
                 .singleElement()
                 .asString()
                 .contains("expected an integer", "${P}")
@@ -145,16 +146,19 @@ class OtherSpellingsTest {
     @ParameterizedTest
     @CsvSource({"1s, 1", "500ms, 0.5", "1.5 s, 1.5", "2m, 120", "1h, 3600"})
     void load_whenAThresholdIsADuration_convertsItToSeconds(String duration, double seconds) {
-        assertThat(threshold(fixture.store(cluster("\"ThrottleThreshold\": \"" + duration + "\""))))
+        assertThat(threshold(fixture.loadSingleStore(configWithCluster("\"ThrottleThreshold\": \"" + duration + "\""))))
                 .isEqualTo(seconds);
     }
 
     @Test
     void load_whenAKeyInMillisecondsIsADuration_convertsIt() {
-        assertThat(fixture.store(cluster("\"CacheMillis\": \"2s\"")).probe().cache())
+        assertThat(fixture.loadSingleStore(configWithCluster("\"CacheMillis\": \"2s\""))
+                        .probe()
+                        .cache())
                 .isEqualTo(Duration.ofSeconds(2));
-        assertThat(fixture.problems(cluster("\"JoinGraceSeconds\": \"500ms\""))).hasSize(1);
-        assertThat(fixture.problems(cluster("\"Port\": \"1s\""))).hasSize(1);
+        assertThat(fixture.problems(configWithCluster("\"JoinGraceSeconds\": \"500ms\"")))
+                .hasSize(1);
+        assertThat(fixture.problems(configWithCluster("\"Port\": \"1s\""))).hasSize(1);
     }
 
     @Test
@@ -171,7 +175,8 @@ class OtherSpellingsTest {
     /** The warning about a threshold of 0 appeared next to the error. */
     @Test
     void load_whenAThresholdHasAWrongType_warnsOfNothingElse() {
-        assertThat(fixture.load(cluster("\"ThrottleThreshold\": \"soon\"")).warnings())
+        assertThat(fixture.load(configWithCluster("\"ThrottleThreshold\": \"soon\""))
+                        .warnings())
                 .isEmpty();
     }
 

@@ -3,7 +3,7 @@ package dev.freno.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.server.config.ConfigLoader.ConfigResult;
-import dev.freno.server.config.ConfigLoader.Overrides;
+import dev.freno.server.config.ConfigLoader.FlagOverrides;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,9 +63,9 @@ class PackagingTest {
 
     private NodeConfig loaded(String json, Map<String, String> environment) {
         ConfigFixture fixture = new ConfigFixture(directory);
-        ConfigResult result = fixture.load(json, Overrides.NONE, environment);
+        ConfigResult result = fixture.load(json, FlagOverrides.NONE, environment);
         assertThat(fixture.problems(result)).isEmpty();
         assertThat(result.warnings()).isEmpty();
-        return ConfigFixture.config(result);
+        return ConfigFixture.validConfig(result);
     }
 }

@@ -25,13 +25,14 @@ final class PemFilesTest {
 
     @Test
     void keys_whenKeyAndCertificateBelongTogether_areRead() throws PemException {
-        assertThat(PemFiles.keys(files.serverCertificate(), files.serverKey())).isNotNull();
-        assertThat(PemFiles.trust(files.authority())).isNotNull();
+        assertThat(PemFiles.createKeyManager(files.serverCertificate(), files.serverKey()))
+                .isNotNull();
+        assertThat(PemFiles.createTrustManager(files.authority())).isNotNull();
     }
 
     @Test
     void keys_whenTheKeyIsOfAnotherCertificate_saysSo() {
-        assertThatThrownBy(() -> PemFiles.keys(files.authority(), files.serverKey()))
+        assertThatThrownBy(() -> PemFiles.createKeyManager(files.authority(), files.serverKey()))
                 .isInstanceOf(PemException.class)
                 .hasMessage("the key in " + files.serverKey() + " does not belong to the first certificate in "
                         + files.authority());
@@ -41,10 +42,10 @@ final class PemFilesTest {
     void keys_whenAFileIsMissing_namesIt() {
         Path missing = directory.resolve("missing.pem");
 
-        assertThatThrownBy(() -> PemFiles.keys(missing, files.serverKey()))
+        assertThatThrownBy(() -> PemFiles.createKeyManager(missing, files.serverKey()))
                 .isInstanceOf(PemException.class)
                 .hasMessageStartingWith("cannot read " + missing);
-        assertThatThrownBy(() -> PemFiles.trust(missing)).hasMessageStartingWith("cannot read " + missing);
+        assertThatThrownBy(() -> PemFiles.createTrustManager(missing)).hasMessageStartingWith("cannot read " + missing);
     }
 
     @Test
@@ -54,12 +55,14 @@ final class PemFilesTest {
         Path damaged = Files.writeString(
                 directory.resolve("damaged.pem"), "-----BEGIN PRIVATE KEY-----\nc2VjcmV0\n-----END PRIVATE KEY-----\n");
 
-        assertThatThrownBy(() -> PemFiles.keys(garbage, files.serverKey())).hasMessageContaining(garbage.toString());
-        assertThatThrownBy(() -> PemFiles.keys(empty, files.serverKey())).hasMessage(empty + " holds no certificate");
-        assertThatThrownBy(() -> PemFiles.keys(files.serverCertificate(), garbage))
+        assertThatThrownBy(() -> PemFiles.createKeyManager(garbage, files.serverKey()))
+                .hasMessageContaining(garbage.toString());
+        assertThatThrownBy(() -> PemFiles.createKeyManager(empty, files.serverKey()))
+                .hasMessage(empty + " holds no certificate");
+        assertThatThrownBy(() -> PemFiles.createKeyManager(files.serverCertificate(), garbage))
                 .hasMessageContaining("BEGIN PRIVATE KEY")
                 .hasMessageNotContaining("secret");
-        assertThatThrownBy(() -> PemFiles.keys(files.serverCertificate(), damaged))
+        assertThatThrownBy(() -> PemFiles.createKeyManager(files.serverCertificate(), damaged))
                 .hasMessageContaining("damaged, or neither RSA, EC nor EdDSA")
                 .hasMessageNotContaining("c2Vj");
     }

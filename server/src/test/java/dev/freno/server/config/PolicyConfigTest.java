@@ -1,14 +1,14 @@
 package dev.freno.server.config;
 
-import static dev.freno.server.config.ConfigFixture.cluster;
-import static dev.freno.server.config.ConfigFixture.mySql;
+import static dev.freno.server.config.ConfigFixture.configWithCluster;
+import static dev.freno.server.config.ConfigFixture.configWithMySql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.server.Features;
 import dev.freno.server.config.ConfigLoader.ConfigSources;
-import dev.freno.server.config.ConfigLoader.Overrides;
+import dev.freno.server.config.ConfigLoader.FlagOverrides;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -40,7 +40,7 @@ class PolicyConfigTest {
 
     /** Clusters with these keys, each with a host. */
     private static String clusters(String all, Map<String, String> clusters) {
-        return mySql("{\"ThrottleThreshold\":5," + all + "\"Clusters\":{"
+        return configWithMySql("{\"ThrottleThreshold\":5," + all + "\"Clusters\":{"
                 + clusters.entrySet().stream()
                         .map(entry -> "\"" + entry.getKey() + "\":{"
                                 + (entry.getValue().isEmpty() ? "" : entry.getValue() + ",") + HOSTS + "}")
@@ -53,8 +53,8 @@ class PolicyConfigTest {
         return "\"RequiredClusters\":[\"" + String.join("\",\"", names) + "\"]";
     }
 
-    private StoreSpec.Policy policy(String configuration, String cluster) {
-        return fixture.config(configuration).stores().stream()
+    private StoreSpec.CheckPolicy policy(String configuration, String cluster) {
+        return fixture.validConfig(configuration).stores().stream()
                 .filter(store -> store.spec().key().name().equals(cluster))
                 .findFirst()
                 .orElseThrow()
@@ -74,9 +74,10 @@ class PolicyConfigTest {
                         "\"RecoveryThreshold\":3,\"RecoveryDurationMillis\":5000,\"FailOnNoHosts\":true"));
         assertThat(fixture.warnings(fixture.load(file))).isEmpty();
         assertThat(policy(file, "orders"))
-                .isEqualTo(new StoreSpec.Policy(List.of(new StoreKey("mysql", "primary")), null, true));
+                .isEqualTo(new StoreSpec.CheckPolicy(List.of(new StoreKey("mysql", "primary")), null, true));
         assertThat(policy(file, "primary"))
-                .isEqualTo(new StoreSpec.Policy(List.of(), new StoreSpec.Recovery(3, 5_000_000_000L), false));
+                .isEqualTo(
+                        new StoreSpec.CheckPolicy(List.of(), new StoreSpec.RecoveryPeriod(3, 5_000_000_000L), false));
     }
 
     @Test
@@ -102,10 +103,10 @@ class PolicyConfigTest {
     void load_whenRecoveryIsGivenPartly_fillsInTheThreshold() {
         assertThat(policy(clusters("", Map.of("a", "\"RecoveryDurationMillis\":1000")), "a")
                         .recovery())
-                .isEqualTo(new StoreSpec.Recovery(5, 1_000_000_000L));
+                .isEqualTo(new StoreSpec.RecoveryPeriod(5, 1_000_000_000L));
         assertThat(policy(clusters("", Map.of("a", "\"RecoveryDurationMillis\":1000,\"RecoveryThreshold\":0")), "a")
                         .recovery())
-                .isEqualTo(new StoreSpec.Recovery(0, 1_000_000_000L));
+                .isEqualTo(new StoreSpec.RecoveryPeriod(0, 1_000_000_000L));
         assertThat(fixture.warnings(fixture.load(clusters("", Map.of("a", "\"RecoveryThreshold\":1")))))
                 .containsExactly("freno.json:1: Stores.MySQL.Clusters.a.RecoveryThreshold: has no effect without"
                         + " RecoveryDurationMillis");
@@ -142,7 +143,7 @@ class PolicyConfigTest {
 
     @Test
     void load_whenNoHostsAreToBeFine_saysThatTheyAreNot() {
-        assertThat(fixture.warnings(fixture.load(cluster("\"FailOnNoHosts\":false"))))
+        assertThat(fixture.warnings(fixture.load(configWithCluster("\"FailOnNoHosts\":false"))))
                 .containsExactly("freno.json:1: Stores.MySQL.Clusters.c.FailOnNoHosts: makes no difference: without a"
                         + " host that counts, writes are always refused");
     }
@@ -160,18 +161,18 @@ class PolicyConfigTest {
         "WriteThreshold, correct or remove it"
     })
     void load_whenAKeyThatCouldRefuseMoreIsUnknown_isAProblem(String key, String advice) {
-        assertThat(fixture.problems(cluster("\"" + key + "\":1")))
+        assertThat(fixture.problems(configWithCluster("\"" + key + "\":1")))
                 .singleElement()
                 .asString()
                 .startsWith("freno.json:1: Stores.MySQL.Clusters.c." + key + ": unknown key")
                 .endsWith(advice);
-        assertThat(fixture.problems(mySql("{\"" + key + "\":1}"))).hasSize(1);
+        assertThat(fixture.problems(configWithMySql("{\"" + key + "\":1}"))).hasSize(1);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"IgnoreHost", "ShadowRequiredClusters", "Comment", "CacheMilis"})
     void load_whenAKeyThatCouldOnlyRefuseLessIsUnknown_warns(String key) {
-        assertThat(fixture.warnings(fixture.load(cluster("\"" + key + "\":1"))))
+        assertThat(fixture.warnings(fixture.load(configWithCluster("\"" + key + "\":1"))))
                 .singleElement()
                 .asString()
                 .startsWith("freno.json:1: Stores.MySQL.Clusters.c." + key + ": unknown key");
@@ -188,7 +189,7 @@ class PolicyConfigTest {
     /** It was in the original for a while; there the cluster would ask ProxySQL for its replication lag. */
     @Test
     void load_whenProxySqlsCapacityIsAsked_saysWhatToUse() {
-        assertThat(fixture.problems(cluster("\"ProxySQLCapacitySettings\":{\"Metric\":\"writer-backend\"}")))
+        assertThat(fixture.problems(configWithCluster("\"ProxySQLCapacitySettings\":{\"Metric\":\"writer-backend\"}")))
                 .singleElement()
                 .asString()
                 .contains("threads-running", "RequiredClusters");
@@ -203,8 +204,8 @@ class PolicyConfigTest {
 
     @Test
     void load_whenAStatusIsAskedAsAVariable_saysWhatToWrite() {
-        assertThat(fixture.warnings(
-                        fixture.load(cluster("\"MetricQuery\":\"show global variables like 'threads_running'\""))))
+        assertThat(fixture.warnings(fixture.load(
+                        configWithCluster("\"MetricQuery\":\"show global variables like 'threads_running'\""))))
                 .singleElement()
                 .asString()
                 .contains("show global status like");
@@ -212,10 +213,12 @@ class PolicyConfigTest {
 
     @Test
     void load_whenATextHasBlanksAroundIt_takesItWithout() {
-        assertThat(fixture.config(mySql("{\"ThrottleThreshold\":1,\"User\":\" freno \",\"Clusters\":{\"c\":{"
-                        + "\"HAProxySettings\":{\"Addresses\":\"p\",\"PoolName\":\"ro \"}}}}")))
-                .isEqualTo(fixture.config(mySql("{\"ThrottleThreshold\":1,\"User\":\"freno\",\"Clusters\":{\"c\":{"
-                        + "\"HAProxySettings\":{\"Addresses\":\"p\",\"PoolName\":\"ro\"}}}}")));
+        assertThat(fixture.validConfig(
+                        configWithMySql("{\"ThrottleThreshold\":1,\"User\":\" freno \",\"Clusters\":{\"c\":{"
+                                + "\"HAProxySettings\":{\"Addresses\":\"p\",\"PoolName\":\"ro \"}}}}")))
+                .isEqualTo(fixture.validConfig(
+                        configWithMySql("{\"ThrottleThreshold\":1,\"User\":\"freno\",\"Clusters\":{\"c\":{"
+                                + "\"HAProxySettings\":{\"Addresses\":\"p\",\"PoolName\":\"ro\"}}}}")));
     }
 
     @ParameterizedTest
@@ -233,8 +236,8 @@ class PolicyConfigTest {
     void load_whenAFileIsNotUtf8_saysSo() throws IOException {
         Path file = directory.resolve("latin.json");
         Files.write(file, "{\"RaftDataDir\": \"/d\",\n\"DataCenter\": \"Köln\"}".getBytes(StandardCharsets.ISO_8859_1));
-        assertThat(fixture.problems(
-                        ConfigLoader.load(ConfigSources.only(file), Overrides.NONE, Map.of(), Features.PLUGINS)))
+        assertThat(fixture.problems(ConfigLoader.load(
+                        ConfigSources.singleFile(file), FlagOverrides.NONE, Map.of(), Features.PLUGINS)))
                 .singleElement()
                 .asString()
                 .startsWith("latin.json:2: not valid JSON")

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.server.Features;
 import dev.freno.server.config.ConfigLoader.ConfigSources;
-import dev.freno.server.config.ConfigLoader.Overrides;
+import dev.freno.server.config.ConfigLoader.FlagOverrides;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,10 +43,11 @@ class ReadableSecretsTest {
     private List<String> warnings(String content, String permissions) throws IOException {
         Files.writeString(file, content);
         allow(file, permissions);
-        return ConfigLoader.load(ConfigSources.only(file), Overrides.NONE, Map.of("PW", "pw"), Features.PLUGINS)
+        return ConfigLoader.load(
+                        ConfigSources.singleFile(file), FlagOverrides.NONE, Map.of("PW", "pw"), Features.PLUGINS)
                 .warnings()
                 .stream()
-                .map(Problem::toString)
+                .map(ConfigProblem::toString)
                 .toList();
     }
 

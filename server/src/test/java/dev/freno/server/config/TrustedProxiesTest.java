@@ -32,18 +32,18 @@ class TrustedProxiesTest {
         "10.1.2.3, '[2001:db8::1]:51234', 2001:db8::1",
     })
     void client_isTheNearestThatIsNoProxy(String peer, String told, String client) {
-        assertThat(PROXIES.client(peer, false, List.of(told))).isEqualTo(client);
+        assertThat(PROXIES.findClientAddress(peer, false, List.of(told))).isEqualTo(client);
     }
 
     @Test
     void client_whenThereAreSeveralHeaders_readsThemAsOne() {
-        assertThat(PROXIES.client("10.0.0.1", false, List.of("203.0.113.9", "10.0.0.2")))
+        assertThat(PROXIES.findClientAddress("10.0.0.1", false, List.of("203.0.113.9", "10.0.0.2")))
                 .isEqualTo("203.0.113.9");
     }
 
     @Test
     void client_whenAnotherNodeAsksForIt_isTheOneWhomThatNodeSaw() {
-        assertThat(TrustedProxies.NONE.client("198.51.100.1", true, List.of("1.1.1.1", "203.0.113.9")))
+        assertThat(TrustedProxies.NONE.findClientAddress("198.51.100.1", true, List.of("1.1.1.1", "203.0.113.9")))
                 .isEqualTo("203.0.113.9");
     }
 

@@ -2,9 +2,9 @@ package dev.freno.server.counters;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.CheckRequest;
-import dev.freno.core.check.Finding;
-import dev.freno.core.check.Reason;
+import dev.freno.core.check.MetricFinding;
 import dev.freno.core.check.Verdict;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.MetricSpec;
@@ -12,7 +12,7 @@ import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.server.counters.CheckCounters.CheckCountConsumer;
 import dev.freno.server.stores.check.LiveStore;
-import dev.freno.server.stores.check.Stores;
+import dev.freno.server.stores.check.StoreRegistry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,17 +26,17 @@ import org.junit.jupiter.api.Test;
 /** D39: apps and stores are named by clients, and each name used to cost a dozen counters for ever. */
 class CheckCountersTest {
     private static final Verdict ALLOWED =
-            new Verdict.Measured(Reason.OK, finding(Reason.OK), List.of(finding(Reason.OK)));
-    private static final Verdict FAILED =
-            new Verdict.Measured(Reason.NO_HOSTS, finding(Reason.NO_HOSTS), List.of(finding(Reason.NO_HOSTS)));
+            new Verdict.ByMetrics(CheckReason.OK, finding(CheckReason.OK), List.of(finding(CheckReason.OK)));
+    private static final Verdict FAILED = new Verdict.ByMetrics(
+            CheckReason.NO_HOSTS, finding(CheckReason.NO_HOSTS), List.of(finding(CheckReason.NO_HOSTS)));
     private static final Verdict UNKNOWN = new Verdict.UnknownStore(0, false);
 
-    private static Finding finding(Reason reason) {
-        return new Finding("default", reason, 0, 1, null, Finding.NO_AGE, null);
+    private static MetricFinding finding(CheckReason reason) {
+        return new MetricFinding("default", reason, 0, 1, null, MetricFinding.NO_AGE, null);
     }
 
     private CheckCounters counters(int stores) {
-        return new CheckCounters(new Stores(Set.of("mysql"), stores(stores)));
+        return new CheckCounters(new StoreRegistry(Set.of("mysql"), stores(stores)));
     }
 
     private static List<LiveStore> stores(int count) {
@@ -50,12 +50,12 @@ class CheckCountersTest {
 
     private static Map<String, Number> vars(CheckCounters counters) {
         Map<String, Number> vars = new TreeMap<>();
-        counters.addTo(vars);
+        counters.writeMetrics(vars);
         return vars;
     }
 
     private static void count(CheckCounters counters, String app, String store, Verdict verdict) {
-        counters.count(CheckRequest.write(app, "mysql", store), verdict);
+        counters.count(CheckRequest.writeCheck(app, "mysql", store), verdict);
     }
 
     @Test
@@ -64,7 +64,7 @@ class CheckCountersTest {
         count(counters, "a", "s0", ALLOWED);
         count(counters, "a", "s1", FAILED);
         count(counters, "b", "s1", UNKNOWN);
-        counters.count(CheckRequest.write("b", "redis", "s1"), UNKNOWN);
+        counters.count(CheckRequest.writeCheck("b", "redis", "s1"), UNKNOWN);
 
         assertThat(vars(counters))
                 .containsEntry("check.any.total", 4L)
@@ -105,7 +105,7 @@ class CheckCountersTest {
                 .containsEntry("check.any.total", (long) CheckCounters.MAX_APPS * stores)
                 .containsEntry("check.any.mysql.s0.total", (long) CheckCounters.MAX_APPS)
                 .containsEntry("check.other.total", 10L * CheckCounters.MAX_APPS);
-        assertThat(counters.tallies()).hasSizeLessThanOrEqualTo(CheckCounters.MAX_PAIRS + stores + 201);
+        assertThat(counters.countersByAppAndStore()).hasSizeLessThanOrEqualTo(CheckCounters.MAX_PAIRS + stores + 201);
     }
 
     @Test
@@ -137,11 +137,12 @@ class CheckCountersTest {
         assertThat(vars(counters))
                 .containsEntry("check.a.unknown.total", 1L)
                 .containsEntry("check.a.unknown.error", 0L);
-        assertThat(verdicts(counters, Reason.NO_SUCH_STORE)).isEqualTo(1);
+        assertThat(verdicts(counters, CheckReason.NO_SUCH_STORE)).isEqualTo(1);
     }
 
-    private static double verdicts(CheckCounters counters, Reason reason) {
-        return Numbers.of(counters::addTo).getOrDefault("freno_verdicts_total." + reason, Double.NaN);
+    private static double verdicts(CheckCounters counters, CheckReason reason) {
+        return CollectedMetrics.collect(counters::writeMetrics)
+                .getOrDefault("freno_verdicts_total." + reason, Double.NaN);
     }
 
     @Test
@@ -150,17 +151,17 @@ class CheckCountersTest {
         for (int i = 0; i < CheckCounters.MAX_APPS + 1; i++) {
             count(counters, "app-" + i, "s0", ALLOWED);
         }
-        counters.review(0);
+        counters.evictIdleApps(0);
         count(counters, "app-7", "s0", ALLOWED);
-        counters.review(CheckCounters.SILENT.toNanos());
+        counters.evictIdleApps(CheckCounters.MIN_IDLE_TIME.toNanos());
         count(counters, "newcomer", "s0", FAILED);
 
         assertThat(vars(counters))
                 .containsEntry("check.app-7.total", 2L)
                 .containsEntry("check.newcomer.total", 1L)
                 .doesNotContainKey("check.app-8.total");
-        assertThat(counters.tallies().keySet())
-                .extracting(CheckCounters.Pair::app)
+        assertThat(counters.countersByAppAndStore().keySet())
+                .extracting(CheckCounters.AppAndStore::app)
                 .contains("app-7")
                 .doesNotContain("app-8");
     }
@@ -174,11 +175,11 @@ class CheckCountersTest {
         }
         for (int i = 0; i < CheckCounters.MAX_APPS; i++) {
             count(counters, "app-" + i, "s0", ALLOWED);
-            counters.tally(CheckRequest.write("app-" + i, "mysql", "not counted"));
+            counters.countersFor(CheckRequest.writeCheck("app-" + i, "mysql", "not counted"));
         }
-        counters.review(0);
+        counters.evictIdleApps(0);
         count(counters, "busy", "s0", ALLOWED);
-        counters.review(CheckCounters.SILENT.toNanos());
+        counters.evictIdleApps(CheckCounters.MIN_IDLE_TIME.toNanos());
         count(counters, "late", "made-up", UNKNOWN);
 
         assertThat(vars(counters)).containsEntry("check.late.total", 1L).containsEntry("check.busy.mysql.s0.total", 2L);
@@ -210,36 +211,36 @@ class CheckCountersTest {
     @Test
     void sums_whenAppsAndStoresGo_doNotShrink() {
         List<LiveStore> stores = stores(2);
-        Stores served = new Stores(Set.of("mysql"), stores);
+        StoreRegistry served = new StoreRegistry(Set.of("mysql"), stores);
         CheckCounters counters = new CheckCounters(served);
         for (int i = 0; i < CheckCounters.MAX_APPS + 1; i++) {
             count(counters, "app-" + i, "s" + i % 2, ALLOWED);
         }
-        counters.review(0);
-        counters.review(CheckCounters.SILENT.toNanos());
+        counters.evictIdleApps(0);
+        counters.evictIdleApps(CheckCounters.MIN_IDLE_TIME.toNanos());
         count(counters, "late", "s1", ALLOWED);
-        served.replace(stores.subList(0, 1));
-        counters.storesChanged();
+        served.replaceStores(stores.subList(0, 1));
+        counters.onStoresChanged();
 
         long all = CheckCounters.MAX_APPS + 2;
         assertThat(vars(counters))
                 .containsEntry("check.any.total", all)
                 .containsEntry("check.any.mysql.s0.total", CheckCounters.MAX_APPS / 2 + 1L)
                 .containsEntry("check.late.total", 1L);
-        assertThat(verdicts(counters, Reason.OK)).isEqualTo((double) all);
+        assertThat(verdicts(counters, CheckReason.OK)).isEqualTo((double) all);
     }
 
     /** They moved to the unknown ones, where people look for misspelt names. */
     @Test
     void checks_ofARemovedStore_wereNotOfAnUnknownOne() {
         List<LiveStore> stores = stores(2);
-        Stores served = new Stores(Set.of("mysql"), stores);
+        StoreRegistry served = new StoreRegistry(Set.of("mysql"), stores);
         CheckCounters counters = new CheckCounters(served);
         count(counters, "a", "s1", ALLOWED);
         count(counters, "a", "made-up", UNKNOWN);
-        served.replace(stores.subList(0, 1));
-        counters.storesChanged();
-        counters.storesChanged();
+        served.replaceStores(stores.subList(0, 1));
+        counters.onStoresChanged();
+        counters.onStoresChanged();
 
         assertThat(vars(counters))
                 .containsEntry("check.a.total", 2L)
@@ -251,8 +252,8 @@ class CheckCountersTest {
     void review_whenThereIsRoom_keepsSilentApps() {
         CheckCounters counters = counters(1);
         count(counters, "yearly", "s0", ALLOWED);
-        counters.review(0);
-        counters.review(1_000 * CheckCounters.SILENT.toNanos());
+        counters.evictIdleApps(0);
+        counters.evictIdleApps(1_000 * CheckCounters.MIN_IDLE_TIME.toNanos());
 
         assertThat(vars(counters)).containsEntry("check.yearly.total", 1L);
     }
@@ -261,7 +262,7 @@ class CheckCountersTest {
     void reader_whenCalledAgain_areOnlyWhatCameSince() {
         CheckCounters counters = counters(1);
         count(counters, "a", "s0", ALLOWED);
-        Consumer<CheckCountConsumer> checks = counters.reader();
+        Consumer<CheckCountConsumer> checks = counters.newDeltaReader();
         count(counters, "a", "s0", ALLOWED);
         count(counters, "a", "s0", FAILED);
         count(counters, "b", "made-up", UNKNOWN);

@@ -9,16 +9,16 @@ class HostCheckMetersTest {
     private final HostCheckMeters meters = new HostCheckMeters();
 
     private Map<String, Double> numbers() {
-        return Numbers.of(meters::addTo);
+        return CollectedMetrics.collect(meters::writeMetrics);
     }
 
     @Test
     void vars_countByWhatCameOfTheChecks() {
-        meters.answered(404);
-        meters.answered(200);
-        meters.answered(200);
-        meters.failed();
-        meters.skipped(3);
+        meters.countAnswered(404);
+        meters.countAnswered(200);
+        meters.countAnswered(200);
+        meters.countFailed();
+        meters.countSkipped(3);
         assertThat(numbers())
                 .containsExactlyInAnyOrderEntriesOf(Map.of(
                         "freno_host_checks_total.200", 2.0,
@@ -31,9 +31,9 @@ class HostCheckMetersTest {
     @Test
     void answered_withMoreStatusesThanTheBound_countsThemAsOther() {
         for (int status = 0; status < 2 * HostCheckMeters.MAX_STATUSES; status++) {
-            meters.answered(status);
+            meters.countAnswered(status);
         }
-        meters.answered(0);
+        meters.countAnswered(0);
         assertThat(numbers())
                 .hasSize(HostCheckMeters.MAX_STATUSES + 3)
                 .containsEntry("freno_host_checks_total.0", 2.0)

@@ -11,13 +11,13 @@ class ProbeMetersTest {
     void probes_countWhetherTheyEndWellOrNot() {
         ProbeMeters meters = new ProbeMeters();
         AtomicLong heard = new AtomicLong();
-        meters.latency().listen(heard::addAndGet);
+        meters.latency().setListener(heard::addAndGet);
 
-        meters.succeeded(7);
-        meters.failed(FailureKind.CONNECT);
+        meters.countSuccess(7);
+        meters.countFailure(FailureKind.CONNECT);
 
         assertThat(heard).hasValue(7);
-        assertThat(Numbers.of(meters::addTo))
+        assertThat(CollectedMetrics.collect(meters::writeMetrics))
                 .containsEntry("freno_probes_total", 2.0)
                 .containsEntry("freno_probe_failures_total.connect", 1.0);
     }

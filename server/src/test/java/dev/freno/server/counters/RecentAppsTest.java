@@ -14,7 +14,7 @@ class RecentAppsTest {
     private final RecentApps recent = new RecentApps(now::get);
 
     private void saw(String app, String remote) {
-        recent.saw(app, remote, now.get());
+        recent.recordCheck(app, remote, now.get());
     }
 
     private void advance(Duration by) {
@@ -25,10 +25,10 @@ class RecentAppsTest {
     void saw_again_movesTheTime() {
         saw("a", "10.0.0.1");
         advance(Duration.ofMinutes(3));
-        assertThat(recent.report(0)).containsEntry("a/10.0.0.1", new LastCheck(1_000_000, 3));
+        assertThat(recent.lastChecksByClient(0)).containsEntry("a/10.0.0.1", new LastCheck(1_000_000, 3));
 
         saw("a", "10.0.0.1");
-        assertThat(recent.report(0)).containsEntry("a/10.0.0.1", new LastCheck(1_000_180, 0));
+        assertThat(recent.lastChecksByClient(0)).containsEntry("a/10.0.0.1", new LastCheck(1_000_180, 0));
     }
 
     @Test
@@ -37,16 +37,16 @@ class RecentAppsTest {
         advance(Duration.ofMinutes(10));
         saw("new", "h");
 
-        assertThat(recent.report(10)).containsOnlyKeys("old/h", "new/h");
-        assertThat(recent.report(9)).containsOnlyKeys("new/h");
+        assertThat(recent.lastChecksByClient(10)).containsOnlyKeys("old/h", "new/h");
+        assertThat(recent.lastChecksByClient(9)).containsOnlyKeys("new/h");
     }
 
     @Test
     void entries_afterADay_areForgotten() {
         saw("a", "h");
-        advance(RecentApps.KEPT.plusSeconds(1));
+        advance(RecentApps.RETENTION.plusSeconds(1));
 
-        assertThat(recent.report(0)).isEmpty();
+        assertThat(recent.lastChecksByClient(0)).isEmpty();
     }
 
     @Test
@@ -58,7 +58,7 @@ class RecentAppsTest {
             }
         }
 
-        assertThat(recent.report(0))
+        assertThat(recent.lastChecksByClient(0))
                 .hasSizeLessThanOrEqualTo(RecentApps.MAX_ENTRIES)
                 .containsKey("regular/h");
     }
@@ -68,7 +68,7 @@ class RecentAppsTest {
         for (int i = 0; i < RecentApps.MAX_ENTRIES; i++) {
             saw("old-" + i, "h");
         }
-        recent.report(0);
+        recent.lastChecksByClient(0);
         for (int second = 0; second < 3; second++) {
             advance(Duration.ofSeconds(1));
             for (int i = 0; i < RecentApps.MAX_ADMISSIONS; i++) {
@@ -77,7 +77,7 @@ class RecentAppsTest {
             saw("late", "h");
         }
 
-        assertThat(recent.report(0))
+        assertThat(recent.lastChecksByClient(0))
                 .hasSizeLessThanOrEqualTo(RecentApps.MAX_ENTRIES)
                 .doesNotContainKey("late/h");
     }
@@ -87,7 +87,7 @@ class RecentAppsTest {
         saw("a", "x".repeat(65) + "\n");
         saw("a", "1.2.3.4,\u0001\u00e9");
 
-        assertThat(recent.report(0)).containsOnlyKeys("a/" + "x".repeat(64), "a/1.2.3.4,??");
+        assertThat(recent.lastChecksByClient(0)).containsOnlyKeys("a/" + "x".repeat(64), "a/1.2.3.4,??");
     }
 
     @Test
@@ -97,13 +97,13 @@ class RecentAppsTest {
         saw("batch:clean", "10.0.0.2");
         saw("batch", "10.0.0.3");
 
-        assertThat(recent.lastSeconds())
+        assertThat(recent.lastCheckSecondsByApp())
                 .containsExactlyInAnyOrderEntriesOf(
                         Map.of("batch", 1_000_180L, "batch:archive", 1_000_000L, "batch:clean", 1_000_180L));
 
         for (int i = 0; i < RecentApps.MAX_ENTRIES; i++) {
             saw("flood-" + i, "h");
         }
-        assertThat(recent.lastSeconds()).isNull();
+        assertThat(recent.lastCheckSecondsByApp()).isNull();
     }
 }

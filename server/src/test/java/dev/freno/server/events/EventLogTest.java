@@ -6,7 +6,7 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.Moment;
 import dev.freno.server.CapturedLog;
-import dev.freno.server.events.Event.Sender;
+import dev.freno.server.events.Event.RequestSender;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
@@ -31,7 +31,7 @@ class EventLogTest {
             }
             read(LEADS);
             now = now.plusNanos(EventLog.WINDOW.toNanos());
-            log.tick(now);
+            log.logSuppressedEvents(now);
 
             assertThat(lines.lines()).hasSize(EventLog.MAX_LINES + 2);
             assertThat(lines.lines()).endsWith("INFO this node leads", "WARN 3 more events of hosts: see /stores");
@@ -45,7 +45,7 @@ class EventLogTest {
                 read(OUT);
             }
             now = now.plusNanos(EventLog.WINDOW.toNanos());
-            log.tick(now);
+            log.logSuppressedEvents(now);
             read(OUT);
 
             assertThat(lines.lines())
@@ -59,7 +59,9 @@ class EventLogTest {
     void read_ofWhatHasSeveralLines_isOne() {
         try (CapturedLog lines = new CapturedLog(EventLog.class)) {
             read(new Event.RequestRefused(
-                    new Sender(null, "::1", "::1"), "POST /throttle-app/a", "'x\r\nINFO\u0085\u2028y' is no key here"));
+                    new RequestSender(null, "::1", "::1"),
+                    "POST /throttle-app/a",
+                    "'x\r\nINFO\u0085\u2028y' is no key here"));
 
             assertThat(lines.lines())
                     .containsExactly("WARN POST /throttle-app/a from ::1 is refused: 'x??INFO??y' is no key here");

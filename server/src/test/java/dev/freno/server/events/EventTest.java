@@ -2,19 +2,19 @@ package dev.freno.server.events;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.check.Finding;
-import dev.freno.core.check.Reason;
-import dev.freno.core.reading.Cause;
+import dev.freno.core.check.CheckReason;
+import dev.freno.core.check.MetricFinding;
 import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Note;
+import dev.freno.core.reading.KnownProblem;
+import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.Throttle;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.StoreKey;
-import dev.freno.server.events.Event.Outcome;
-import dev.freno.server.events.Event.Sender;
+import dev.freno.server.events.Event.CommandOutcome;
+import dev.freno.server.events.Event.RequestSender;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -26,19 +26,19 @@ import org.junit.jupiter.params.provider.CsvSource;
 class EventTest {
     private static final StoreKey MAIN = new StoreKey("mysql", "main1");
     private static final InstanceKey REPLICA = host(1);
-    private static final Sender ANN = new Sender("ann", "10.4.0.17", "10.0.0.1");
+    private static final RequestSender ANN = new RequestSender("ann", "10.4.0.17", "10.0.0.1");
 
     private static InstanceKey host(int number) {
         return new InstanceKey("r" + number, 3306);
     }
 
-    private static Finding finding(Reason reason, double value, @Nullable FailureKind failure) {
-        return new Finding("lag", reason, value, 1, REPLICA, 0, failure);
+    private static MetricFinding finding(CheckReason reason, double value, @Nullable FailureKind failure) {
+        return new MetricFinding("lag", reason, value, 1, REPLICA, 0, failure);
     }
 
     @Test
     void of_whenAThresholdIsExceeded_namesHostValueAndThreshold() {
-        Event refuses = new Event.StoreRefuses(MAIN, finding(Reason.THRESHOLD_EXCEEDED, 1.8123, null), "s");
+        Event refuses = new Event.StoreRefusesWrites(MAIN, finding(CheckReason.THRESHOLD_EXCEEDED, 1.8123, null), "s");
 
         assertThat(refuses.text())
                 .isEqualTo("mysql/main1 refuses writes: r1:3306 is at 1.81 s, the threshold of lag is 1 s");
@@ -47,7 +47,7 @@ class EventTest {
     /** It said: is at 0.50 s, the threshold is 0.50 s. */
     @Test
     void of_whenAThresholdIsHardlyExceeded_saysSo() {
-        Event refuses = new Event.StoreRefuses(MAIN, finding(Reason.THRESHOLD_EXCEEDED, 1.003, null), "s");
+        Event refuses = new Event.StoreRefusesWrites(MAIN, finding(CheckReason.THRESHOLD_EXCEEDED, 1.003, null), "s");
 
         assertThat(refuses.text())
                 .isEqualTo("mysql/main1 refuses writes: r1:3306 is just above 1 s, the threshold of lag");
@@ -55,7 +55,8 @@ class EventTest {
 
     @Test
     void of_whenAHostGivesNoValue_saysWhy() {
-        Event refuses = new Event.StoreRefuses(MAIN, finding(Reason.PROBE_FAILED, 0, FailureKind.TIMEOUT), "s");
+        Event refuses =
+                new Event.StoreRefusesWrites(MAIN, finding(CheckReason.PROBE_FAILED, 0, FailureKind.TIMEOUT), "s");
 
         assertThat(refuses.text())
                 .isEqualTo("mysql/main1 refuses writes: r1:3306 has no value of lag: no answer in time");
@@ -64,18 +65,20 @@ class EventTest {
     /** The defect: a replica without a free connection had "access denied", so people looked for a password. */
     @Test
     void textForOthers_whenTheCauseIsKnown_hasIt() {
-        Note why = new Note("Too many connections for user 'ann'", Cause.NO_CONNECTION_LEFT);
+        ReadingExplanation why =
+                new ReadingExplanation("Too many connections for user 'ann'", KnownProblem.NO_CONNECTION_LEFT);
 
-        assertThat(new Event.HostFails(MAIN, REPLICA, "default", FailureKind.AUTH, why).textForOthers("n1"))
+        assertThat(new Event.HostFails(MAIN, REPLICA, "default", FailureKind.AUTH, why).publicText("n1"))
                 .isEqualTo("mysql/main1: r1:3306 has no value: access denied (the server or freno's account has"
                         + " reached its connection limit)");
     }
 
     @Test
     void of_whenNoHostIsBehindIt_saysTheReason() {
-        Finding none = new Finding("lag", Reason.NO_HOSTS, 0, 1, null, Finding.NO_AGE, null);
+        MetricFinding none = new MetricFinding("lag", CheckReason.NO_HOSTS, 0, 1, null, MetricFinding.NO_AGE, null);
 
-        assertThat(new Event.StoreRefuses(MAIN, none, null).text()).isEqualTo("mysql/main1 refuses writes: no hosts");
+        assertThat(new Event.StoreRefusesWrites(MAIN, none, null).text())
+                .isEqualTo("mysql/main1 refuses writes: no hosts");
     }
 
     @Test
@@ -84,26 +87,26 @@ class EventTest {
         RuleCommand command = new RuleCommand.ThrottleApp(
                 "archiver", "main1", 0.5, new Expiry(1_765_958_460_000L), Expiry.NEVER, origin);
 
-        assertThat(new Event.RuleCommanded(command, ANN, Outcome.DONE).text())
+        assertThat(new Event.RuleCommandHandled(command, ANN, CommandOutcome.DONE).text())
                 .isEqualTo("archiver is throttled on main1, 50 % of its checks are refused, until 2025-12-17T08:01:00Z,"
                         + " set by ann from 10.4.0.17: backups are late");
     }
 
     @Test
     void of_whenAHostIsSkippedForGood_saysSo() {
-        RuleCommand command = new RuleCommand.SkipHost("db1", Expiry.NEVER, RuleOrigin.at(0));
+        RuleCommand command = new RuleCommand.SkipHost("db1", Expiry.NEVER, RuleOrigin.ofTime(0));
 
-        assertThat(new Event.RuleCommanded(command, ANN, Outcome.DONE).text())
+        assertThat(new Event.RuleCommandHandled(command, ANN, CommandOutcome.DONE).text())
                 .isEqualTo("db1 is skipped, without an end");
     }
 
     @Test
     void of_whenACommandIsNotDone_saysWhy() {
-        RuleCommand command = new RuleCommand.RecoverHost("db1", RuleOrigin.at(0));
+        RuleCommand command = new RuleCommand.RecoverHost("db1", RuleOrigin.ofTime(0));
 
-        assertThat(new Event.RuleCommanded(command, ANN, new Outcome.NotDone("no leader")).text())
+        assertThat(new Event.RuleCommandHandled(command, ANN, new CommandOutcome.NotDone("no leader")).text())
                 .isEqualTo("not done (no leader): db1 is no longer skipped");
-        assertThat(new Event.RuleCommanded(command, ANN, new Outcome.Unknown("no answer")).text())
+        assertThat(new Event.RuleCommandHandled(command, ANN, new CommandOutcome.Unknown("no answer")).text())
                 .isEqualTo("possibly done (no answer): db1 is no longer skipped");
     }
 
@@ -111,7 +114,7 @@ class EventTest {
     void of_whenSomebodyIsNotLetIn_saysWhoAndFromWhere() {
         assertThat(new Event.LoginRefused(ANN, "wrong password").text())
                 .isEqualTo("a login by ann from 10.4.0.17 is refused: wrong password");
-        assertThat(new Event.RequestRefused(new Sender(null, "::1", "::1"), "GET /x", "needs a login").text())
+        assertThat(new Event.RequestRefused(new RequestSender(null, "::1", "::1"), "GET /x", "needs a login").text())
                 .isEqualTo("GET /x from ::1 is refused: needs a login");
     }
 
@@ -123,7 +126,7 @@ class EventTest {
 
     @Test
     void of_whenTheTimeOfARuleIsOver_namesIt() {
-        Throttle rule = new Throttle("archiver", null, 1, new Expiry(1), RuleOrigin.at(0));
+        Throttle rule = new Throttle("archiver", null, 1, new Expiry(1), RuleOrigin.ofTime(0));
 
         assertThat(new Event.RuleExpired(rule).text()).isEqualTo("archiver is no longer throttled: its time has ended");
     }
@@ -153,6 +156,7 @@ class EventTest {
         "PT2H, 2 h",
     })
     void of_whenAStoreTakesWritesAgain_saysForHowLongItDidNot(Duration refused, String text) {
-        assertThat(new Event.StoreTakes(MAIN, refused).text()).isEqualTo("mysql/main1 takes writes after " + text);
+        assertThat(new Event.StoreAllowsWrites(MAIN, refused).text())
+                .isEqualTo("mysql/main1 takes writes after " + text);
     }
 }

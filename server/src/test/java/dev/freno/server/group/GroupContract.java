@@ -75,15 +75,15 @@ public abstract class GroupContract {
     void members_ofTheLeader_haveItselfAsOneThatAnswers() throws Exception {
         Group group = leading();
         eventually(
-                Eventually.LIMIT,
+                Eventually.DEFAULT_TIMEOUT,
                 () -> assertThat(group.members())
-                        .filteredOn(Member::self)
+                        .filteredOn(MemberStatus::self)
                         .singleElement()
                         .satisfies(self -> {
                             assertThat(self.name()).isEqualTo(group.status().serviceId());
                             assertThat(self.http()).isEqualTo(group.status().leaderHttp());
-                            assertThat(self.leads()).isTrue();
-                            assertThat(self.answers()).isTrue();
+                            assertThat(self.isLeader()).isTrue();
+                            assertThat(self.reachable()).isTrue();
                         }));
     }
 
@@ -97,7 +97,7 @@ public abstract class GroupContract {
         Group group = leading();
 
         // On a busy machine its lease may run out for a moment.
-        eventually(Eventually.LIMIT, () -> {
+        eventually(Eventually.DEFAULT_TIMEOUT, () -> {
             GroupStatus status = group.status();
             assertThat(status.leading()).isTrue();
             assertThat(status.healthy()).isTrue();
@@ -216,7 +216,7 @@ public abstract class GroupContract {
         assertThat(group.status().leading()).isFalse();
         assertThat(group.status().healthy()).isFalse();
         eventually(
-                Eventually.LIMIT,
+                Eventually.DEFAULT_TIMEOUT,
                 () -> assertThat(listener.leaderships())
                         .startsWith(true)
                         .endsWith(true, false)

@@ -10,7 +10,7 @@ final class LeaderLeaseTest {
 
     @BeforeEach
     void elect() {
-        lease.begin(LeaderLease.BEFORE_ALL);
+        lease.begin(LeaderLease.DISTANT_PAST);
     }
 
     @Test
@@ -20,7 +20,7 @@ final class LeaderLeaseTest {
 
     @Test
     void isValidAt_whenConfirmed_holdsUntilThatInstant() {
-        lease.confirm(lease.epoch(), 100);
+        lease.extendUntil(lease.epoch(), 100);
 
         assertThat(lease.isValidAt(99)).isTrue();
         assertThat(lease.isValidAt(100)).isFalse();
@@ -28,15 +28,15 @@ final class LeaderLeaseTest {
 
     @Test
     void confirm_whenAnOlderProofComesLate_doesNotShorten() {
-        lease.confirm(lease.epoch(), 100);
-        lease.confirm(lease.epoch(), 50);
+        lease.extendUntil(lease.epoch(), 100);
+        lease.extendUntil(lease.epoch(), 50);
 
         assertThat(lease.isValidAt(99)).isTrue();
     }
 
     @Test
     void end_endsAtOnce() {
-        lease.confirm(lease.epoch(), 100);
+        lease.extendUntil(lease.epoch(), 100);
         lease.end();
 
         assertThat(lease.isValidAt(0)).isFalse();
@@ -46,7 +46,7 @@ final class LeaderLeaseTest {
     void confirm_whenAskedForBeforeTheEnd_isIgnored() {
         int before = lease.epoch();
         lease.end();
-        lease.confirm(before, 100);
+        lease.extendUntil(before, 100);
 
         assertThat(lease.isValidAt(0)).isFalse();
     }
@@ -54,8 +54,8 @@ final class LeaderLeaseTest {
     /** Ratis goes on naming a node the leader for a while after its log has failed. */
     @Test
     void confirm_afterTheEndForGood_isIgnored() {
-        lease.endForGood();
-        lease.confirm(lease.epoch(), 100);
+        lease.endPermanently();
+        lease.extendUntil(lease.epoch(), 100);
 
         assertThat(lease.isValidAt(0)).isFalse();
     }
@@ -64,7 +64,7 @@ final class LeaderLeaseTest {
     @Test
     void isValidAt_beforeThePatienceIsOver_isFalse() {
         lease.begin(50);
-        lease.confirm(lease.epoch(), 100);
+        lease.extendUntil(lease.epoch(), 100);
 
         assertThat(lease.isValidAt(49)).isFalse();
         assertThat(lease.isValidAt(50)).isTrue();
@@ -73,46 +73,46 @@ final class LeaderLeaseTest {
     @Test
     void confirm_whenNotElected_isIgnored() {
         lease.end();
-        lease.confirm(lease.epoch(), 100);
+        lease.extendUntil(lease.epoch(), 100);
 
         assertThat(lease.isValidAt(0)).isFalse();
-        assertThat(lease.isOpen()).isFalse();
+        assertThat(lease.acceptsRenewals()).isFalse();
     }
 
     /** A group of one claims for long; from the moment at which another may become a voter that is too long. */
     @Test
     void limit_cutsTheClaimShortAndVoidsProofsUnderWay() {
         int before = lease.epoch();
-        lease.confirm(before, 1000);
-        lease.limit(100);
-        lease.confirm(before, 1000);
+        lease.extendUntil(before, 1000);
+        lease.shortenTo(100);
+        lease.extendUntil(before, 1000);
 
         assertThat(lease.isValidAt(99)).isTrue();
         assertThat(lease.isValidAt(100)).isFalse();
-        lease.confirm(lease.epoch(), 200);
+        lease.extendUntil(lease.epoch(), 200);
         assertThat(lease.isValidAt(199)).isTrue();
     }
 
     @Test
     void suspend_endsAtOnceUntilResumed() {
-        lease.confirm(lease.epoch(), 100);
+        lease.extendUntil(lease.epoch(), 100);
 
         assertThat(lease.suspend()).isTrue();
         assertThat(lease.suspend()).isFalse();
-        lease.confirm(lease.epoch(), 100);
+        lease.extendUntil(lease.epoch(), 100);
         assertThat(lease.isValidAt(0)).isFalse();
 
         lease.resume();
         assertThat(lease.isValidAt(0)).isFalse();
-        lease.confirm(lease.epoch(), 100);
+        lease.extendUntil(lease.epoch(), 100);
         assertThat(lease.isValidAt(0)).isTrue();
     }
 
     @Test
     void begin_afterTheEndForGood_letsNoProofCount() {
-        lease.endForGood();
-        lease.begin(LeaderLease.BEFORE_ALL);
-        lease.confirm(lease.epoch(), 100);
+        lease.endPermanently();
+        lease.begin(LeaderLease.DISTANT_PAST);
+        lease.extendUntil(lease.epoch(), 100);
 
         assertThat(lease.isValidAt(0)).isFalse();
     }

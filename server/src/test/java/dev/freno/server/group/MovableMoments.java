@@ -1,18 +1,18 @@
 package dev.freno.server.group;
 
 import dev.freno.core.time.Moment;
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The clocks of this machine, which a test can move forward, each separately. Thread-safe. */
-public final class MovableMoments implements Moments {
+public final class MovableMoments implements TimeSource {
     private final long startNanos = System.nanoTime();
     private final AtomicLong movedNanos = new AtomicLong();
     private final AtomicLong movedMillis = new AtomicLong();
 
     /** Moves the clock that measures how long something takes. */
-    public void move(Duration forward) {
+    public void moveMonotonicClock(Duration forward) {
         movedNanos.addAndGet(forward.toNanos());
     }
 

@@ -7,7 +7,7 @@ import dev.freno.core.rules.AppName;
 import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.RuleOrigin;
-import dev.freno.server.http.RawHttp.Response;
+import dev.freno.server.http.RawHttpClient.Response;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +39,7 @@ class CheckContractTest {
     private void throttle(String app, double ratio) {
         long now = node.moments.now().epochMillis();
         node.group.submit(
-                new RuleCommand.ThrottleApp(app, null, ratio, Expiry.NEVER, Expiry.NEVER, RuleOrigin.at(now)));
+                new RuleCommand.ThrottleApp(app, null, ratio, Expiry.NEVER, Expiry.NEVER, RuleOrigin.ofTime(now)));
     }
 
     private int status(String target) throws Exception {
@@ -50,7 +50,7 @@ class CheckContractTest {
     @Test
     void check_ofSeveralMetricsThatAllow_hasTheLagAsItsValue() throws Exception {
         var now = node.moments.now();
-        node.stores.two.accept(TestStores.HOST, 1, Reading.measured(190, now.nanos()), now);
+        node.stores.two.recordReading(TestStores.HOST, 1, Reading.ofMeasurement(190, now.nanos()), now);
         assertThat(node.get("/check/app/mysql/two").body())
                 .startsWith("{\"StatusCode\":200,\"Value\":0.25,\"Threshold\":1,")
                 .contains("\"Value\":190");
@@ -104,7 +104,7 @@ class CheckContractTest {
             transcript.append('\n');
             transcript.append(response.body());
         }
-        Golden.assertMatches("checks.txt", transcript.toString());
+        GoldenFiles.assertMatches("checks.txt", transcript.toString());
     }
 
     @Test
@@ -155,13 +155,13 @@ class CheckContractTest {
     @Test
     void check_thatIsRefused_tellsWhenToAskAgainAndIsNeverStored() throws Exception {
         node.moments.advance(Duration.ofSeconds(7));
-        node.stores.collect(node.moments.now());
+        node.stores.feedFreshReadings(node.moments.now());
         for (String query : List.of("", "?wait=10ms")) {
             for (String method : List.of("GET", "HEAD")) {
-                Response refused = node.ask(method, "/check/app/mysql/over" + query);
+                Response refused = node.request(method, "/check/app/mysql/over" + query);
                 assertThat(refused.header("retry-after")).isEqualTo("7");
                 assertThat(refused.header("cache-control")).isEqualTo("no-store");
-                Response allowed = node.ask(method, "/check/app/mysql/ok" + query);
+                Response allowed = node.request(method, "/check/app/mysql/ok" + query);
                 assertThat(allowed.headers()).doesNotContainKey("retry-after");
                 assertThat(allowed.header("cache-control")).isEqualTo("no-store");
             }
@@ -193,7 +193,7 @@ class CheckContractTest {
                 "/check-read/app/mysql/ok/0.1",
                 "/check-read/app/mysql/ok/x")) {
             Response get = node.get(target);
-            try (RawHttp client = new RawHttp(node.port)) {
+            try (RawHttpClient client = new RawHttpClient(node.port)) {
                 client.send("HEAD " + target
                         + " HTTP/1.1\r\nHost: freno\r\n\r\nGET /hostname HTTP/1.1\r\nHost: freno\r\n\r\n");
                 Response head = client.receive(true);
@@ -267,7 +267,7 @@ class CheckContractTest {
     }
 
     private boolean askOften(String target, int expected) throws IOException {
-        try (RawHttp client = new RawHttp(node.port)) {
+        try (RawHttpClient client = new RawHttpClient(node.port)) {
             for (int i = 0; i < 500; i++) {
                 client.send("HEAD " + target + " HTTP/1.1\r\nHost: freno\r\n\r\n");
                 assertThat(client.receive(true).status()).isEqualTo(expected);
@@ -291,7 +291,7 @@ class CheckContractTest {
     @Test
     void lowPriority_isNotHeldBackByReadChecksNorByFrenoItself() throws Exception {
         assertThat(status("/check-read/app/mysql/over/1")).isEqualTo(429);
-        node.counters.health().tick(node.moments.now());
+        node.counters.healthMonitor().checkAllStores(node.moments.now());
 
         assertThat(status("/check/low/mysql/over?p=low")).isEqualTo(429);
     }

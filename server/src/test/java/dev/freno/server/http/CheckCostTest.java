@@ -23,7 +23,7 @@ class CheckCostTest {
     void check_byHead_takesLittleMemory() throws Exception {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         try (TestNode node = new TestNode();
-                RawHttp client = new RawHttp(node.port)) {
+                RawHttpClient client = new RawHttpClient(node.port)) {
             long[] loops = loops(node).stream().mapToLong(Thread::threadId).toArray();
             ask(client); // what is made once, and what the compiler has not seen yet
             long before = sum(threads.getThreadAllocatedBytes(loops));
@@ -42,7 +42,7 @@ class CheckCostTest {
                 .toList();
     }
 
-    private static void ask(RawHttp client) throws IOException {
+    private static void ask(RawHttpClient client) throws IOException {
         for (int i = 0; i < CHECKS; i++) {
             client.send("HEAD /check/app/mysql/ok HTTP/1.1\r\nHost: freno\r\n\r\n");
             assertThat(client.receive(true).status()).isEqualTo(200);

@@ -2,7 +2,7 @@ package dev.freno.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonFields;
 import dev.freno.server.responses.CheckResponse;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class CheckResponseTest {
     private static CheckResponse check(TestNode node) throws Exception {
         return CheckResponse.read(Objects.requireNonNull(
-                Fields.of(node.get("/check/archiver/mysql/over").body())));
+                JsonFields.parseOrNull(node.get("/check/archiver/mysql/over").body())));
     }
 
     @Test
@@ -30,7 +30,7 @@ class CheckResponseTest {
                             "",
                             null));
 
-            node.send("POST", "/exempt-app/archiver", "{\"reason\":\"invoices\"}");
+            node.sendJson("POST", "/exempt-app/archiver", "{\"reason\":\"invoices\"}");
 
             assertThat(check(node))
                     .isEqualTo(new CheckResponse(

@@ -34,7 +34,8 @@ class CommandEffectTest {
     }
 
     private JsonNode post(String target) throws IOException {
-        JsonNode answer = JsonMapper.shared().readTree(node.ask("POST", target).body());
+        JsonNode answer =
+                JsonMapper.shared().readTree(node.request("POST", target).body());
         assertThat(answer.path("StatusCode").asInt()).isEqualTo(200);
         return answer;
     }
@@ -69,7 +70,7 @@ class CommandEffectTest {
         List<LiveStore> stores = new ArrayList<>(node.served.all());
         stores.add(new LiveStore(new StoreSpec(
                 new StoreKey("postgresql", "ok"), List.of(new MetricSpec("lag", 1, 1)), IgnoreRules.NONE)));
-        node.served.replace(stores);
+        node.served.replaceStores(stores);
         assertThat(post("/" + verb + "-app/a?store_name=ok").path("Warning").asString())
                 .isEqualTo("The rule applies to each store named ok: mysql/ok and postgresql/ok.");
         assertThat(post("/" + verb + "-app/a?store_name=over").has("Warning")).isFalse();

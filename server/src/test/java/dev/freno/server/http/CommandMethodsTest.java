@@ -2,8 +2,8 @@ package dev.freno.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.server.config.NodeConfig.BrowserSettings;
-import dev.freno.server.http.RawHttp.Response;
+import dev.freno.server.config.NodeConfig.BrowserProtection;
+import dev.freno.server.http.RawHttpClient.Response;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -41,10 +41,10 @@ class CommandMethodsTest {
 
     @Test
     void post_ofACommand_saysWhatIsDone() throws Exception {
-        assertThat(node.send("POST", "/throttle-app/a", ALL).body())
+        assertThat(node.sendJson("POST", "/throttle-app/a", ALL).body())
                 .contains(
                         "\"Done\":\"a is throttled on ok, 50 % of its checks are refused, until 2026-01-02T03:09:05Z.\"");
-        assertThat(node.ask("DELETE", "/throttle-app/a?store_name=ok").body())
+        assertThat(node.request("DELETE", "/throttle-app/a?store_name=ok").body())
                 .contains("\"Done\":\"a is no longer throttled on ok.\"");
         assertThat(node.get("/throttle-app/a").body()).isEqualTo("{\"StatusCode\":200,\"Message\":\"OK\"}\n");
     }
@@ -54,80 +54,81 @@ class CommandMethodsTest {
     void unthrottle_whereOtherRulesHoldTheApp_saysSo() throws Exception {
         node.get("/throttle-app/A?store_name=ok");
         node.get("/throttle-app/a");
-        assertThat(node.ask("DELETE", "/throttle-app/a").body())
+        assertThat(node.request("DELETE", "/throttle-app/a").body())
                 .contains("\"Done\":\"a is no longer throttled. a is still throttled on ok.\"");
         node.get("/throttle-app/a");
-        assertThat(node.ask("DELETE", "/throttle-app/a?store_name=ok").body())
+        assertThat(node.request("DELETE", "/throttle-app/a?store_name=ok").body())
                 .contains("\"Done\":\"a is no longer throttled on ok. a is still throttled on all stores.\"");
     }
 
     /** {@code freno throttle a --for 5m} did not say that it has the whole app wait. */
     @Test
     void post_ofAThrottleWithoutAShare_saysWhichOneIsInForce() throws Exception {
-        assertThat(node.ask("POST", "/throttle-app/a?ttlMinutes=5").body())
+        assertThat(node.request("POST", "/throttle-app/a?ttlMinutes=5").body())
                 .contains("a is throttled, until 2026-01-02T03:09:05Z.");
-        assertThat(node.ask("POST", "/throttle-app/a?ratio=0.3").body())
+        assertThat(node.request("POST", "/throttle-app/a?ratio=0.3").body())
                 .contains("a is throttled, 30 % of its checks are refused, until 2026-01-02T03:09:05Z.");
     }
 
     @Test
     void post_saysInItsBodyWhatAQueryCan() throws Exception {
-        done(node.send("POST", "/throttle-app/a", ALL));
+        done(node.sendJson("POST", "/throttle-app/a", ALL));
         assertThat(node.get("/throttled-apps").body()).isEqualTo(ALL_AS_LISTED);
-        done(node.send("DELETE", "/throttle-app/a", "{\"store\":\"ok\"}"));
+        done(node.sendJson("DELETE", "/throttle-app/a", "{\"store\":\"ok\"}"));
         assertThat(node.get("/throttled-apps").body()).isEqualTo("{}\n");
 
-        done(node.ask("POST", "/throttle-app/a?ttlMinutes=5&ratio=0.5&store_name=ok&reason=a+%26+b"));
+        done(node.request("POST", "/throttle-app/a?ttlMinutes=5&ratio=0.5&store_name=ok&reason=a+%26+b"));
         assertThat(node.get("/throttled-apps").body()).isEqualTo(ALL_AS_LISTED);
-        done(node.send("POST", "/throttle-app/a/ttl/6?reason=c", "{\"ratio\":null,\"store\":\"ok\"}"));
+        done(node.sendJson("POST", "/throttle-app/a/ttl/6?reason=c", "{\"ratio\":null,\"store\":\"ok\"}"));
         assertThat(node.get("/throttled-apps").body()).contains("03:10:05Z\",\"Ratio\":0.5,\"Reason\":\"c\"");
-        done(node.ask("POST", "/unthrottle-app/a?store_name=ok"));
+        done(node.request("POST", "/unthrottle-app/a?store_name=ok"));
         assertThat(node.get("/throttled-apps").body()).isEqualTo("{}\n");
     }
 
     /** {@code ?store=ok} was ignored, so an exemption for one store let the job write to all. */
     @Test
     void store_inTheQuery_limitsTheCommandToIt() throws Exception {
-        done(node.ask("POST", "/exempt-app/a?store=ok"));
+        done(node.request("POST", "/exempt-app/a?store=ok"));
         assertThat(node.get("/exempted-apps").body()).startsWith("{\"a/ok\":");
-        done(node.ask("DELETE", "/exempt-app/a?store=ok"));
+        done(node.request("DELETE", "/exempt-app/a?store=ok"));
         assertThat(node.get("/exempted-apps").body()).isEqualTo("{}\n");
 
         node.get("/throttle-app/a?store=ok");
-        done(node.ask("POST", "/throttle-app/b?store=over&store_name=ok"));
+        done(node.request("POST", "/throttle-app/b?store=over&store_name=ok"));
         assertThat(node.get("/throttled-apps").body()).contains("\"a/ok\":", "\"b/ok\":");
-        assertThat(node.ask("POST", "/exempt-app/a?store=mysql/ok").status()).isEqualTo(400);
-        assertThat(node.ask("POST", "/skip-host/h1?store=ok").status())
+        assertThat(node.request("POST", "/exempt-app/a?store=mysql/ok").status())
+                .isEqualTo(400);
+        assertThat(node.request("POST", "/skip-host/h1?store=ok").status())
                 .as("it was skipped in all stores")
                 .isEqualTo(400);
     }
 
     @Test
     void post_skipsAHostAndDeleteRecoversIt() throws Exception {
-        done(node.send("POST", "/skip-host/h1", "{\"ttlMinutes\":5}"));
-        done(node.ask("POST", "/skip-host/h2/ttl/6"));
+        done(node.sendJson("POST", "/skip-host/h1", "{\"ttlMinutes\":5}"));
+        done(node.request("POST", "/skip-host/h2/ttl/6"));
         assertThat(node.get("/skipped-hosts").body())
                 .isEqualTo("{\"h1\":\"2026-01-02T03:09:05Z\",\"h2\":\"2026-01-02T03:10:05Z\"}\n");
-        done(node.ask("DELETE", "/skip-host/h1"));
-        done(node.send("POST", "/recover-host/h2", "{}"));
+        done(node.request("DELETE", "/skip-host/h1"));
+        done(node.sendJson("POST", "/recover-host/h2", "{}"));
         assertThat(node.get("/skipped-hosts").body()).isEqualTo("{}\n");
     }
 
     /** Nobody was told that a host is left out of other stores, too. */
     @Test
     void post_ofASkippedHost_saysOfWhichStores() throws Exception {
-        assertThat(node.ask("POST", "/skip-host/replica-1").body())
+        assertThat(node.request("POST", "/skip-host/replica-1").body())
                 .contains("replica-1 is skipped, until 2026-01-02T04:04:05Z."
                         + " It is left out of mysql/broken, mysql/equal, mysql/ok and 2 more.");
-        assertThat(node.ask("POST", "/skip-host/replica-1:3306@ok").body())
+        assertThat(node.request("POST", "/skip-host/replica-1:3306@ok").body())
                 .contains("replica-1:3306@ok is skipped, until 2026-01-02T04:04:05Z. It is left out of mysql/ok.");
-        assertThat(node.ask("POST", "/skip-host/replica-1@typo").body())
+        assertThat(node.request("POST", "/skip-host/replica-1@typo").body())
                 .contains("No store has a host replica-1@typo, so this changes nothing now.");
-        done(node.ask("DELETE", "/skip-host/replica-1"));
-        done(node.ask("DELETE", "/skip-host/replica-1@typo"));
+        done(node.request("DELETE", "/skip-host/replica-1"));
+        done(node.request("DELETE", "/skip-host/replica-1@typo"));
         assertThat(node.get("/skipped-hosts").body()).isEqualTo("{\"replica-1:3306@ok\":\"2026-01-02T04:04:05Z\"}\n");
         for (String wrong : List.of("@ok", "replica-1@", "a%20b@ok")) {
-            assertThat(node.ask("POST", "/skip-host/" + wrong).status())
+            assertThat(node.request("POST", "/skip-host/" + wrong).status())
                     .as(wrong)
                     .isEqualTo(400);
         }
@@ -146,15 +147,15 @@ class CommandMethodsTest {
                 List.of("{} {}", "behind the JSON object"),
                 List.of("ratio=1", "no JSON"),
                 List.of("{\"ratio\":1", "no JSON"))) {
-            Response response = node.send("POST", "/throttle-app/a", row.getFirst());
+            Response response = node.sendJson("POST", "/throttle-app/a", row.getFirst());
             assertThat(response.body()).startsWith("{\"StatusCode\":400,").contains(row.getLast());
         }
-        assertThat(node.send("POST", "/throttle-app/a/ttl/5", "{\"ttlMinutes\":6}")
+        assertThat(node.sendJson("POST", "/throttle-app/a/ttl/5", "{\"ttlMinutes\":6}")
                         .body())
                 .contains("'ttlMinutes' is no key here");
-        assertThat(node.send("DELETE", "/skip-host/h", "{\"store\":\"ok\"}").body())
+        assertThat(node.sendJson("DELETE", "/skip-host/h", "{\"store\":\"ok\"}").body())
                 .contains("possible keys: reason");
-        assertThat(node.send("POST", "/throttle-app/a", "{\"reason\":\"" + " ".repeat(4 << 10) + "\"}")
+        assertThat(node.sendJson("POST", "/throttle-app/a", "{\"reason\":\"" + " ".repeat(4 << 10) + "\"}")
                         .status())
                 .isEqualTo(413);
         assertThat(node.get("/throttled-apps").body()).isEqualTo("{}\n");
@@ -165,12 +166,13 @@ class CommandMethodsTest {
     void body_thatIsNoJson_is415EvenIfItIsEmpty() throws Exception {
         for (String type :
                 List.of("application/x-www-form-urlencoded", "text/plain", "multipart/form-data; boundary=x")) {
-            Response response = RawHttp.exchange(
+            Response response = RawHttpClient.exchange(
                     node.port, "POST", "/throttle-app/a?ratio=1", "Content-Type: " + type, "Content-Length: 0");
             assertThat(response.status()).isEqualTo(415);
             assertThat(response.body()).contains("application/json");
         }
-        done(RawHttp.exchange(node.port, "POST", "/throttle-app/a", "Content-Type: Application/JSON; charset=utf-8"));
+        done(RawHttpClient.exchange(
+                node.port, "POST", "/throttle-app/a", "Content-Type: Application/JSON; charset=utf-8"));
     }
 
     @Test
@@ -192,14 +194,14 @@ class CommandMethodsTest {
 
     @Test
     void post_onAFollower_isDoneByTheLeaderThatTakesNoGet() throws Exception {
-        try (TestNode leader = TestNode.guarded(new BrowserSettings(Set.of("freno.example"), false));
+        try (TestNode leader = TestNode.withBrowserSettings(new BrowserProtection(Set.of("freno.example"), false));
                 TestNode follower = TestNode.follower()) {
             follower.group.follow("127.0.0.1:10008", leader.address());
             follower.group.serviceId = "other:10008";
-            done(follower.send("POST", "/throttle-app/a", ALL));
+            done(follower.sendJson("POST", "/throttle-app/a", ALL));
             assertThat(leader.get("/throttled-apps", "X: y").status()).isEqualTo(403);
             assertThat(leader.group.rules().throttles()).hasSize(1);
-            done(follower.send("DELETE", "/throttle-app/a", "{\"store\":\"ok\"}"));
+            done(follower.sendJson("DELETE", "/throttle-app/a", "{\"store\":\"ok\"}"));
             assertThat(leader.group.rules().throttles()).isEmpty();
             assertThat(follower.get("/throttle-app/a").status()).isEqualTo(405);
         }
@@ -207,17 +209,17 @@ class CommandMethodsTest {
 
     @Test
     void get_whereItMustNotChangeAnything_is405AndSaysWhatToDo() throws Exception {
-        try (TestNode strict = TestNode.guarded(new BrowserSettings(Set.of(), false))) {
+        try (TestNode strict = TestNode.withBrowserSettings(new BrowserProtection(Set.of(), false))) {
             for (String command : List.of("/throttle-app/a/ttl/5", "/unthrottle-app/a", "/recover-host/h")) {
                 Response get = strict.get(command);
                 assertThat(get.status()).isEqualTo(405);
                 assertThat(get.header("allow")).isEqualTo("POST, OPTIONS");
                 assertThat(get.body()).contains("POST or DELETE").contains("MutatingGet");
                 assertThat(strict.head(command).status()).isEqualTo(405);
-                assertThat(strict.ask("OPTIONS", command).header("allow")).isEqualTo("POST, OPTIONS");
+                assertThat(strict.request("OPTIONS", command).header("allow")).isEqualTo("POST, OPTIONS");
             }
             assertThat(strict.get("/skip-host/a").header("allow")).isEqualTo("POST, DELETE, OPTIONS");
-            done(strict.ask("POST", "/throttle-app/a"));
+            done(strict.request("POST", "/throttle-app/a"));
             assertThat(strict.get("/throttled-apps").status()).isEqualTo(200);
         }
     }

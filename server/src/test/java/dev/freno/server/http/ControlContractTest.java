@@ -11,7 +11,7 @@ import dev.freno.core.rules.Throttle;
 import dev.freno.lab.Eventually;
 import dev.freno.server.config.GroupSecret;
 import dev.freno.server.group.CommandResult;
-import dev.freno.server.http.RawHttp.Response;
+import dev.freno.server.http.RawHttpClient.Response;
 import dev.freno.server.http.routes.RouteTable;
 import java.io.IOException;
 import java.time.Duration;
@@ -140,15 +140,15 @@ class ControlContractTest {
     /** Rules for the apps a0, a1 and so on, that never expire. */
     private static List<Throttle> throttles(int count, double ratio) {
         return IntStream.range(0, count)
-                .mapToObj(i -> new Throttle("a" + i, null, ratio, Expiry.NEVER, RuleOrigin.at(0)))
+                .mapToObj(i -> new Throttle("a" + i, null, ratio, Expiry.NEVER, RuleOrigin.ofTime(0)))
                 .toList();
     }
 
     /** One client filled all places for rules within seconds, and nobody could stop a job any more. */
     @Test
     void throttle_ofMoreAppsThanOneClientCanAdd_isRefusedUntilLater() throws Exception {
-        node.group.has(throttles(990, 1.0)); // the next ten are not counted yet
-        try (RawHttp client = new RawHttp(node.port)) {
+        node.group.setRules(throttles(990, 1.0)); // the next ten are not counted yet
+        try (RawHttpClient client = new RawHttpClient(node.port)) {
             for (int i = 990; i < 1500; i++) {
                 client.send("GET /throttle-app/a" + i + " HTTP/1.1\r\nHost: freno\r\n\r\n");
                 assertThat(client.receive(false).status()).isEqualTo(200);
@@ -170,8 +170,8 @@ class ControlContractTest {
     @Test
     void throttle_ofMoreAppsThanOneClientCanAdd_isRefusedToWhoPosesAsANode() throws Exception {
         try (TestNode proving = TestNode.withSecrets(GroupSecret.random());
-                RawHttp client = new RawHttp(proving.port)) {
-            proving.group.has(throttles(1000, 1.0));
+                RawHttpClient client = new RawHttpClient(proving.port)) {
+            proving.group.setRules(throttles(1000, 1.0));
             for (int i = 0; i <= 500; i++) {
                 client.send(
                         "GET /throttle-app/b" + i + " HTTP/1.1\r\nHost: freno\r\nX-Freno-Forwarded-By: n:1\r\n\r\n");
@@ -183,7 +183,7 @@ class ControlContractTest {
     /** Rules for anything filled all places, and an operator could not stop a job any more. */
     @Test
     void throttle_whereOnlyTheLastPlacesAreLeft_stopsAnAppWhollyAndProposesNothingElse() throws Exception {
-        node.group.has(throttles(Rules.MAX_THROTTLES - Rules.KEPT_FOR_WHOLE_THROTTLES, 0.5));
+        node.group.setRules(throttles(Rules.MAX_THROTTLES - Rules.RESERVED_FOR_FULL_THROTTLES, 0.5));
         done("/throttle-app/brake");
         assertThat(node.get("/check/brake/mysql/ok").status()).isEqualTo(417);
         node.group.outcome = () -> CompletableFuture.failedFuture(new AssertionError("proposed"));
@@ -202,30 +202,30 @@ class ControlContractTest {
             return result;
         };
         List<CompletableFuture<Response>> answers = IntStream.range(0, RouteTable.MAX_COMMANDS)
-                .mapToObj(i -> node.asking("POST", "/throttle-app/a"))
+                .mapToObj(i -> node.requestAsync("POST", "/throttle-app/a"))
                 .toList();
         Eventually.eventually("all are under way", () -> begun.get() == RouteTable.MAX_COMMANDS);
 
-        Response refused = node.ask("POST", "/throttle-app/a");
+        Response refused = node.request("POST", "/throttle-app/a");
         assertThat(refused.status()).isEqualTo(503);
         assertThat(refused.body()).contains("Too busy, nothing has changed");
 
         result.complete(new CommandResult.Committed());
         assertThat(answers)
                 .allSatisfy(answer -> assertThat(answer.join().status()).isEqualTo(200));
-        assertThat(node.ask("POST", "/throttle-app/a").status()).isEqualTo(200);
+        assertThat(node.request("POST", "/throttle-app/a").status()).isEqualTo(200);
     }
 
     /** A command that was carried out was answered "too many answers wait to be read", as if nothing had happened. */
     @Test
     void throttle_whileClientsDoNotReadTheirAnswers_isAnswered() throws Exception {
-        while (node.api.unsent().tryTake(1 << 10)) {
+        while (node.api.responseBudget().tryReserve(1 << 10)) {
             // as if somebody did not read it
         }
-        assertThat(node.ask("POST", "/throttle-app/a").status()).isEqualTo(200);
+        assertThat(node.request("POST", "/throttle-app/a").status()).isEqualTo(200);
 
         assertThatThrownBy(() -> node.get("/throttled-apps")).isInstanceOf(IOException.class);
-        assertThat(node.number("freno_http_connections_cut_total")).isEqualTo(1);
+        assertThat(node.metricValue("freno_http_connections_cut_total")).isEqualTo(1);
     }
 
     @Test
@@ -250,7 +250,7 @@ class ControlContractTest {
         assertThat(node.get("/check/a/mysql/ok").status()).isEqualTo(417);
 
         node.moments.advance(Duration.ofMinutes(1));
-        node.stores.collect(node.moments.now());
+        node.stores.feedFreshReadings(node.moments.now());
 
         assertThat(node.get("/check/a/mysql/ok").status()).isEqualTo(200);
         assertThat(throttled()).isEqualTo("{}\n");
@@ -363,7 +363,7 @@ class ControlContractTest {
     @Test
     void rules_ofAlerts_areMarked_besideThatOfAnOperator() throws Exception {
         done("/throttle-app/a/ratio/0.5");
-        node.send("POST", "/alert/a", """
+        node.sendJson("POST", "/alert/a", """
                 {"status":"firing","groupKey":"g","alerts":[
                  {"status":"firing","labels":{"alertname":"A"},"startsAt":"2026-01-02T03:00:00Z"}]}""");
         assertThat(node.get("/rules").body())
@@ -425,8 +425,8 @@ class ControlContractTest {
 
     @Test
     void options_ofControl_doesNothing() throws Exception {
-        assertThat(node.ask("OPTIONS", "/throttle-app/a").status()).isEqualTo(200);
-        assertThat(node.ask("PUT", "/throttle-app/a").status()).isEqualTo(405);
+        assertThat(node.request("OPTIONS", "/throttle-app/a").status()).isEqualTo(200);
+        assertThat(node.request("PUT", "/throttle-app/a").status()).isEqualTo(405);
         assertThat(throttled()).isEqualTo("{}\n");
     }
 
@@ -460,7 +460,8 @@ class ControlContractTest {
                 .isEqualTo("{\"StatusCode\":503,\"Message\":\"No leader: nothing has changed\"}\n");
         assertThat(node.head("/throttle-app/a").status()).isEqualTo(503);
 
-        node.group.outcome = () -> CompletableFuture.completedFuture(new CommandResult.Unknown("no answer in 2 s"));
+        node.group.outcome =
+                () -> CompletableFuture.completedFuture(new CommandResult.OutcomeUnknown("no answer in 2 s"));
         assertThat(node.get("/skip-host/h").body())
                 .isEqualTo("{\"StatusCode\":503,\"Message\":\"Outcome unknown, the command may or may not have been "
                         + "applied: no answer in 2 s\"}\n");
@@ -484,6 +485,6 @@ class ControlContractTest {
         node.group.outcome = () -> CompletableFuture.failedFuture(new IllegalStateException("secret detail"));
         assertThat(node.get("/throttle-app/a").body())
                 .isEqualTo("{\"StatusCode\":500,\"Message\":\"internal error\"}\n");
-        assertThat(node.counters.http().handlerFailures()).isEqualTo(1);
+        assertThat(node.counters.httpMeters().handlerFailures()).isEqualTo(1);
     }
 }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.core.reading.FailureKind;
 import dev.freno.core.reading.Reading;
 import dev.freno.lab.Eventually;
-import dev.freno.server.http.RawHttp.Response;
-import dev.freno.server.stores.check.Dormancy;
+import dev.freno.server.http.RawHttpClient.Response;
+import dev.freno.server.stores.check.DormancySettings;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.time.Duration;
@@ -29,7 +29,7 @@ class DormantStoreTest {
     @BeforeEach
     void start() {
         node = new TestNode();
-        node.stores.dormancy.onAlarm(alarms::incrementAndGet);
+        node.stores.dormancy.setProbeAllCallback(alarms::incrementAndGet);
         sleep(node);
     }
 
@@ -43,20 +43,20 @@ class DormantStoreTest {
         slept.moments.advance(Duration.ofSeconds(61));
         read(slept, 0.3);
         slept.moments.advance(Duration.ofSeconds(1));
-        assertThat(slept.stores.dormancy.fallAsleep(slept.moments.now().nanos()))
+        assertThat(slept.stores.dormancy.becomeDormantIfIdle(slept.moments.now().nanos()))
                 .isTrue();
     }
 
     private static void read(TestNode reading, double value) {
-        reading.stores.ok.accept(
+        reading.stores.ok.recordReading(
                 TestStores.HOST,
                 0,
-                Reading.measured(value, reading.moments.now().nanos()),
+                Reading.ofMeasurement(value, reading.moments.now().nanos()),
                 reading.moments.now());
     }
 
     private CompletableFuture<Response> waiting(String method, String target) {
-        CompletableFuture<Response> answer = node.asking(method, target);
+        CompletableFuture<Response> answer = node.requestAsync(method, target);
         awaitAlarm();
         assertThat(answer).isNotDone();
         return answer;
@@ -85,7 +85,7 @@ class DormantStoreTest {
     @Test
     void check_whenTheHostFails_isRefusedAtOnce() {
         CompletableFuture<Response> answer = waiting("GET", CHECK);
-        node.stores.ok.accept(
+        node.stores.ok.recordReading(
                 TestStores.HOST,
                 0,
                 new Reading.Failure(
@@ -99,10 +99,10 @@ class DormantStoreTest {
     void check_whenNobodyAnswersWithinTheLimit_isRefusedAsStale() {
         CompletableFuture<Response> answer = waiting("GET", CHECK);
         node.moments.advance(Duration.ofSeconds(4));
-        node.stores.ok.review(node.moments.now());
+        node.stores.ok.reviewExpiredReadings(node.moments.now());
         assertThat(answer).isNotDone();
         node.moments.advance(Duration.ofSeconds(1));
-        node.stores.ok.review(node.moments.now());
+        node.stores.ok.reviewExpiredReadings(node.moments.now());
         assertThat(answer.join().status()).isEqualTo(500);
         assertThat(answer.join().body()).contains("STALE");
     }
@@ -111,9 +111,9 @@ class DormantStoreTest {
     void check_ofEachKind_waits() {
         List<CompletableFuture<Response>> answers = List.of(
                 waiting("GET", "/check-read-if-exists/app/mysql/ok/0.4"),
-                node.asking("GET", "/check-read/app/mysql/ok/0.6"),
-                node.asking("HEAD", "/check-if-exists/app/mysql/ok"),
-                node.asking("GET", CHECK + "?p=low"));
+                node.requestAsync("GET", "/check-read/app/mysql/ok/0.6"),
+                node.requestAsync("HEAD", "/check-if-exists/app/mysql/ok"),
+                node.requestAsync("GET", CHECK + "?p=low"));
         read(node, 0.5);
         assertThat(answers.stream().map(answer -> answer.join().status())).containsExactly(429, 200, 200, 200);
     }
@@ -121,20 +121,20 @@ class DormantStoreTest {
     @Test
     void checks_ofManyClients_waitForTheSameWake() {
         List<CompletableFuture<Response>> answers = IntStream.range(0, 200)
-                .mapToObj(i -> node.asking(i % 2 == 0 ? "GET" : "HEAD", CHECK))
+                .mapToObj(i -> node.requestAsync(i % 2 == 0 ? "GET" : "HEAD", CHECK))
                 .toList();
         awaitAlarm();
         assertThat(answers).noneMatch(CompletableFuture::isDone);
         read(node, 0.5);
         assertThat(answers).allMatch(answer -> answer.join().status() == 200);
         assertThat(alarms).hasValue(1);
-        assertThat(node.number("check.app.mysql.ok.total")).isEqualTo(200);
+        assertThat(node.metricValue("check.app.mysql.ok.total")).isEqualTo(200);
     }
 
     /** Requests that were sent ahead on one connection are answered in their order, none before the one that waits. */
     @Test
     void checks_sentAheadOnOneConnection_areAnsweredInOrder() throws Exception {
-        try (RawHttp client = new RawHttp(node.port)) {
+        try (RawHttpClient client = new RawHttpClient(node.port)) {
             client.send("GET " + CHECK + " HTTP/1.1\r\nHost: freno\r\n\r\nGET /check//mysql/ok HTTP/1.1\r\n"
                     + "Host: freno\r\n\r\n");
             awaitAlarm();
@@ -146,20 +146,20 @@ class DormantStoreTest {
 
     @Test
     void check_whoseClientHasGone_isForgotten() throws Exception {
-        try (RawHttp client = new RawHttp(node.port)) {
+        try (RawHttpClient client = new RawHttpClient(node.port)) {
             client.send("GET " + CHECK + " HTTP/1.1\r\nHost: freno\r\n\r\n");
             awaitAlarm();
         }
-        Eventually.eventually("gone", () -> node.number("freno_http_connections") == 0);
+        Eventually.eventually("gone", () -> node.metricValue("freno_http_connections") == 0);
         read(node, 0.5);
         assertThat(node.get(CHECK).status()).isEqualTo(200);
-        assertThat(node.number("check.app.mysql.ok.total")).isEqualTo(1);
-        assertThat(node.number("freno_http_handler_failures_total")).isZero();
+        assertThat(node.metricValue("check.app.mysql.ok.total")).isEqualTo(1);
+        assertThat(node.metricValue("freno_http_handler_failures_total")).isZero();
     }
 
     @Test
     void stop_whileACheckWaits_finishesIt() throws Exception {
-        try (RawHttp client = new RawHttp(node.port)) {
+        try (RawHttpClient client = new RawHttpClient(node.port)) {
             client.send("GET " + CHECK + " HTTP/1.1\r\nHost: freno\r\n\r\n");
             awaitAlarm();
             Future<Void> closed = node.api.close();
@@ -174,7 +174,7 @@ class DormantStoreTest {
     void check_whenLeadershipIsLostMeanwhile_hasNoLeader() {
         CompletableFuture<Response> answer = waiting("GET", CHECK);
         node.group.leading = false;
-        node.stores.dormancy.leadershipEnds();
+        node.stores.dormancy.onBecameFollower();
         assertThat(answer.join().status()).isEqualTo(404);
         assertThat(answer.join().body()).contains("NO_LEADER");
     }
@@ -183,10 +183,10 @@ class DormantStoreTest {
     @Test
     void check_whenItsNodeComesToLeadMeanwhile_waitsToo() {
         try (TestNode follower = TestNode.follower()) {
-            follower.stores.dormancy.onAlarm(alarms::incrementAndGet);
-            long later = follower.moments.now().nanos() + 2 * Dormancy.AFTER.toNanos();
-            assertThat(follower.stores.dormancy.fallAsleep(later)).isTrue();
-            CompletableFuture<Response> answer = follower.asking("GET", CHECK);
+            follower.stores.dormancy.setProbeAllCallback(alarms::incrementAndGet);
+            long later = follower.moments.now().nanos() + 2 * DormancySettings.DEFAULT_IDLE_TIMEOUT.toNanos();
+            assertThat(follower.stores.dormancy.becomeDormantIfIdle(later)).isTrue();
+            CompletableFuture<Response> answer = follower.requestAsync("GET", CHECK);
             follower.awaitPending(1);
             follower.group.leading = true;
             awaitAlarm();
@@ -208,7 +208,7 @@ class DormantStoreTest {
         assertThat(node.get("/throttle-app/banned").status()).isEqualTo(200);
         assertThat(node.get("/check/banned/mysql/ok").body()).contains("APP_DENIED");
         assertThat(node.get("/check//mysql/ok").body()).contains("NO_APP");
-        node.stores.ok.markLowPriority(node.moments.now().nanos());
+        node.stores.ok.blockLowPriority(node.moments.now().nanos());
         assertThat(node.get(CHECK + "?p=low").body()).contains("LOW_PRIORITY");
         assertThat(alarms).hasValue(1);
     }
@@ -228,7 +228,7 @@ class DormantStoreTest {
         assertThat(node.get("/stores/mysql/ok").body()).contains("\"Dormant\":true");
         assertThat(node.get("/stores/mysql/over").body()).doesNotContain("Dormant");
         assertThat(node.get("/metrics").body()).contains("freno_stores_dormant 1.0");
-        node.counters.health().tick(node.moments.now());
+        node.counters.healthMonitor().checkAllStores(node.moments.now());
         assertThat(node.get("/aggregated-metrics").status()).isEqualTo(200);
         assertThat(node.stores.dormancy.isDormant()).isTrue();
         assertThat(alarms).hasValue(0);
@@ -238,7 +238,7 @@ class DormantStoreTest {
     @Test
     void explain_whileDormantAndStale_judgesTheLastValue() throws IOException {
         node.moments.advance(Duration.ofSeconds(5));
-        node.stores.ok.review(node.moments.now());
+        node.stores.ok.reviewExpiredReadings(node.moments.now());
         assertThat(node.get("/explain/app/mysql/ok").body())
                 .startsWith(
                         "{\"StatusCode\":200,\"Reason\":\"OK\",\"Text\":\"app may write to ok now: replica-1:3306 is 0.30 s"
@@ -253,9 +253,9 @@ class DormantStoreTest {
     @Test
     void healthCheck_whileDormantAndStale_isNotCounted() {
         node.moments.advance(Duration.ofSeconds(5));
-        node.stores.ok.review(node.moments.now());
-        node.counters.health().tick(node.moments.now());
-        assertThat(node.number("check.freno.mysql.ok.total")).isZero();
-        assertThat(node.number("check.freno.mysql.over.total")).isEqualTo(1);
+        node.stores.ok.reviewExpiredReadings(node.moments.now());
+        node.counters.healthMonitor().checkAllStores(node.moments.now());
+        assertThat(node.metricValue("check.freno.mysql.ok.total")).isZero();
+        assertThat(node.metricValue("check.freno.mysql.over.total")).isEqualTo(1);
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.reading.Reading;
 import dev.freno.lab.Eventually;
-import dev.freno.server.http.RawHttp.Response;
+import dev.freno.server.http.RawHttpClient.Response;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -34,7 +34,7 @@ class ExemptionTest {
     @Test
     void exempt_byPost_letsThisAppGoOnAndNobodyElse() throws Exception {
         assertThat(status("/check/archiver/mysql/over")).isEqualTo(429);
-        assertThat(node.send(
+        assertThat(node.sendJson(
                                 "POST",
                                 "/exempt-app/Archiver",
                                 "{\"ttlMinutes\":10,\"store\":\"over\",\"reason\":\"invoices\"}")
@@ -56,7 +56,7 @@ class ExemptionTest {
         assertThat(status("/check/other/mysql/over")).isEqualTo(429);
         assertThat(status("/check/archiver/mysql/two")).isEqualTo(429);
         node.moments.advance(Duration.ofMinutes(10));
-        node.stores.collect(node.moments.now());
+        node.stores.feedFreshReadings(node.moments.now());
         assertThat(status("/check/archiver/mysql/over")).isEqualTo(429);
     }
 
@@ -92,7 +92,8 @@ class ExemptionTest {
                     .contains("'" + wrong + "' is not a time for an exemption: whole minutes from 1 to 1440 (a day)");
         }
         assertThat(node.get("/exempt-app/freno").body()).contains("'freno' is an internal app of freno");
-        assertThat(node.send("POST", "/exempt-app/c", "{\"ratio\":1}").body()).contains("'ratio' is no key here");
+        assertThat(node.sendJson("POST", "/exempt-app/c", "{\"ratio\":1}").body())
+                .contains("'ratio' is no key here");
         assertThat(node.get("/rules").body())
                 .contains(
                         "\"Exemptions\":[{\"App\":\"a\",\"ExpireAt\":\"2026-01-02T03:34:05Z\","
@@ -100,7 +101,7 @@ class ExemptionTest {
                 .doesNotContain("\"c\"");
 
         assertThat(status("/unexempt-app/a")).isEqualTo(200);
-        assertThat(node.ask("DELETE", "/exempt-app/b?store_name=over").body())
+        assertThat(node.request("DELETE", "/exempt-app/b?store_name=over").body())
                 .contains("\"Done\":\"b is no longer exempt on over.\"");
         assertThat(node.get("/exempted-apps").body()).isEqualTo("{}\n");
         assertThat(node.events())
@@ -112,8 +113,8 @@ class ExemptionTest {
 
     @Test
     void exempt_letsGoWhoWaits() throws Exception {
-        CompletableFuture<Response> waiting = node.asking("GET", "/check/archiver/mysql/over?wait=60s");
-        Eventually.eventually("waiting", () -> node.waiting() == 1);
+        CompletableFuture<Response> waiting = node.requestAsync("GET", "/check/archiver/mysql/over?wait=60s");
+        Eventually.eventually("waiting", () -> node.waitingCheckCount() == 1);
         status("/exempt-app/archiver");
 
         assertThat(waiting.join().status()).isEqualTo(200);
@@ -129,8 +130,8 @@ class ExemptionTest {
         assertThat(status("/check/archiver/mysql/over?p=low")).isEqualTo(200);
 
         node.moments.advance(Duration.ofMillis(1_100));
-        node.stores.over.accept(
-                TestStores.HOST, 0, Reading.measured(5, node.moments.now().nanos()), node.moments.now());
+        node.stores.over.recordReading(
+                TestStores.HOST, 0, Reading.ofMeasurement(5, node.moments.now().nanos()), node.moments.now());
         assertThat(status("/check/other/mysql/over?p=low")).isEqualTo(429);
         assertThat(status("/check/archiver/mysql/over")).isEqualTo(200);
         assertThat(status("/check/other/mysql/over?p=low")).isEqualTo(417);
@@ -154,8 +155,8 @@ class ExemptionTest {
         status("/exempt-app/archiver");
         status("/check/archiver/mysql/over");
 
-        assertThat(node.number("check.archiver.mysql.over.total")).isEqualTo(1);
-        assertThat(node.number("check.archiver.mysql.over.error")).isZero();
+        assertThat(node.metricValue("check.archiver.mysql.over.total")).isEqualTo(1);
+        assertThat(node.metricValue("check.archiver.mysql.over.error")).isZero();
         assertThat(node.get("/metrics").body())
                 .contains(
                         "freno_verdicts_total{reason=\"EXEMPT\"} 1.0",

@@ -2,7 +2,7 @@ package dev.freno.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.server.http.RawHttp.Response;
+import dev.freno.server.http.RawHttpClient.Response;
 import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
@@ -85,7 +85,7 @@ class ExplainTest {
         for (int i = 0; i < 3; i++) {
             explain("/archiver/mysql/over");
         }
-        assertThat(node.number("check.any.total")).isZero();
+        assertThat(node.metricValue("check.any.total")).isZero();
         assertThat(node.get("/recent-apps").body()).isEqualTo("{}\n");
         assertThat(explain("/archiver/mysql/over?p=low").get("Reason").asString())
                 .isEqualTo("THRESHOLD_EXCEEDED");

@@ -23,22 +23,22 @@ class FailureLogTest {
 
     @Test
     void isDue_ofTheSameKind_isOnceAMinute() {
-        assertThat(log.isDue("one")).isTrue();
-        assertThat(log.isDue("one")).isFalse();
-        assertThat(log.isDue("two")).isTrue();
+        assertThat(log.tryAcquireLogPermit("one")).isTrue();
+        assertThat(log.tryAcquireLogPermit("one")).isFalse();
+        assertThat(log.tryAcquireLogPermit("two")).isTrue();
 
         moments.advance(Duration.ofSeconds(61));
 
-        assertThat(log.isDue("one")).isTrue();
+        assertThat(log.tryAcquireLogPermit("one")).isTrue();
     }
 
     @Test
     void isDue_ofTooManyKinds_isNever() {
         for (int i = 0; i < FailureLog.MAX_KINDS; i++) {
-            assertThat(log.isDue("kind " + i)).isTrue();
+            assertThat(log.tryAcquireLogPermit("kind " + i)).isTrue();
         }
 
-        assertThat(log.isDue("one more")).isFalse();
+        assertThat(log.tryAcquireLogPermit("one more")).isFalse();
     }
 
     /** A token that was sent with a line end behind it was in the node's log; what is no TLS was there in hexadecimal digits. */
@@ -46,7 +46,7 @@ class FailureLogTest {
     @MethodSource("failures")
     void connectionBroke_byWhatTheClientSent_quotesNothingOfIt(Throwable failure, String why) {
         try (CapturedLog lines = new CapturedLog(FailureLog.class)) {
-            log.connectionBroke(failure);
+            log.recordBrokenConnection(failure);
             log.logBrokenConnections();
             assertThat(lines.lines())
                     .containsExactly("INFO 1 connections of clients broke off within 60 s; the last one: " + why);

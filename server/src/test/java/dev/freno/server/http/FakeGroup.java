@@ -5,10 +5,10 @@ import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.Rules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.group.CommandResult;
-import dev.freno.server.group.DomainServices;
+import dev.freno.server.group.DomainStatus;
 import dev.freno.server.group.Group;
 import dev.freno.server.group.GroupStatus;
-import dev.freno.server.group.Member;
+import dev.freno.server.group.MemberStatus;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -24,8 +24,8 @@ public final class FakeGroup implements Group {
     public volatile String serviceId = "127.0.0.1:10008";
     public volatile @Nullable String leader = "127.0.0.1:10008";
     public volatile @Nullable InstanceKey leaderHttp;
-    public volatile @Nullable DomainServices services;
-    public volatile List<Member> members = List.of();
+    public volatile @Nullable DomainStatus services;
+    public volatile List<MemberStatus> members = List.of();
     public volatile String state = "Leader";
     public volatile @Nullable RuntimeException bug;
     public volatile @Nullable Supplier<CompletionStage<CommandResult>> outcome;
@@ -38,7 +38,7 @@ public final class FakeGroup implements Group {
     }
 
     /** It has exactly these rules, as if commands had set them. */
-    public void has(Collection<? extends Rule> preset) {
+    public void setRules(Collection<? extends Rule> preset) {
         rules.set(Rules.of(preset));
     }
 
@@ -64,7 +64,7 @@ public final class FakeGroup implements Group {
         }
         while (true) {
             Rules before = rules.get();
-            Rules.Change change = before.apply(command);
+            Rules.ApplyResult change = before.apply(command);
             String refusal = change.refusal();
             if (refusal != null) {
                 return CompletableFuture.completedFuture(new CommandResult.Refused(refusal));
@@ -81,12 +81,12 @@ public final class FakeGroup implements Group {
     }
 
     @Override
-    public List<Member> members() {
+    public List<MemberStatus> members() {
         return members;
     }
 
     @Override
-    public void handOver() {
+    public void handOverLeadership() {
         leading = false;
     }
 

@@ -8,7 +8,7 @@ import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.time.Moment;
-import dev.freno.server.Mutations;
+import dev.freno.server.InputFuzzer;
 import dev.freno.server.stores.check.LiveStore;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
  */
 class FastCheckHandlerTest {
     /** Another one is given like that of all mutations. */
-    private static final long SEED = Long.getLong(Mutations.SEED, 1);
+    private static final long SEED = Long.getLong(InputFuzzer.SEED, 1);
 
     private static final String END = "GET /status HTTP/1.1\r\nHost: freno\r\nConnection: close\r\n\r\n";
     private static final String ASK = "GET /check/asker/mysql/ok HTTP/1.1\r\nHost: freno\r\n\r\n";
@@ -112,7 +112,7 @@ class FastCheckHandlerTest {
     private static TestNode started(TestNode node) {
         long now = node.moments.now().epochMillis();
         node.group.submit(
-                new RuleCommand.ThrottleApp("denied", null, 1.0, Expiry.NEVER, Expiry.NEVER, RuleOrigin.at(now)));
+                new RuleCommand.ThrottleApp("denied", null, 1.0, Expiry.NEVER, Expiry.NEVER, RuleOrigin.ofTime(now)));
         return node;
     }
 
@@ -126,17 +126,17 @@ class FastCheckHandlerTest {
     @Test
     void check_whenItsStoreIsServedLater_isCountedForItFromThenOn() throws IOException {
         List<LiveStore> stores = fast.served.all();
-        fast.served.replace(List.of());
-        try (RawHttp client = new RawHttp(fast.port)) {
+        fast.served.replaceStores(List.of());
+        try (RawHttpClient client = new RawHttpClient(fast.port)) {
             assertThat(client.send(ASK).receive(false).status()).isEqualTo(404);
-            fast.served.replace(stores);
-            fast.counters.storesChanged();
+            fast.served.replaceStores(stores);
+            fast.counters.onStoresChanged();
             fast.moments.advance(Duration.ofSeconds(1));
-            fast.stores.collect(fast.moments.now());
+            fast.stores.feedFreshReadings(fast.moments.now());
             assertThat(client.send(ASK).receive(false).status()).isEqualTo(200);
         }
-        assertThat(fast.number("check.asker.mysql.ok.total")).isEqualTo(1);
-        assertThat(fast.number("check.asker.unknown.total")).isEqualTo(1);
+        assertThat(fast.metricValue("check.asker.mysql.ok.total")).isEqualTo(1);
+        assertThat(fast.metricValue("check.asker.unknown.total")).isEqualTo(1);
     }
 
     /** Sends the text in parts, and reads until the server closes. */
@@ -327,14 +327,14 @@ class FastCheckHandlerTest {
 
     private void assertSameCounts() {
         for (TestNode node : List.of(fast, plain)) {
-            eventually("connections are closed", () -> node.number("freno_http_connections") == 0);
+            eventually("connections are closed", () -> node.metricValue("freno_http_connections") == 0);
         }
         assertThat(counts(fast)).isEqualTo(counts(plain));
     }
 
     /** The counts that requests change. */
     private static Map<String, Number> counts(TestNode node) {
-        Map<String, Number> counts = new TreeMap<>(node.numbers());
+        Map<String, Number> counts = new TreeMap<>(node.metricValues());
         counts.keySet()
                 .removeIf(key -> !key.startsWith("check.") && !key.startsWith("http.") && !key.equals("recent-apps"));
         return counts;
@@ -346,8 +346,8 @@ class FastCheckHandlerTest {
         Random random = new Random(SEED);
         for (String store : List.of("ok", "over", "equal", "cold", "nohosts", "broken", "two", "missing")) {
             String check = ask("GET", "/check/app/mysql/" + store);
-            try (RawHttp ours = new RawHttp(fast.port);
-                    RawHttp oracle = new RawHttp(plain.port)) {
+            try (RawHttpClient ours = new RawHttpClient(fast.port);
+                    RawHttpClient oracle = new RawHttpClient(plain.port)) {
                 for (int round = 0; round < ROUNDS; round++) {
                     assertThat(ours.send(check).receive(false))
                             .describedAs("%s, seed %d, round %d", store, SEED, round)
@@ -367,8 +367,8 @@ class FastCheckHandlerTest {
             node.moments.advance(time);
             if (isRead) {
                 Moment now = node.moments.now();
-                node.stores.collect(now);
-                node.stores.equal.accept(TestStores.HOST, 0, Reading.measured(value, now.nanos()), now);
+                node.stores.feedFreshReadings(now);
+                node.stores.equal.recordReading(TestStores.HOST, 0, Reading.ofMeasurement(value, now.nanos()), now);
             }
         }
     }
@@ -383,13 +383,13 @@ class FastCheckHandlerTest {
 
     @Test
     void forwardedFor_isWhatIsRemembered() throws Exception {
-        try (RawHttp client = new RawHttp(fast.port)) {
+        try (RawHttpClient client = new RawHttpClient(fast.port)) {
             client.send(ask("HEAD", "/check/proxied/mysql/ok", "X-Forwarded-For: 10.7.7.7, 10.8.8.8"));
             client.receive(true);
             client.send(ask("HEAD", "/check/direct/mysql/ok"));
             client.receive(true);
         }
-        assertThat(fast.counters.recentApps().report(0))
+        assertThat(fast.counters.recentApps().lastChecksByClient(0))
                 .containsKey("proxied/10.7.7.7, 10.8.8.8")
                 .containsKey("direct/127.0.0.1");
     }
@@ -397,7 +397,7 @@ class FastCheckHandlerTest {
     @Test
     void date_movesOn() throws Exception {
         try (TestNode node = new TestNode();
-                RawHttp client = new RawHttp(node.port)) {
+                RawHttpClient client = new RawHttpClient(node.port)) {
             String check = ask("HEAD", "/check/app/mysql/missing");
             assertThat(client.send(check).receive(true).header("date")).isEqualTo("Fri, 02 Jan 2026 03:04:05 GMT");
             node.moments.advance(Duration.ofSeconds(1));
@@ -408,7 +408,7 @@ class FastCheckHandlerTest {
     @Test
     void leadershipLost_isSeenByTheNextCheck() throws Exception {
         try (TestNode node = new TestNode();
-                RawHttp client = new RawHttp(node.port)) {
+                RawHttpClient client = new RawHttpClient(node.port)) {
             String check = ask("HEAD", "/check/app/mysql/ok");
             assertThat(client.send(check).receive(true).status()).isEqualTo(200);
             node.group.leading = false;
@@ -421,20 +421,20 @@ class FastCheckHandlerTest {
     @Test
     void bug_isReportedAsAnywhere() throws Exception {
         try (TestNode node = new TestNode();
-                RawHttp client = new RawHttp(node.port)) {
+                RawHttpClient client = new RawHttpClient(node.port)) {
             String check = ask("GET", "/check/app/mysql/ok");
             assertThat(client.send(check).receive(false).status()).isEqualTo(200);
             node.group.bug = new IllegalStateException("a bug, on purpose");
             assertThat(client.send(check).receive(false).status()).isEqualTo(500);
-            assertThat(node.counters.http().handlerFailures()).isEqualTo(1);
+            assertThat(node.counters.httpMeters().handlerFailures()).isEqualTo(1);
         }
     }
 
     @Test
     void close_afterAFastCheck_closesTheConnection() throws Exception {
         try (TestNode node = new TestNode();
-                RawHttp client = new RawHttp(node.port);
-                RawHttp deaf = new RawHttp(node.port)) {
+                RawHttpClient client = new RawHttpClient(node.port);
+                RawHttpClient deaf = new RawHttpClient(node.port)) {
             client.send(ask("HEAD", "/check/app/mysql/ok"));
             assertThat(client.receive(true).status()).isEqualTo(200);
             deaf.send(ask("GET", "/check/app/mysql/ok").repeat(50));

@@ -46,14 +46,14 @@ class FloodTest {
                 assertThat(node.get("/lb-check").status()).isEqualTo(200);
             }
             assertThat(floods).allMatch(CompletableFuture::join);
-            eventually("they are gone", () -> node.number("freno_http_connections") == 0);
+            eventually("they are gone", () -> node.metricValue("freno_http_connections") == 0);
         }
     }
 
     private static boolean isCutWhileOpening(int port) {
-        try (RawHttp2 client = new RawHttp2(port).begin(NO_WINDOW)) {
+        try (RawHttp2Client client = new RawHttp2Client(port).sendPreface(NO_WINDOW)) {
             for (int i = 0; i < STREAMS; i++) {
-                client.get(2 * i + 1, RawHttp2.END_HEADERS, "/help");
+                client.get(2 * i + 1, RawHttp2Client.END_HEADERS, "/help");
             }
             client.flush();
             return client.isClosedByServer();
@@ -66,19 +66,19 @@ class FloodTest {
     @Test
     void http2_requestsThatAreNeverFinished_areBoundedForTheNode() throws Exception {
         try (TestNode node = small(8 * FEW);
-                RawHttp2 first = new RawHttp2(node.port).begin(NO_WINDOW);
-                RawHttp2 second = new RawHttp2(node.port).begin(NO_WINDOW)) {
+                RawHttp2Client first = new RawHttp2Client(node.port).sendPreface(NO_WINDOW);
+                RawHttp2Client second = new RawHttp2Client(node.port).sendPreface(NO_WINDOW)) {
             open(first, FEW);
-            eventually("they are asked", () -> node.number("freno_http_answers_total.200") == FEW);
+            eventually("they are asked", () -> node.metricValue("freno_http_answers_total.200") == FEW);
             open(second, FEW + 1);
             assertThat(second.isClosedByServer()).isTrue();
             assertThat(node.get("/lb-check").status()).isEqualTo(200);
         }
     }
 
-    private static void open(RawHttp2 client, int requests) throws IOException {
+    private static void open(RawHttp2Client client, int requests) throws IOException {
         for (int i = 0; i < requests; i++) {
-            client.get(2 * i + 1, RawHttp2.END_HEADERS | RawHttp2.END_STREAM, "/help");
+            client.get(2 * i + 1, RawHttp2Client.END_HEADERS | RawHttp2Client.END_STREAM, "/help");
         }
         client.flush();
     }
@@ -86,16 +86,16 @@ class FloodTest {
     /** Six thousand clients with half a request each kept load balancers waiting, and nothing bounded them but the system. */
     @Test
     void connectionsThatSayNothing_makeRoomForNewOnes() throws Exception {
-        List<RawHttp> silent = new ArrayList<>();
+        List<RawHttpClient> silent = new ArrayList<>();
         try (TestNode node = small(2 * FEW)) {
             for (int i = 0; i < 10 * FEW; i++) {
-                silent.add(new RawHttp(node.port).send("GET /lb-"));
+                silent.add(new RawHttpClient(node.port).send("GET /lb-"));
                 if (i % FEW == 0) {
                     assertThat(node.get("/lb-check").status()).isEqualTo(200);
                 }
             }
-            eventually("no more connections than fit", () -> node.number("freno_http_connections") <= 2 * FEW);
-            for (RawHttp client : silent) {
+            eventually("no more connections than fit", () -> node.metricValue("freno_http_connections") <= 2 * FEW);
+            for (RawHttpClient client : silent) {
                 client.close();
             }
         }
@@ -104,15 +104,15 @@ class FloodTest {
     /** As many connections as a node takes, each with all but the end of a large request, would take more memory than it has. */
     @Test
     void requestsThatAreNeverFinished_areBoundedTogether() throws Exception {
-        List<RawHttp> clients = new ArrayList<>();
+        List<RawHttpClient> clients = new ArrayList<>();
         try (TestNode node = small(2 * FEW)) {
             String almost = "GET /lb-check HTTP/1.1\r\nHost: freno\r\nX-Long: " + "x".repeat(15_000);
             for (int i = 0; i < FEW; i++) {
-                clients.add(new RawHttp(node.port).send(almost));
+                clients.add(new RawHttpClient(node.port).send(almost));
             }
-            eventually("some are cut", () -> node.number("freno_http_connections_cut_total") > 0);
+            eventually("some are cut", () -> node.metricValue("freno_http_connections_cut_total") > 0);
             assertThat(node.get("/lb-check").status()).isEqualTo(200);
-            for (RawHttp client : clients) {
+            for (RawHttpClient client : clients) {
                 client.close();
             }
         }
@@ -126,14 +126,14 @@ class FloodTest {
                 CapturedLog log = new CapturedLog(FailureLog.class)) {
             for (String sent : List.of("", "GET /lb-", "GET /help HTTP/1.1\r\nHost: freno\r\n\r\n".repeat(20))) {
                 for (int i = 0; i < 100; i++) {
-                    try (RawHttp client = new RawHttp(node.port)) {
+                    try (RawHttpClient client = new RawHttpClient(node.port)) {
                         client.send(sent);
                         client.socket().setSoLinger(true, 0);
                     }
                 }
             }
-            eventually("they are gone", () -> node.number("freno_http_connections") == 0);
-            node.api.failures.logBrokenConnections();
+            eventually("they are gone", () -> node.metricValue("freno_http_connections") == 0);
+            node.api.failureLog.logBrokenConnections();
             assertThat(others.lines()).isEmpty();
             assertThat(log.lines()).singleElement().asString().contains("connections of clients broke off");
         }

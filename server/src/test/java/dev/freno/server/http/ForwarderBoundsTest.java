@@ -6,10 +6,10 @@ import dev.freno.server.access.Caller;
 import dev.freno.server.config.AccessLevel;
 import dev.freno.server.config.NodeConfig;
 import dev.freno.server.counters.ForwardMeters;
-import dev.freno.server.counters.ForwardMeters.Kind;
+import dev.freno.server.counters.ForwardMeters.ForwardedRequestKind;
 import dev.freno.server.http.nodes.ForwardRequest;
-import dev.freno.server.http.nodes.Forwarder;
-import dev.freno.server.http.nodes.Forwarder.Result;
+import dev.freno.server.http.nodes.LeaderForwarder;
+import dev.freno.server.http.nodes.LeaderForwarder.Result;
 import dev.freno.server.http.nodes.NodeProtocol;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -31,21 +31,21 @@ class ForwarderBoundsTest {
     private final Context loop = vertx.getOrCreateContext();
     private final FakeGroup group = new FakeGroup();
     private ScriptedLeader leader;
-    private Forwarder forwarder;
+    private LeaderForwarder forwarder;
 
     @BeforeEach
     void start() throws Exception {
         leader = new ScriptedLeader(line -> ScriptedLeader.SILENCE);
         group.follow("leader", leader.address());
         group.leader = null;
-        forwarder = new Forwarder(
+        forwarder = new LeaderForwarder(
                 vertx,
                 group,
-                TestNode.config(NodeConfig.FollowerRequests.FORWARD),
+                TestNode.config(NodeConfig.FollowerRequestMode.FORWARD),
                 new NodeProtocol(group, List.of(), null, new ManualMoments()),
                 new ManualMoments(),
                 new ForwardMeters(),
-                new Forwarder.Limits(2, 5, 3, 2));
+                new LeaderForwarder.Limits(2, 5, 3, 2));
         group.leader = "leader";
     }
 
@@ -62,12 +62,12 @@ class ForwarderBoundsTest {
         return done.orTimeout(60, TimeUnit.SECONDS).join();
     }
 
-    private List<Future<Result>> pass(Kind kind, int count) {
+    private List<Future<Result>> pass(ForwardedRequestKind kind, int count) {
         return onLoop(() -> {
             List<Future<Result>> passed = new ArrayList<>();
             for (int i = 0; i < count; i++) {
-                passed.add(forwarder.pass(new ForwardRequest(
-                        kind == Kind.COMMAND ? AccessLevel.OPERATE : AccessLevel.ASK,
+                passed.add(forwarder.forward(new ForwardRequest(
+                        kind == ForwardedRequestKind.COMMAND ? AccessLevel.OPERATE : AccessLevel.ASK,
                         HttpMethod.GET,
                         "/x",
                         List.of("127.0.0.1"),
@@ -82,8 +82,8 @@ class ForwarderBoundsTest {
 
     @Test
     void pass_whenTooManyAreUnderWay_saysSoAtOnce() {
-        List<Future<Result>> checks = pass(Kind.CHECK, 6);
-        List<Future<Result>> commands = pass(Kind.COMMAND, 4);
+        List<Future<Result>> checks = pass(ForwardedRequestKind.CHECK, 6);
+        List<Future<Result>> commands = pass(ForwardedRequestKind.COMMAND, 4);
 
         assertThat(checks.getLast().result()).isEqualTo(new Result.Busy());
         assertThat(commands.getLast().result()).isEqualTo(new Result.Busy());
@@ -95,9 +95,9 @@ class ForwarderBoundsTest {
 
     @Test
     void pass_whileThereIsNoLeader_isBoundedJustSo() {
-        pass(Kind.CHECK, 1);
+        pass(ForwardedRequestKind.CHECK, 1);
         group.leader = null;
-        List<Future<Result>> checks = pass(Kind.CHECK, 5);
+        List<Future<Result>> checks = pass(ForwardedRequestKind.CHECK, 5);
         assertThat(checks.getLast().result()).isEqualTo(new Result.Busy());
         assertThat(checks.subList(0, 4)).noneMatch(Future::isComplete);
     }
@@ -106,7 +106,7 @@ class ForwarderBoundsTest {
     @Test
     void pass_whenTheNodeHasJustStarted_waitsForItsFirstLeader() {
         group.leader = null;
-        Future<Result> check = pass(Kind.CHECK, 1).getFirst();
+        Future<Result> check = pass(ForwardedRequestKind.CHECK, 1).getFirst();
         assertThat(check.isComplete()).isFalse();
         group.leader = "leader";
         leader.awaitRequests(1);
@@ -114,8 +114,8 @@ class ForwarderBoundsTest {
 
     @Test
     void close_endsWhatIsUnderWayAndWhatComesLater() {
-        List<Future<Result>> checks = pass(Kind.CHECK, 5);
-        List<Future<Result>> commands = pass(Kind.COMMAND, 3);
+        List<Future<Result>> checks = pass(ForwardedRequestKind.CHECK, 5);
+        List<Future<Result>> commands = pass(ForwardedRequestKind.COMMAND, 3);
         leader.awaitRequests(4);
 
         forwarder.close();
@@ -123,8 +123,10 @@ class ForwarderBoundsTest {
 
         checks.forEach(check -> assertThat(TestNode.await(check)).isEqualTo(new Result.NoLeader()));
         commands.forEach(TestNode::await);
-        assertThat(commands.subList(0, 2)).extracting(Future::result).hasOnlyElementsOfType(Result.Unknown.class);
+        assertThat(commands.subList(0, 2))
+                .extracting(Future::result)
+                .hasOnlyElementsOfType(Result.OutcomeUnknown.class);
         assertThat(commands.getLast().result()).isEqualTo(new Result.NoLeader());
-        assertThat(pass(Kind.COMMAND, 1).getFirst().result()).isEqualTo(new Result.NoLeader());
+        assertThat(pass(ForwardedRequestKind.COMMAND, 1).getFirst().result()).isEqualTo(new Result.NoLeader());
     }
 }

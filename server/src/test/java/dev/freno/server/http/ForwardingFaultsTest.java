@@ -8,7 +8,7 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FreePorts;
 import dev.freno.server.group.CommandResult;
-import dev.freno.server.http.RawHttp.Response;
+import dev.freno.server.http.RawHttpClient.Response;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -28,7 +28,7 @@ class ForwardingFaultsTest {
     private static final Duration COMMAND_LIMIT = Duration.ofMillis(3250);
     private static final String CHECK = "/check-if-exists/app/mysql/missing";
     private static final String COMMAND = "/throttle-app/a";
-    private static final String NOT_LEADING = ScriptedLeader.answer(404, "X-Freno-Leading: false\r\n", "{}");
+    private static final String NOT_LEADING = ScriptedLeader.rawResponse(404, "X-Freno-Leading: false\r\n", "{}");
     private TestNode follower;
     private ScriptedLeader leader;
 
@@ -47,7 +47,7 @@ class ForwardingFaultsTest {
 
     /** What the leader says that the follower knows of. */
     private static String leading(int status, String body) {
-        return ScriptedLeader.leading("old", status, body);
+        return ScriptedLeader.leaderResponse("old", status, body);
     }
 
     private static void isNoLeader(Response answer) {
@@ -70,7 +70,7 @@ class ForwardingFaultsTest {
 
     /** Asks, lets the follower's time pass once the leader has the request, and returns the answer. */
     private Response askedFor(String target, Duration passing) {
-        CompletableFuture<Response> answer = follower.asking("GET", target);
+        CompletableFuture<Response> answer = follower.requestAsync("GET", target);
         leader.awaitRequests(1);
         follower.moments.advance(passing);
         return answer.join();
@@ -78,28 +78,28 @@ class ForwardingFaultsTest {
 
     @Test
     void check_ofALeaderThatHangs_isNoLeaderInTime() {
-        leader.script(line -> SILENCE);
+        leader.setScript(line -> SILENCE);
         isNoLeader(askedFor(CHECK, CHECK_LIMIT));
-        assertThat(follower.number("freno_forwarded_requests_total.check.no_leader"))
+        assertThat(follower.metricValue("freno_forwarded_requests_total.check.no_leader"))
                 .isEqualTo(1);
-        assertThat(follower.number("check.app.unknown.total")).isEqualTo(1);
+        assertThat(follower.metricValue("check.app.unknown.total")).isEqualTo(1);
     }
 
     @Test
     void command_ofALeaderThatHangs_isUnknownInTimeAndSentOnce() {
-        leader.script(line -> SILENCE);
-        CompletableFuture<Response> command = follower.asking("GET", COMMAND);
+        leader.setScript(line -> SILENCE);
+        CompletableFuture<Response> command = follower.requestAsync("GET", COMMAND);
         leader.awaitRequests(1);
         follower.moments.advance(COMMAND_LIMIT.minusMillis(1));
         // A check that comes now goes its whole way while the command still waits.
-        leader.script(line -> leading(200, "{}"));
-        assertThat(follower.asking("GET", CHECK).join().status()).isEqualTo(200);
+        leader.setScript(line -> leading(200, "{}"));
+        assertThat(follower.requestAsync("GET", CHECK).join().status()).isEqualTo(200);
         assertThat(command).isNotDone();
 
         follower.moments.advance(Duration.ofMillis(1));
         isUnknown(command.join());
-        assertThat(leader.countOf(COMMAND)).isEqualTo(1);
-        assertThat(follower.number("freno_forwarded_requests_total.command.unknown"))
+        assertThat(leader.countRequestsTo(COMMAND)).isEqualTo(1);
+        assertThat(follower.metricValue("freno_forwarded_requests_total.command.unknown"))
                 .isEqualTo(1);
     }
 
@@ -110,20 +110,20 @@ class ForwardingFaultsTest {
                 "HTTP/1.1 200 OK\r\nX-Freno-Leading: old\r\nContent-Length: 10\r\n\r\n{" + CLOSE,
                 "nonsense\r\n\r\n" + CLOSE,
                 leading(200, "x".repeat(70_000)),
-                ScriptedLeader.answer(200, "", "{}"),
-                ScriptedLeader.answer(200, "X-Freno-Leading: true\r\n", "{}"),
-                ScriptedLeader.leading("another", 200, "{}"))) {
+                ScriptedLeader.rawResponse(200, "", "{}"),
+                ScriptedLeader.rawResponse(200, "X-Freno-Leading: true\r\n", "{}"),
+                ScriptedLeader.leaderResponse("another", 200, "{}"))) {
             leader.requests.clear();
-            leader.script(line -> broken);
+            leader.setScript(line -> broken);
             isUnknown(follower.get(COMMAND));
-            assertThat(leader.countOf(COMMAND)).isEqualTo(1);
+            assertThat(leader.countRequestsTo(COMMAND)).isEqualTo(1);
         }
     }
 
     /** "What answered at old:8087 is not the leader old:8087", and nothing about where to send commands. */
     @Test
     void command_whileTheOriginalLeads_saysWhereToSendIt() throws Exception {
-        leader.script(line -> ScriptedLeader.answer(404, "", "{}"));
+        leader.setScript(line -> ScriptedLeader.rawResponse(404, "", "{}"));
         assertThat(follower.get(COMMAND).body()).contains("is not a node of this freno", "send commands to it");
     }
 
@@ -134,13 +134,13 @@ class ForwardingFaultsTest {
                 "HTTP/1.1 200 OK\r\nX-Freno-Leading: old\r\nContent-Length: 10\r\n\r\n{" + CLOSE,
                 "nonsense\r\n\r\n" + CLOSE,
                 leading(200, "x".repeat(70_000)),
-                ScriptedLeader.answer(200, "", "{}"),
-                ScriptedLeader.answer(200, "X-Freno-Leading: true\r\n", "{}"),
-                ScriptedLeader.leading("another", 200, "{}"))) {
+                ScriptedLeader.rawResponse(200, "", "{}"),
+                ScriptedLeader.rawResponse(200, "X-Freno-Leading: true\r\n", "{}"),
+                ScriptedLeader.leaderResponse("another", 200, "{}"))) {
             leader.requests.clear();
-            leader.script(line -> broken);
+            leader.setScript(line -> broken);
             isNoLeader(askedFor(CHECK, CHECK_LIMIT));
-            leader.script(line -> leading(200, "{}"));
+            leader.setScript(line -> leading(200, "{}"));
             assertThat(follower.get(CHECK).status()).isEqualTo(200);
         }
     }
@@ -148,23 +148,23 @@ class ForwardingFaultsTest {
     @Test
     void keptConnection_thatTheLeaderHasClosed_costsACheckNothing() throws Exception {
         for (int i = 0; i < 20; i++) {
-            leader.script(line -> leading(200, "{}") + CLOSE);
+            leader.setScript(line -> leading(200, "{}") + CLOSE);
             assertThat(follower.get(CHECK).status()).isEqualTo(200);
         }
     }
 
     @Test
     void check_thatBreaksOnce_isAskedOnceMore() throws Exception {
-        leader.script(line -> leader.requests.size() == 1 ? CLOSE : leading(200, "{}"));
+        leader.setScript(line -> leader.requests.size() == 1 ? CLOSE : leading(200, "{}"));
         assertThat(follower.get(CHECK).status()).isEqualTo(200);
-        assertThat(leader.countOf(CHECK)).isEqualTo(2);
+        assertThat(leader.countRequestsTo(CHECK)).isEqualTo(2);
     }
 
     @Test
     void leader_thatCannotBeReached_isTriedUntilTimeIsUp() throws Exception {
-        follower.group.leaderHttp = new InstanceKey("127.0.0.1", FreePorts.next());
-        CompletableFuture<Response> check = follower.asking("GET", CHECK);
-        CompletableFuture<Response> command = follower.asking("GET", COMMAND);
+        follower.group.leaderHttp = new InstanceKey("127.0.0.1", FreePorts.allocate());
+        CompletableFuture<Response> check = follower.requestAsync("GET", CHECK);
+        CompletableFuture<Response> command = follower.requestAsync("GET", COMMAND);
         follower.awaitPending(2);
         follower.moments.advance(CHECK_LIMIT);
         isNoLeader(check.join());
@@ -177,8 +177,8 @@ class ForwardingFaultsTest {
     /** One failure was believed until the next answer: a follower that nobody asked refused at once when a leader died. */
     @Test
     void idleFollower_whoseLeaderFailsLongAfterAFailure_waitsForTheNext() throws Exception {
-        leader.script(line -> NOT_LEADING);
-        try (RawHttp client = new RawHttp(follower.port);
+        leader.setScript(line -> NOT_LEADING);
+        try (RawHttpClient client = new RawHttpClient(follower.port);
                 TestNode successor = successor()) {
             failFor(client, CHECK_LIMIT);
             follower.moments.advance(Duration.ofMinutes(1));
@@ -192,8 +192,8 @@ class ForwardingFaultsTest {
 
     @Test
     void leader_thatFailsForLong_isAskedOnceForEachRequest() throws Exception {
-        leader.script(line -> NOT_LEADING);
-        try (RawHttp client = new RawHttp(follower.port)) {
+        leader.setScript(line -> NOT_LEADING);
+        try (RawHttpClient client = new RawHttpClient(follower.port)) {
             failFor(client, CHECK_LIMIT);
             failFor(client, PATIENCE.minus(CHECK_LIMIT));
 
@@ -201,15 +201,15 @@ class ForwardingFaultsTest {
             isNoLeader(client.receive(false));
             client.send(request(COMMAND));
             isUnchanged(client.receive(false));
-            assertThat(leader.countOf(COMMAND)).isEqualTo(1);
-            assertThat(leader.countOf(CHECK))
+            assertThat(leader.countRequestsTo(COMMAND)).isEqualTo(1);
+            assertThat(leader.countRequestsTo(CHECK))
                     .as("with one of the checks before that was on its way")
                     .isBetween(1L, 2L);
         }
     }
 
     /** One check that fails for so long. Each loop knows its own leader, and a connection stays on one. */
-    private void failFor(RawHttp client, Duration passing) throws IOException {
+    private void failFor(RawHttpClient client, Duration passing) throws IOException {
         client.send(request(CHECK));
         leader.awaitRequests(2);
         follower.moments.advance(passing);
@@ -223,9 +223,9 @@ class ForwardingFaultsTest {
 
     @Test
     void leaderChange_whileTheOldOneHangs_asksTheNewOneAtOnce() throws Exception {
-        leader.script(line -> SILENCE);
-        CompletableFuture<Response> check = follower.asking("GET", CHECK);
-        CompletableFuture<Response> command = follower.asking("GET", COMMAND);
+        leader.setScript(line -> SILENCE);
+        CompletableFuture<Response> check = follower.requestAsync("GET", CHECK);
+        CompletableFuture<Response> command = follower.requestAsync("GET", COMMAND);
         leader.awaitRequests(2);
         try (TestNode successor = successor()) {
             follower.group.follow("new", successor.address());
@@ -237,7 +237,7 @@ class ForwardingFaultsTest {
             followUntilDone(command);
             isUnknown(command.join());
             assertThat(successor.get("/throttled-apps").body()).isEqualTo("{}\n");
-            assertThat(leader.countOf(COMMAND)).isEqualTo(1);
+            assertThat(leader.countRequestsTo(COMMAND)).isEqualTo(1);
         }
     }
 
@@ -245,7 +245,7 @@ class ForwardingFaultsTest {
     private void followUntilDone(CompletableFuture<Response> answer) {
         Eventually.eventually(
                 "done",
-                Eventually.LIMIT,
+                Eventually.DEFAULT_TIMEOUT,
                 () -> {
                     follower.moments.advance(Duration.ofMillis(50));
                     return answer.isDone();
@@ -256,11 +256,11 @@ class ForwardingFaultsTest {
     @Test
     void command_answeredByTheOldLeaderAfterTheChange_hasItsAnswer() throws Exception {
         CompletableFuture<Void> go = new CompletableFuture<>();
-        leader.script(line -> {
+        leader.setScript(line -> {
             go.join();
             return leading(200, "{\"old\":1}");
         });
-        CompletableFuture<Response> command = follower.asking("GET", COMMAND);
+        CompletableFuture<Response> command = follower.requestAsync("GET", COMMAND);
         leader.awaitRequests(1);
         try (TestNode successor = successor()) {
             follower.group.follow("new", successor.address());
@@ -273,31 +273,31 @@ class ForwardingFaultsTest {
 
     @Test
     void node_thatComesToLeadItself_answersAtOnce() throws Exception {
-        leader.script(line -> SILENCE);
-        CompletableFuture<Response> check = follower.asking("GET", "/check/app/mysql/ok");
+        leader.setScript(line -> SILENCE);
+        CompletableFuture<Response> check = follower.requestAsync("GET", "/check/app/mysql/ok");
         leader.awaitRequests(1);
         follower.group.leading = true;
 
         assertThat(check.join().status()).isEqualTo(200);
         assertThat(check.join().header("x-freno-leader")).isEmpty();
-        assertThat(follower.number("freno_forwarded_requests_total.check.done_here"))
+        assertThat(follower.metricValue("freno_forwarded_requests_total.check.done_here"))
                 .isEqualTo(1);
-        assertThat(follower.number("check.app.mysql.ok.total")).isEqualTo(1);
+        assertThat(follower.metricValue("check.app.mysql.ok.total")).isEqualTo(1);
     }
 
     @Test
     void patience_whileALeaderIsReplaced_waitsForTheNext() throws Exception {
         assertThat(follower.get(CHECK).status()).isEqualTo(200);
         follower.group.leader = null;
-        CompletableFuture<Response> check = follower.asking("HEAD", CHECK);
-        CompletableFuture<Response> command = follower.asking("GET", COMMAND);
+        CompletableFuture<Response> check = follower.requestAsync("HEAD", CHECK);
+        CompletableFuture<Response> command = follower.requestAsync("GET", COMMAND);
         follower.awaitPending(2);
         follower.moments.advance(Duration.ofMillis(900));
         follower.group.leader = "old";
 
         assertThat(check.join().status()).isEqualTo(200);
         assertThat(command.join().status()).isEqualTo(200);
-        assertThat(leader.countOf(COMMAND)).isEqualTo(1);
+        assertThat(leader.countRequestsTo(COMMAND)).isEqualTo(1);
     }
 
     /** A check that came just after the leader's death was refused after a second, and an election takes up to 1.1 s. */
@@ -305,8 +305,8 @@ class ForwardingFaultsTest {
     void patience_whileAnElectionTakesLong_waitsForTheNext() throws Exception {
         assertThat(follower.get(CHECK).status()).isEqualTo(200);
         follower.group.leader = null;
-        CompletableFuture<Response> check = follower.asking("GET", CHECK);
-        CompletableFuture<Response> command = follower.asking("GET", COMMAND);
+        CompletableFuture<Response> check = follower.requestAsync("GET", CHECK);
+        CompletableFuture<Response> command = follower.requestAsync("GET", COMMAND);
         follower.awaitPending(2);
         follower.moments.advance(CHECK_LIMIT.minusMillis(1));
         follower.group.leader = "old";
@@ -320,7 +320,7 @@ class ForwardingFaultsTest {
     void patience_ofGhOst_isLongerThanThatOfTheNode() throws Exception {
         assertThat(follower.get(CHECK).status()).isEqualTo(200);
         follower.group.leader = null;
-        CompletableFuture<Response> check = follower.asking("HEAD", CHECK);
+        CompletableFuture<Response> check = follower.requestAsync("HEAD", CHECK);
         follower.awaitPending(1);
         follower.moments.advance(HEAD_LIMIT);
         assertThat(check.join().status()).isEqualTo(404);
@@ -330,8 +330,8 @@ class ForwardingFaultsTest {
     void patience_hasAnEnd() throws Exception {
         assertThat(follower.get(CHECK).status()).isEqualTo(200);
         follower.group.leader = null;
-        CompletableFuture<Response> check = follower.asking("GET", CHECK);
-        CompletableFuture<Response> command = follower.asking("GET", COMMAND);
+        CompletableFuture<Response> check = follower.requestAsync("GET", CHECK);
+        CompletableFuture<Response> command = follower.requestAsync("GET", COMMAND);
         follower.awaitPending(2);
         follower.moments.advance(CHECK_LIMIT);
         isNoLeader(check.join());
@@ -350,9 +350,9 @@ class ForwardingFaultsTest {
 
     @Test
     void oldLeader_thatSaysItDoesNotLead_isFollowedByTheNewOne() throws Exception {
-        leader.script(line -> NOT_LEADING);
-        CompletableFuture<Response> check = follower.asking("GET", CHECK);
-        CompletableFuture<Response> command = follower.asking("GET", COMMAND);
+        leader.setScript(line -> NOT_LEADING);
+        CompletableFuture<Response> check = follower.requestAsync("GET", CHECK);
+        CompletableFuture<Response> command = follower.requestAsync("GET", COMMAND);
         leader.awaitRequests(4);
         try (TestNode successor = successor()) {
             follower.group.follow("new", successor.address());
@@ -368,12 +368,12 @@ class ForwardingFaultsTest {
         follower.group.leading = true;
         assertThat(follower.get("/check/app/mysql/ok").status()).isEqualTo(200);
         follower.group.outcome = () -> {
-            follower.group.handOver();
+            follower.group.handOverLeadership();
             return CompletableFuture.completedFuture(new CommandResult.NoLeader());
         };
-        CompletableFuture<Response> command = follower.asking("GET", COMMAND);
+        CompletableFuture<Response> command = follower.requestAsync("GET", COMMAND);
         follower.awaitPending(1);
-        CompletableFuture<Response> check = follower.asking("GET", "/check/app/mysql/ok");
+        CompletableFuture<Response> check = follower.requestAsync("GET", "/check/app/mysql/ok");
         follower.awaitPending(2);
         try (TestNode successor = successor()) {
             follower.group.follow("new", successor.address());
@@ -386,9 +386,9 @@ class ForwardingFaultsTest {
 
     @Test
     void close_withRequestsUnderWay_ends() throws Exception {
-        leader.script(line -> SILENCE);
-        CompletableFuture<Response> check = follower.asking("GET", CHECK);
-        CompletableFuture<Response> command = follower.asking("GET", COMMAND);
+        leader.setScript(line -> SILENCE);
+        CompletableFuture<Response> check = follower.requestAsync("GET", CHECK);
+        CompletableFuture<Response> command = follower.requestAsync("GET", COMMAND);
         leader.awaitRequests(2);
 
         TestNode.await(follower.api.close());
@@ -396,6 +396,6 @@ class ForwardingFaultsTest {
         follower.awaitPending(0);
         assertThat(check.handle((answer, failure) -> "ended").join()).isEqualTo("ended");
         assertThat(command.handle((answer, failure) -> "ended").join()).isEqualTo("ended");
-        assertThat(leader.countOf(COMMAND)).isEqualTo(1);
+        assertThat(leader.countRequestsTo(COMMAND)).isEqualTo(1);
     }
 }

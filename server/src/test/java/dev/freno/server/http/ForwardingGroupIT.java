@@ -7,7 +7,7 @@ import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.Rules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moment;
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FreePorts;
 import dev.freno.server.access.Caller;
@@ -20,12 +20,12 @@ import dev.freno.server.group.Group;
 import dev.freno.server.group.GroupListener;
 import dev.freno.server.group.GroupStartException;
 import dev.freno.server.group.GroupStatus;
-import dev.freno.server.group.Member;
+import dev.freno.server.group.MemberStatus;
 import dev.freno.server.group.raft.RaftGroup;
-import dev.freno.server.http.RawHttp.Response;
+import dev.freno.server.http.RawHttpClient.Response;
 import dev.freno.server.http.nodes.ForwardRequest;
 import dev.freno.server.http.nodes.NodeProtocol;
-import dev.freno.server.http.nodes.OtherNodes;
+import dev.freno.server.http.nodes.PeerQueryClient;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three nodes with a secret that lead by raft: whichever is asked, the leader answers, and goes on answering when another one leads. */
 @Tag("patient")
 class ForwardingGroupIT {
-    private static final Moments CLOCK = () -> new Moment(System.nanoTime(), System.currentTimeMillis());
+    private static final TimeSource CLOCK = () -> new Moment(System.nanoTime(), System.currentTimeMillis());
 
     private static final GroupSecret SECRET = new GroupSecret(new byte[GroupSecret.LENGTH]);
 
@@ -90,22 +90,22 @@ class ForwardingGroupIT {
         }
 
         @Override
-        public List<Member> members() {
+        public List<MemberStatus> members() {
             return raft.members().stream()
-                    .map(member -> new Member(
+                    .map(member -> new MemberStatus(
                             member.name(),
                             addresses.get(member.name()),
                             member.self(),
-                            member.leads(),
-                            member.answers(),
+                            member.isLeader(),
+                            member.reachable(),
                             member.entriesBehind(),
-                            member.sinceAnswer()))
+                            member.sinceLastResponse()))
                     .toList();
         }
 
         @Override
-        public void handOver() {
-            raft.handOver();
+        public void handOverLeadership() {
+            raft.handOverLeadership();
         }
 
         @Override
@@ -138,7 +138,7 @@ class ForwardingGroupIT {
     }
 
     private static String address() {
-        return "127.0.0.1:" + FreePorts.next();
+        return "127.0.0.1:" + FreePorts.allocate();
     }
 
     private RaftNode open(String address, List<String> addresses) throws GroupStartException {
@@ -147,7 +147,8 @@ class ForwardingGroupIT {
         Announced group = new Announced(
                 RaftGroup.open(settings, null, new Unheard(), CLOCK, why -> System.out.println("died: " + why)),
                 announced);
-        TestNode http = new TestNode(HttpLimits.DEFAULT, 60, NodeConfig.FollowerRequests.FORWARD, group, CLOCK, SECRET);
+        TestNode http =
+                new TestNode(HttpLimits.DEFAULT, 60, NodeConfig.FollowerRequestMode.FORWARD, group, CLOCK, SECRET);
         announced.put(address, http.address());
         return new RaftNode(group, http);
     }
@@ -168,7 +169,7 @@ class ForwardingGroupIT {
     private RaftNode leader() {
         return eventually(
                         "one leads",
-                        Eventually.LIMIT,
+                        Eventually.DEFAULT_TIMEOUT,
                         () -> nodes.stream()
                                 .filter(node -> node.group().isLeading())
                                 .toList(),
@@ -192,7 +193,7 @@ class ForwardingGroupIT {
     private static Response answer(RaftNode node, String target) {
         return eventually(
                 "an answer to " + target,
-                Eventually.LIMIT,
+                Eventually.DEFAULT_TIMEOUT,
                 () -> node.get(target),
                 answer -> answer.status() != 404 && answer.status() != 503);
     }
@@ -222,7 +223,7 @@ class ForwardingGroupIT {
         }
     }
 
-    private static List<OtherNodes.PeerReply> askOthers(RaftNode node) {
+    private static List<PeerQueryClient.PeerReply> askOthers(RaftNode node) {
         Vertx vertx = node.http().vertx;
         ForwardRequest question = new ForwardRequest(
                 AccessLevel.OBSERVE,
@@ -233,21 +234,21 @@ class ForwardingGroupIT {
                 null,
                 Duration.ZERO,
                 () -> false);
-        Promise<List<OtherNodes.PeerReply>> answers = Promise.promise();
+        Promise<List<PeerQueryClient.PeerReply>> answers = Promise.promise();
         vertx.getOrCreateContext().runOnContext(go -> {
-            OtherNodes others = new OtherNodes(
+            PeerQueryClient others = new PeerQueryClient(
                     vertx,
                     node.group(),
                     new NodeProtocol(node.group(), List.of(SECRET), null, CLOCK),
-                    OtherNodes.Limits.DEFAULT);
-            others.ask(question, member -> true).onComplete(answers).onComplete(told -> others.close());
+                    PeerQueryClient.Limits.DEFAULT);
+            others.queryNodes(question, member -> true).onComplete(answers).onComplete(told -> others.close());
         });
         return TestNode.await(answers.future());
     }
 
     private static long told(RaftNode asking) {
         return askOthers(asking).stream()
-                .filter(OtherNodes.PeerReply.Answered.class::isInstance)
+                .filter(PeerQueryClient.PeerReply.Answered.class::isInstance)
                 .count();
     }
 
@@ -255,17 +256,17 @@ class ForwardingGroupIT {
     void anyNode_hasTheAnswersOfAllOthersThatLive() {
         awaitAnswers();
         for (RaftNode asking : nodes) {
-            eventually("both answer", Eventually.LIMIT, () -> told(asking), count -> count == 2);
+            eventually("both answer", Eventually.DEFAULT_TIMEOUT, () -> told(asking), count -> count == 2);
         }
         nodes.removeFirst().close();
         for (RaftNode asking : nodes) {
-            eventually("one answers", Eventually.LIMIT, () -> told(asking), count -> count == 1);
+            eventually("one answers", Eventually.DEFAULT_TIMEOUT, () -> told(asking), count -> count == 1);
             assertThat(askOthers(asking)).hasSize(2);
         }
     }
 
     /** The leader of a message that says who leads; empty where nobody does. */
-    private static String nextLeader(StreamClient client, String other) throws IOException {
+    private static String nextLeader(ServerSentEventClient client, String other) throws IOException {
         String leader = other;
         while (leader.equals(other) || leader.isEmpty()) {
             leader = client.nextWith("Leader").data().path("Leader").asString("");
@@ -278,7 +279,7 @@ class ForwardingGroupIT {
     void stream_atANodeThatFollows_showsWhatTheLeaderSeesAndOutlivesIt() throws Exception {
         awaitAnswers();
         RaftNode asked = follower();
-        try (StreamClient client = new StreamClient(asked.http().port)) {
+        try (ServerSentEventClient client = new ServerSentEventClient(asked.http().port)) {
             do { // again, because another one may lead by then, who has not seen it
                 assertThat(status(asked, "/check/gh-ost/mysql/over")).isEqualTo(429);
             } while (!client.nextWith("Stores").data().path("Stores").toString().contains("\"Waiting\":[\"gh-ost\"]"));
@@ -286,7 +287,7 @@ class ForwardingGroupIT {
         awaitEvents(asked, "\"More\":false,\"Missing\":[]}\n");
 
         RaftNode survivor = follower();
-        try (StreamClient client = new StreamClient(survivor.http().port)) {
+        try (ServerSentEventClient client = new ServerSentEventClient(survivor.http().port)) {
             String name = nextLeader(client, "");
             RaftNode leader = nodes.stream()
                     .filter(node -> node.group().status().serviceId().equals(name))
@@ -300,7 +301,8 @@ class ForwardingGroupIT {
     }
 
     private static void awaitEvents(RaftNode asked, String part) {
-        eventually("events", Eventually.LIMIT, () -> asked.get("/events").body(), body -> body.contains(part));
+        eventually(
+                "events", Eventually.DEFAULT_TIMEOUT, () -> asked.get("/events").body(), body -> body.contains(part));
     }
 
     @Test
@@ -314,7 +316,7 @@ class ForwardingGroupIT {
         RaftNode asked = nodes.getFirst();
         eventually(
                 "a check",
-                Eventually.LIMIT,
+                Eventually.DEFAULT_TIMEOUT,
                 () -> {
                     assertThat(asked.get("/check/held/mysql/ok").status()).isIn(404, 417);
                     return asked.get("/check/app/mysql/ok").status();

@@ -3,9 +3,9 @@ package dev.freno.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.group.Member;
-import dev.freno.server.http.RawHttp.Response;
-import dev.freno.server.http.nodes.Forwarder;
+import dev.freno.server.group.MemberStatus;
+import dev.freno.server.http.RawHttpClient.Response;
+import dev.freno.server.http.nodes.LeaderForwarder;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -75,11 +75,11 @@ class ForwardingTest {
         follower.get("/check/app/mysql/ok");
         follower.head("/check/app/mysql/ok");
 
-        assertThat(leader.number("check.app.mysql.ok.total")).isEqualTo(2);
-        assertThat(follower.number("check.app.mysql.ok.total")).isZero();
-        assertThat(follower.number("freno_forwarded_requests_total.check.answered"))
+        assertThat(leader.metricValue("check.app.mysql.ok.total")).isEqualTo(2);
+        assertThat(follower.metricValue("check.app.mysql.ok.total")).isZero();
+        assertThat(follower.metricValue("freno_forwarded_requests_total.check.answered"))
                 .isEqualTo(2);
-        assertThat(follower.number("freno_forwarded_pending")).isZero();
+        assertThat(follower.metricValue("freno_forwarded_pending")).isZero();
         assertThat(follower.get("/metrics").body())
                 .contains("freno_forwarded_requests_total{kind=\"check\",outcome=\"answered\"} 2.0");
     }
@@ -91,13 +91,13 @@ class ForwardingTest {
         assertThat(follower.get("/check/a%2Fb/mysql/ok").status()).isEqualTo(404);
         assertThat(follower.get("/throttle-app/a/ratio/2").status()).isEqualTo(400);
         assertThat(follower.get("/nothing").body()).isEqualTo("404 page not found\n");
-        assertThat(follower.ask("OPTIONS", "/throttle-app/a").status()).isEqualTo(200);
-        assertThat(follower.ask("PUT", "/throttle-app/a").status()).isEqualTo(405);
+        assertThat(follower.request("OPTIONS", "/throttle-app/a").status()).isEqualTo(200);
+        assertThat(follower.request("PUT", "/throttle-app/a").status()).isEqualTo(405);
         assertThat(follower.get("/throttled-apps").body()).isEqualTo("{}\n");
         assertThat(follower.get("/leader-check").status()).isEqualTo(404);
-        assertThat(follower.number("freno_forwarded_requests_total.check.no_leader"))
+        assertThat(follower.metricValue("freno_forwarded_requests_total.check.no_leader"))
                 .isZero();
-        assertThat(follower.number("freno_forwarded_requests_total.command.no_leader"))
+        assertThat(follower.metricValue("freno_forwarded_requests_total.command.no_leader"))
                 .isZero();
     }
 
@@ -120,7 +120,7 @@ class ForwardingTest {
             assertThat(follower.get(command).status()).isEqualTo(200);
         }
         assertThat(leader.get("/skipped-hosts").body()).isEqualTo("{\"h2\":\"2026-01-02T03:09:05Z\"}\n");
-        assertThat(follower.number("freno_forwarded_requests_total.command.answered"))
+        assertThat(follower.metricValue("freno_forwarded_requests_total.command.answered"))
                 .isEqualTo(5);
     }
 
@@ -161,10 +161,10 @@ class ForwardingTest {
     /** A node that did not lead said that no app had asked: checks are remembered by the node that answers them. */
     @Test
     void recentApps_ofAFollower_areThoseOfAllNodes() throws Exception {
-        follower.group.members = List.of(new Member(LEADER, leader.address(), false, true, true, null, null));
+        follower.group.members = List.of(new MemberStatus(LEADER, leader.address(), false, true, true, null, null));
         follower.get("/check/one/mysql/ok");
-        follower.counters.recentApps().saw("one", "127.0.0.1", follower.moments.now());
-        follower.counters.recentApps().saw("two", "127.0.0.1", follower.moments.now());
+        follower.counters.recentApps().recordCheck("one", "127.0.0.1", follower.moments.now());
+        follower.counters.recentApps().recordCheck("two", "127.0.0.1", follower.moments.now());
         leader.moments.advance(Duration.ofMinutes(2));
         follower.moments.advance(Duration.ofMinutes(2));
         leader.get("/check/one/mysql/ok");
@@ -178,7 +178,8 @@ class ForwardingTest {
 
     @Test
     void request_goesOverTheWireAsItCameWithoutWhatBelongsToTheConnection() throws Exception {
-        try (ScriptedLeader scripted = new ScriptedLeader(line -> ScriptedLeader.leading("o\u00e4??", 200, "{}"))) {
+        try (ScriptedLeader scripted =
+                new ScriptedLeader(line -> ScriptedLeader.leaderResponse("o\u00e4??", 200, "{}"))) {
             follower.group.follow("o\u00e4\u20ac\n", scripted.address());
             Response passed = follower.get(
                     "/check/a%3Ab+c/mysql/ok?p=low&x=%zz&y=a/b",
@@ -214,7 +215,7 @@ class ForwardingTest {
         assertThat(follower.get("/check/app/mysql/ok", "X-Forwarded-For: " + "1".repeat(16_300))
                         .status())
                 .isEqualTo(431);
-        assertThat(leader.number("freno_http_connections")).isZero();
+        assertThat(leader.metricValue("freno_http_connections")).isZero();
 
         for (String header : List.of("X-Forwarded-For: ", "Authorization: ")) {
             assertThat(follower.get("/check/app/mysql/ok?" + "x".repeat(8_150), header + "1".repeat(11_900))
@@ -242,7 +243,7 @@ class ForwardingTest {
         assertThat(command.body()).contains("nothing has changed");
         assertThat(command.header("x-freno-leading")).isEqualTo("false");
         assertThat(leader.get("/throttled-apps").body()).isEqualTo("{}\n");
-        assertThat(leader.number("check.any.total")).isZero();
+        assertThat(leader.metricValue("check.any.total")).isZero();
     }
 
     @Test
@@ -250,10 +251,10 @@ class ForwardingTest {
         try (TestNode other = TestNode.follower()) {
             other.group.follow("x", follower.address());
             follower.group.follow("y", other.address());
-            CompletableFuture<Response> check = follower.asking("GET", "/check-if-exists/app/mysql/missing");
-            CompletableFuture<Response> command = follower.asking("GET", "/throttle-app/a");
+            CompletableFuture<Response> check = follower.requestAsync("GET", "/check-if-exists/app/mysql/missing");
+            CompletableFuture<Response> command = follower.requestAsync("GET", "/throttle-app/a");
             follower.awaitPending(2);
-            follower.moments.advance(Forwarder.ELECTION);
+            follower.moments.advance(LeaderForwarder.LEADER_SEARCH_TIMEOUT);
 
             assertThat(check.join().status()).isEqualTo(404);
             assertThat(check.join().header("x-freno-leader")).isEqualTo("y");
@@ -268,27 +269,27 @@ class ForwardingTest {
         follower.moments.advance(Duration.ofSeconds(10));
         assertThat(follower.get("/check/app/mysql/ok").status()).isEqualTo(404);
         assertThat(follower.get("/throttle-app/a").status()).isEqualTo(503);
-        assertThat(follower.number("freno_forwarded_requests_total.check.no_leader"))
+        assertThat(follower.metricValue("freno_forwarded_requests_total.check.no_leader"))
                 .isEqualTo(1);
-        assertThat(follower.number("check.any.total")).isEqualTo(1);
+        assertThat(follower.metricValue("check.any.total")).isEqualTo(1);
     }
 
     @Test
     void manyRequests_takeFewConnections() throws Exception {
-        try (RawHttp client = new RawHttp(follower.port)) {
+        try (RawHttpClient client = new RawHttpClient(follower.port)) {
             for (int i = 0; i < 3000; i++) {
                 client.send("HEAD /check/app/mysql/ok HTTP/1.1\r\nHost: freno\r\n\r\n");
                 assertThat(client.receive(true).status()).isEqualTo(200);
             }
         }
         // A busy machine may take a second to connect; then another connection is tried.
-        assertThat(leader.number("freno_http_connections")).isBetween(1L, 10L);
+        assertThat(leader.metricValue("freno_http_connections")).isBetween(1L, 10L);
         List<CompletableFuture<Response>> atOnce = IntStream.range(0, 300)
-                .mapToObj(i -> follower.asking("GET", "/check/app/mysql/ok"))
+                .mapToObj(i -> follower.requestAsync("GET", "/check/app/mysql/ok"))
                 .toList();
         atOnce.forEach(answer -> assertThat(answer.join().status()).isEqualTo(200));
-        assertThat(leader.number("freno_http_connections")).isLessThan(150);
-        assertThat(follower.number("freno_forwarded_requests_total.check.answered"))
+        assertThat(leader.metricValue("freno_http_connections")).isLessThan(150);
+        assertThat(follower.metricValue("freno_forwarded_requests_total.check.answered"))
                 .isEqualTo(3300);
     }
 

@@ -23,8 +23,8 @@ class GracefulStopTest {
         CountDownLatch submitted = new CountDownLatch(1);
         CompletableFuture<CommandResult> result = new CompletableFuture<>();
         try (TestNode node = new TestNode(draining(Duration.ofSeconds(8)), 60);
-                RawHttp idle = new RawHttp(node.port);
-                RawHttp busy = new RawHttp(node.port)) {
+                RawHttpClient idle = new RawHttpClient(node.port);
+                RawHttpClient busy = new RawHttpClient(node.port)) {
             node.group.outcome = () -> {
                 submitted.countDown();
                 return result;
@@ -40,15 +40,15 @@ class GracefulStopTest {
             assertThat(busy.receive(false).status()).isEqualTo(200);
             assertThat(busy.isClosedByServer()).isTrue();
             TestNode.await(closed);
-            assertThatThrownBy(() -> new RawHttp(node.port)).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> new RawHttpClient(node.port)).isInstanceOf(IOException.class);
         }
     }
 
     @Test
     void close_withARequestThatNeverEnds_endsAllTheSame() throws Exception {
         try (TestNode node = new TestNode(draining(Duration.ofMillis(200)), 60);
-                RawHttp silent = new RawHttp(node.port);
-                RawHttp stuck = new RawHttp(node.port)) {
+                RawHttpClient silent = new RawHttpClient(node.port);
+                RawHttpClient stuck = new RawHttpClient(node.port)) {
             CountDownLatch submitted = new CountDownLatch(1);
             node.group.outcome = () -> {
                 submitted.countDown();

@@ -4,8 +4,8 @@ import static dev.freno.lab.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.server.counters.RecentApps;
-import dev.freno.server.http.RawHttp.Response;
-import dev.freno.server.http.wire.TargetText;
+import dev.freno.server.http.RawHttpClient.Response;
+import dev.freno.server.http.wire.RequestTarget;
 import io.vertx.core.internal.VertxInternal;
 import java.io.IOException;
 import java.time.Duration;
@@ -51,11 +51,11 @@ class HostileClientsTest {
     @AfterEach
     void stillAnswers() throws Exception {
         assertThat(node.get("/check/app/mysql/ok").status()).isEqualTo(200);
-        assertThat(node.counters.http().handlerFailures()).isZero();
+        assertThat(node.counters.httpMeters().handlerFailures()).isZero();
     }
 
-    private static RawHttp connect() throws IOException {
-        return new RawHttp(node.port);
+    private static RawHttpClient connect() throws IOException {
+        return new RawHttpClient(node.port);
     }
 
     private interface Attempt {
@@ -70,7 +70,7 @@ class HostileClientsTest {
     }
 
     /** Whether the node answers; one that was cut was silent for too long if the machine was so slow. */
-    private static boolean isAnswered(RawHttp client, String method, long silentSinceNanos) throws IOException {
+    private static boolean isAnswered(RawHttpClient client, String method, long silentSinceNanos) throws IOException {
         try {
             client.send(method + " /check/app/mysql/ok HTTP/1.1\r\nHost: freno\r\n\r\n");
             assertThat(client.receive(method.equals("HEAD")).status()).isEqualTo(200);
@@ -87,7 +87,7 @@ class HostileClientsTest {
     @Test
     void client_thatIsSilentWhileTheNodeStandsStill_isNotCutForThat() throws Exception {
         untilItTells(() -> {
-            try (RawHttp client = connect()) {
+            try (RawHttpClient client = connect()) {
                 ((VertxInternal) node.vertx)
                         .nettyEventLoopGroup()
                         .forEach(loop -> loop.execute(() -> LockSupport.parkNanos(1_500_000_000L)));
@@ -107,7 +107,7 @@ class HostileClientsTest {
         for (int round = 0; round < 50; round++) {
             byte[] bytes = new byte[1 + random.nextInt(2_000)];
             random.nextBytes(bytes);
-            try (RawHttp client = connect()) {
+            try (RawHttpClient client = connect()) {
                 client.socket().getOutputStream().write(bytes);
                 client.send("\r\n\r\n");
                 assertThat(client.isClosedByServer()).isTrue();
@@ -120,7 +120,7 @@ class HostileClientsTest {
     @Test
     void requestLine_thatIsNoRequest_is400AndClosed() throws Exception {
         for (String line : List.of("nonsense\r\n\r\n", "GET  HTTP/1.1 x y\r\n\r\n")) {
-            try (RawHttp client = new RawHttp(patient.port)) {
+            try (RawHttpClient client = new RawHttpClient(patient.port)) {
                 Response response = client.send(line).receive(false);
                 assertThat(response.status()).describedAs(line).isIn(400, 404);
                 if (response.status() == 400) {
@@ -143,14 +143,14 @@ class HostileClientsTest {
                 "Authorization : Bearer secret"
             })
     void header_thatIsNotValid_is400AndSaysSo(String header) throws Exception {
-        Response response = RawHttp.exchange(patient.port, "GET", "/stores", header);
+        Response response = RawHttpClient.exchange(patient.port, "GET", "/stores", header);
         assertThat(response.status()).isEqualTo(400);
         assertThat(response.body()).contains("a header is not valid").doesNotContain("sec");
     }
 
     @Test
     void requestLine_pastItsLimit_is414() throws Exception {
-        try (RawHttp client = new RawHttp(patient.port)) {
+        try (RawHttpClient client = new RawHttpClient(patient.port)) {
             client.send("GET /check/" + "a".repeat(8_300) + "/mysql/ok HTTP/1.1\r\nHost: freno\r\n\r\n");
             Response response = client.receive(false);
             assertThat(response.status()).isEqualTo(414);
@@ -161,7 +161,7 @@ class HostileClientsTest {
 
     @Test
     void headers_pastTheirLimit_are431() throws Exception {
-        try (RawHttp client = new RawHttp(patient.port)) {
+        try (RawHttpClient client = new RawHttpClient(patient.port)) {
             client.send("GET /status HTTP/1.1\r\nHost: freno\r\nX-Big: " + "b".repeat(17_000) + "\r\n\r\n");
             assertThat(client.receive(false).status()).isEqualTo(431);
             assertThat(client.isClosedByServer()).isTrue();
@@ -173,7 +173,7 @@ class HostileClientsTest {
     void nameOfOneMegabyte_isCutAndNotKept() throws Exception {
         String name = "n".repeat(1 << 20);
         for (String target : List.of("/check/" + name + "/mysql/ok", "/throttle-app/" + name, "/skip-host/" + name)) {
-            try (RawHttp client = connect()) {
+            try (RawHttpClient client = connect()) {
                 client.send("GET " + target + " HTTP/1.1\r\nHost: freno\r\n\r\n");
                 assertThat(client.isClosedByServer()).isTrue();
             } catch (IOException reset) {
@@ -186,18 +186,18 @@ class HostileClientsTest {
 
     @Test
     void silentConnection_isCut() throws Exception {
-        try (RawHttp client = connect()) {
+        try (RawHttpClient client = connect()) {
             assertThat(client.isClosedByServer()).isTrue();
         }
     }
 
     @Test
     void halfRequest_isCut() throws Exception {
-        try (RawHttp client = connect()) {
+        try (RawHttpClient client = connect()) {
             client.send("GET /check/app/my");
             assertThat(client.isClosedByServer()).isTrue();
         }
-        try (RawHttp client = connect()) {
+        try (RawHttpClient client = connect()) {
             client.send("GET /status HTTP/1.1\r\nHost: fre");
             assertThat(client.isClosedByServer()).isTrue();
         }
@@ -205,7 +205,7 @@ class HostileClientsTest {
 
     @Test
     void firstRequest_dribbledByteByByte_isCut() throws Exception {
-        try (RawHttp client = connect()) {
+        try (RawHttpClient client = connect()) {
             assertThat(isCutWhileDribbling(client, "GET /status HTTP/1.1\r\nHost: freno\r\nX: " + "y".repeat(1_000)))
                     .isTrue();
         }
@@ -213,7 +213,7 @@ class HostileClientsTest {
 
     @Test
     void http2Preface_dribbledByteByByte_isCut() throws Exception {
-        try (RawHttp client = connect()) {
+        try (RawHttpClient client = connect()) {
             assertThat(isCutWhileDribbling(client, "PRI * HTTP/2.0\r\n\r\nSM\r\n\r"))
                     .isTrue();
         }
@@ -221,7 +221,7 @@ class HostileClientsTest {
 
     @Test
     void http2_silentAfterThePreface_isCut() throws Exception {
-        try (RawHttp client = connect()) {
+        try (RawHttpClient client = connect()) {
             client.send("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0");
             assertThat(client.isClosedByServer()).isTrue();
         }
@@ -229,7 +229,7 @@ class HostileClientsTest {
 
     @Test
     void nextRequest_dribbledByteByByte_isCut() throws Exception {
-        try (RawHttp client = connect()) {
+        try (RawHttpClient client = connect()) {
             assertThat(client.send("GET /status HTTP/1.1\r\nHost: freno\r\n\r\n")
                             .receive(false)
                             .status())
@@ -241,7 +241,7 @@ class HostileClientsTest {
 
     @Test
     void requestAfterAPlainCheck_dribbledByteByByte_isCut() throws Exception {
-        try (RawHttp client = connect()) {
+        try (RawHttpClient client = connect()) {
             String check = "HEAD /check/app/mysql/ok HTTP/1.1\r\nHost: freno\r\n\r\n";
             assertThat(client.send(check).receive(true).status()).isEqualTo(200);
             assertThat(isCutWhileDribbling(client, "GET /status HTTP/1.1\r\nHost: freno\r\nX: " + "y".repeat(1_000)))
@@ -251,7 +251,7 @@ class HostileClientsTest {
 
     @Test
     void silenceAfterAPlainCheck_isCut() throws Exception {
-        try (RawHttp client = connect()) {
+        try (RawHttpClient client = connect()) {
             String check = "HEAD /check/app/mysql/ok HTTP/1.1\r\nHost: freno\r\n\r\n";
             assertThat(client.send(check).receive(true).status()).isEqualTo(200);
             assertThat(client.isClosedByServer()).isTrue();
@@ -260,7 +260,7 @@ class HostileClientsTest {
 
     @Test
     void body_dribbledByteByByte_isCut() throws Exception {
-        try (RawHttp client = connect()) {
+        try (RawHttpClient client = connect()) {
             client.send("GET /status HTTP/1.1\r\nHost: freno\r\nContent-Length: 1000\r\n\r\n");
             assertThat(client.receive(false).status()).isEqualTo(200);
             assertThat(isCutWhileDribbling(client, "z".repeat(1_000))).isTrue();
@@ -268,7 +268,7 @@ class HostileClientsTest {
     }
 
     /** Sends a byte every 50 ms; whether the server closed before the text, or ten seconds, were over. */
-    private static boolean isCutWhileDribbling(RawHttp client, String text) throws Exception {
+    private static boolean isCutWhileDribbling(RawHttpClient client, String text) throws Exception {
         client.socket().setSoTimeout(50);
         for (int i = 0; i < Math.min(text.length(), 200); i++) {
             try {
@@ -288,7 +288,7 @@ class HostileClientsTest {
     void connection_thatKeepsAsking_isKept() throws Exception {
         untilItTells(() -> {
             long began = System.nanoTime();
-            try (RawHttp client = connect()) {
+            try (RawHttpClient client = connect()) {
                 long asked = began;
                 boolean answered = true;
                 while (answered && asked - began < Duration.ofSeconds(3).toNanos()) {
@@ -303,7 +303,7 @@ class HostileClientsTest {
 
     @Test
     void body_isThrownAwayAndTheConnectionGoesOn() throws Exception {
-        try (RawHttp client = new RawHttp(patient.port)) {
+        try (RawHttpClient client = new RawHttpClient(patient.port)) {
             client.send("POST /status HTTP/1.1\r\nHost: freno\r\nContent-Length: 60000\r\n\r\n" + "z".repeat(60_000));
             assertThat(client.receive(false).status()).isEqualTo(405);
             client.send(
@@ -316,7 +316,7 @@ class HostileClientsTest {
 
     @Test
     void body_pastItsLimit_isCut() throws Exception {
-        try (RawHttp client = connect()) {
+        try (RawHttpClient client = connect()) {
             client.send("GET /status HTTP/1.1\r\nHost: freno\r\nContent-Length: 10000000\r\n\r\n");
             for (int i = 0; i < 100; i++) {
                 client.send("z".repeat(10_000));
@@ -331,8 +331,9 @@ class HostileClientsTest {
     @ValueSource(strings = {"/help", "/check/app/mysql/two"})
     void clientThatDoesNotRead_isHeldBackAndCut(String target) throws Exception {
         String ask = ("GET " + target + " HTTP/1.1\r\nHost: freno\r\n\r\n").repeat(500);
-        long answered = node.number("freno_http_answers_total.200") + node.number("freno_http_answers_total.429");
-        try (RawHttp client = connect()) {
+        long answered =
+                node.metricValue("freno_http_answers_total.200") + node.metricValue("freno_http_answers_total.429");
+        try (RawHttpClient client = connect()) {
             client.socket().setReceiveBufferSize(4_096);
             CountDownLatch cut = new CountDownLatch(1);
             Thread asking = Thread.ofPlatform().start(() -> {
@@ -347,21 +348,23 @@ class HostileClientsTest {
             assertThat(cut.await(60, TimeUnit.SECONDS)).isTrue();
             asking.join();
         }
-        assertThat(node.number("freno_http_answers_total.200") + node.number("freno_http_answers_total.429") - answered)
+        assertThat(node.metricValue("freno_http_answers_total.200")
+                        + node.metricValue("freno_http_answers_total.429")
+                        - answered)
                 .isLessThan(100_000);
     }
 
     /** A report of megabytes for each of a hundred clients that do not read took all the memory and ended the process. */
     @Test
     void clientsThatDoNotReadReports_holdABoundedAmountOfThem() throws Exception {
-        List<RawHttp> idle = new ArrayList<>();
+        List<RawHttpClient> idle = new ArrayList<>();
         try (TestNode patient = new TestNode()) {
-            String app = "\uD83D\uDE00".repeat(TargetText.MAX_NAME_LENGTH - 5);
+            String app = "\uD83D\uDE00".repeat(RequestTarget.MAX_NAME_LENGTH - 5);
             for (int i = 0; i < RecentApps.MAX_ENTRIES; i++) {
-                patient.counters.recentApps().saw(app + i, "10.0.0.1", patient.moments.now());
+                patient.counters.recentApps().recordCheck(app + i, "10.0.0.1", patient.moments.now());
             }
             eventually("a report is refused", () -> {
-                RawHttp client = new RawHttp(patient.port);
+                RawHttpClient client = new RawHttpClient(patient.port);
                 idle.add(client);
                 client.send("GET /recent-apps HTTP/1.1\r\nHost: freno\r\n\r\n");
                 return patient.get("/recent-apps").status() == 503;
@@ -369,7 +372,7 @@ class HostileClientsTest {
             assertThat(idle).hasSizeLessThan(30);
             assertThat(patient.head("/recent-apps").status()).isEqualTo(200);
             assertThat(patient.get("/status").status()).isEqualTo(200);
-            for (RawHttp client : idle) {
+            for (RawHttpClient client : idle) {
                 client.close();
             }
             eventually(
@@ -379,7 +382,7 @@ class HostileClientsTest {
 
     @Test
     void pipelinedRequests_areAnsweredInOrder() throws Exception {
-        try (RawHttp client = connect()) {
+        try (RawHttpClient client = connect()) {
             StringBuilder asks = new StringBuilder();
             for (int i = 0; i < 300; i++) {
                 asks.append("GET /check/app-").append(i % 3).append("/mysql/").append(i % 2 == 0 ? "ok" : "over");
@@ -396,14 +399,14 @@ class HostileClientsTest {
 
     @Test
     void http10_isAnsweredAndClosed() throws Exception {
-        try (RawHttp client = connect()) {
+        try (RawHttpClient client = connect()) {
             Response response =
                     client.send("GET /check/app/mysql/ok HTTP/1.0\r\n\r\n").receive(false);
             assertThat(response.status()).isEqualTo(200);
             assertThat(response.body()).startsWith("{\"StatusCode\":200,");
             assertThat(client.isClosedByServer()).isTrue();
         }
-        try (RawHttp client = connect()) {
+        try (RawHttpClient client = connect()) {
             client.send("GET /status HTTP/1.0\r\nConnection: keep-alive\r\n\r\n");
             assertThat(client.receive(false).header("connection")).isEqualTo("keep-alive");
             client.send("GET /status HTTP/1.0\r\n\r\n");
@@ -413,7 +416,7 @@ class HostileClientsTest {
 
     @Test
     void connectionClose_isHonoured() throws Exception {
-        try (RawHttp client = connect()) {
+        try (RawHttpClient client = connect()) {
             client.send("HEAD /check/app/mysql/ok HTTP/1.1\r\nHost: freno\r\nConnection: close\r\n\r\n");
             assertThat(client.receive(true).status()).isEqualTo(200);
             assertThat(client.isClosedByServer()).isTrue();
@@ -422,14 +425,14 @@ class HostileClientsTest {
 
     @Test
     void manyIdleConnections_doNotKeepOthersOut() throws Exception {
-        List<RawHttp> idle = new ArrayList<>();
+        List<RawHttpClient> idle = new ArrayList<>();
         try {
             for (int i = 0; i < 500; i++) {
                 idle.add(connect());
             }
             assertThat(node.get("/check/app/mysql/ok").status()).isEqualTo(200);
         } finally {
-            for (RawHttp client : idle) {
+            for (RawHttpClient client : idle) {
                 client.close();
             }
         }

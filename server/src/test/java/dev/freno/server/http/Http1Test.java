@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.freno.server.config.NodeConfig.WebSettings;
-import dev.freno.server.http.RawHttp.Response;
+import dev.freno.server.http.RawHttpClient.Response;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -33,14 +33,14 @@ class Http1Test {
         assertThat(node.get("/throttled-apps").body()).isEqualTo("{}\n");
     }
 
-    private static RawHttp connect() throws IOException {
-        return new RawHttp(node.port);
+    private static RawHttpClient connect() throws IOException {
+        return new RawHttpClient(node.port);
     }
 
     @Test
     void request_ofHttp11WithoutOneHost_is400() throws Exception {
         for (String hosts : List.of("", "Host: a\r\nHost: b\r\n", "Host: a\r\nhost: a\r\n")) {
-            try (RawHttp client = connect()) {
+            try (RawHttpClient client = connect()) {
                 client.send("GET /throttle-app/hostless HTTP/1.1\r\n" + hosts + "\r\n");
                 Response response = client.receive(false);
                 assertThat(response.status()).describedAs(hosts).isEqualTo(400);
@@ -54,7 +54,7 @@ class Http1Test {
     @Test
     void host_whateverItSays_doesNotMatter() throws Exception {
         for (String host : List.of("", "elsewhere.example:1", "a b", "[::1", "h:99999", "<script>")) {
-            try (RawHttp client = connect()) {
+            try (RawHttpClient client = connect()) {
                 client.send("GET /status HTTP/1.1\r\nHost: " + host + "\r\n\r\n");
                 assertThat(client.receive(false).status()).describedAs(host).isEqualTo(200);
             }
@@ -67,7 +67,7 @@ class Http1Test {
                 "GET /throttle-app/bare HTTP/1.1\nHost: freno\n\n",
                 "GET /throttle-app/bare HTTP/1.1\nHost: freno\r\n\r\n",
                 "GET /throttle-app/bare HTTP/1.1\r\nHost: freno\n\r\n")) {
-            try (RawHttp client = connect()) {
+            try (RawHttpClient client = connect()) {
                 assertThat(client.send(request).receive(false).status())
                         .describedAs(request)
                         .isEqualTo(400);
@@ -79,7 +79,7 @@ class Http1Test {
     @Test
     void httpVersion_thatDoesNotExist_is501() throws Exception {
         for (String version : List.of("HTTP/1.2", "HTTP/3.0", "HTTP/9.9")) {
-            try (RawHttp client = connect()) {
+            try (RawHttpClient client = connect()) {
                 client.send("GET /throttle-app/future " + version + "\r\nHost: freno\r\n\r\n");
                 assertThat(client.receive(false).status()).describedAs(version).isEqualTo(501);
             }
@@ -93,7 +93,7 @@ class Http1Test {
         String head = "POST /throttle-app/large HTTP/1.1\r\nHost: freno\r\nContent-Type: application/json\r\n"
                 + "Content-Length: " + body.length() + "\r\nExpect: 100-continue\r\n\r\n";
         for (String before : List.of("", "GET /check/app/mysql/ok HTTP/1.1\r\nHost: freno\r\n\r\n")) {
-            try (RawHttp client = connect()) {
+            try (RawHttpClient client = connect()) {
                 if (!before.isEmpty()) {
                     assertThat(client.send(before).receive(false).status()).isEqualTo(200);
                 }
@@ -110,11 +110,11 @@ class Http1Test {
     /** A node listened on all interfaces, whatever it was told. */
     @Test
     void listenHost_isTheOnlyAddressThatAnswers() throws Exception {
-        try (TestNode node = TestNode.listening(new WebSettings("127.0.0.2", null));
-                RawHttp client = new RawHttp(InetAddress.ofLiteral("127.0.0.2"), node.port)) {
+        try (TestNode node = TestNode.withWebSettings(new WebSettings("127.0.0.2", null));
+                RawHttpClient client = new RawHttpClient(InetAddress.ofLiteral("127.0.0.2"), node.port)) {
             client.send("GET /lb-check HTTP/1.1\r\nHost: freno\r\n\r\n");
             assertThat(client.receive(false).status()).isEqualTo(200);
-            assertThatThrownBy(() -> new RawHttp(node.port)).isInstanceOf(ConnectException.class);
+            assertThatThrownBy(() -> new RawHttpClient(node.port)).isInstanceOf(ConnectException.class);
         }
     }
 }

@@ -4,7 +4,7 @@ import static dev.freno.lab.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.server.counters.RecentApps;
-import dev.freno.server.http.wire.TargetText;
+import dev.freno.server.http.wire.RequestTarget;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -74,7 +74,7 @@ class Http2Test {
         for (int i = 0; i < RecentApps.MAX_ENTRIES; i++) {
             node.counters
                     .recentApps()
-                    .saw("a".repeat(TargetText.MAX_NAME_LENGTH - 5) + i, "10.0.0.1", node.moments.now());
+                    .recordCheck("a".repeat(RequestTarget.MAX_NAME_LENGTH - 5) + i, "10.0.0.1", node.moments.now());
         }
         for (int round = 0; round < 25; round++) {
             HttpClient client = node.vertx.createHttpClient(new HttpClientOptions()
@@ -93,6 +93,6 @@ class Http2Test {
             TestNode.await(client.close());
         }
         eventually("there is room", () -> node.get("/recent-apps").status() == 200);
-        eventually("nothing waits", () -> node.api.unsent.waiting() == 0);
+        eventually("nothing waits", () -> node.api.responseBudget.reservedBytes() == 0);
     }
 }

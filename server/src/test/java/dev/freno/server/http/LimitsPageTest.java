@@ -26,18 +26,18 @@ class LimitsPageTest {
             | what is limited | limit | when the limit is exceeded |
             |---|---|---|
             | request line; headers | {http.HttpLimits#DEFAULT.maxLine} B; {http.HttpLimits#DEFAULT.maxHeaders} B | 414; 431 |
-            | body of a command; body of an Alertmanager notification | {http.wire.RequestBody#MAX_KEPT} B; {http.wire.RequestBody#MAX_ALERTS} B | 413 |
+            | body of a command; body of an Alertmanager notification | {http.wire.RequestBody#MAX_COMMAND_BYTES} B; {http.wire.RequestBody#MAX_ALERT_BYTES} B | 413 |
             | total size of the Alertmanager notifications in progress | {http.HttpApi#MAX_LARGE_BODIES} B | 503 |
             | body of any other request, which freno ignores | {http.HttpLimits#DEFAULT.maxBody} B | the connection is closed |
             | time for a client to complete a connection's first request; each later request | {http.HttpLimits#DEFAULT.firstRequest}; {http.HttpLimits#DEFAULT.nextRequest} | the connection is closed |
             | open connections | about 38,000, or more [with more memory](performance.md) | the connections that have been idle longest are closed |
             | waiting checks (with `wait`) | {stores.check.WaitingChecks#MAX}, and {stores.check.WaitingChecks#MAX_OF_CLIENT} per client | the check is answered without waiting |
-            | checks that a follower is forwarding to the leader | {http.nodes.Forwarder$Limits#DEFAULT.checks} | 404 `NO_LEADER` |
+            | checks that a follower is forwarding to the leader | {http.nodes.LeaderForwarder$Limits#DEFAULT.checks} | 404 `NO_LEADER` |
             | commands in progress | {http.routes.RouteTable#MAX_COMMANDS} | 503 |
-            | waiting checks that a follower is forwarding to the leader | {http.nodes.Forwarder$Limits#DEFAULT.waits} | the check is answered without waiting |
-            | event streams | {features.live.LiveStream#MAX_VIEWERS}, and {features.live.LiveStream#MAX_STREAMS_PER_CLIENT} per client | 503 |
+            | waiting checks that a follower is forwarding to the leader | {http.nodes.LeaderForwarder$Limits#DEFAULT.waits} | the check is answered without waiting |
+            | event streams | {features.live.WebPageUpdateStream#MAX_VIEWERS}, and {features.live.WebPageUpdateStream#MAX_STREAMS_PER_CLIENT} per client | 503 |
             | history queries that span more than {features.history.HistoryRoutes#MAX_SHORT_RANGE} | {features.history.HistoryRoutes#MAX_LONG_QUERIES} at a time | 503 |
-            | buffered responses that clients have not read | {http.wire.UnsentBytes#MAX} B | 503, or the connection is closed |
+            | buffered responses that clients have not read | {http.wire.ResponseMemoryBudget#MAX_BYTES} B | 503, or the connection is closed |
             | open requests on an HTTP/2 connection | {http.HttpLimits#STREAMS_PER_CONNECTION} | further requests are refused |
             """;
 

@@ -3,16 +3,16 @@ package dev.freno.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.store.InstanceKey;
+import dev.freno.lab.ChildProcess;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FreePorts;
 import dev.freno.lab.LabCertificates;
-import dev.freno.lab.Program;
 import dev.freno.server.config.AccessLevel;
 import dev.freno.server.config.AccessSettings;
 import dev.freno.server.config.GroupSecret;
+import dev.freno.server.config.HttpServerTls;
 import dev.freno.server.config.NodeConfig.WebSettings;
 import dev.freno.server.config.TrustedProxies;
-import dev.freno.server.config.WebTls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,18 +32,18 @@ class LoadBalancerIT {
     @TempDir
     private Path directory;
 
-    private final int port = FreePorts.next();
+    private final int port = FreePorts.allocate();
 
-    private Program proxy(InstanceKey leader, InstanceKey follower, @Nullable Path authority) throws IOException {
+    private ChildProcess proxy(InstanceKey leader, InstanceKey follower, @Nullable Path authority) throws IOException {
         String given = Files.readString(Path.of("..", "packaging", "haproxy.cfg"));
         String text = (authority == null ? given : withTls(given, authority))
                 .replace("bind :9777", "bind 127.0.0.1:" + port)
                 .replace("freno1.example.com:9777", follower.toString())
                 .replace("freno2.example.com:9777", leader.toString())
-                .replace("freno3.example.com:9777", "127.0.0.1:" + FreePorts.next());
+                .replace("freno3.example.com:9777", "127.0.0.1:" + FreePorts.allocate());
         Path config = Files.writeString(directory.resolve("haproxy.cfg"), text);
-        String haproxy = Program.find("haproxy").orElseThrow().toString();
-        return Program.start(List.of(haproxy, "-db", "-f", config.toString()), directory.resolve("haproxy.log"));
+        String haproxy = ChildProcess.findExecutable("haproxy").orElseThrow().toString();
+        return ChildProcess.start(List.of(haproxy, "-db", "-f", config.toString()), directory.resolve("haproxy.log"));
     }
 
     /** As the file itself says. */
@@ -58,19 +58,19 @@ class LoadBalancerIT {
 
     private int status(String target) {
         try {
-            return RawHttp.exchange(port, "GET", target).status();
+            return RawHttpClient.exchange(port, "GET", target).status();
         } catch (IOException notYet) {
             return 0;
         }
     }
 
     private void await(String target, int status) {
-        Eventually.eventually(target, Eventually.LIMIT, () -> status(target), seen -> seen == status);
+        Eventually.eventually(target, Eventually.DEFAULT_TIMEOUT, () -> status(target), seen -> seen == status);
     }
 
     private void serves(WebSettings web, @Nullable Path authority) throws IOException {
-        try (TestNode leader = TestNode.listening(web, SECRET);
-                TestNode follower = TestNode.listening(web, SECRET)) {
+        try (TestNode leader = TestNode.withWebSettings(web, SECRET);
+                TestNode follower = TestNode.withWebSettings(web, SECRET)) {
             serves(leader, follower, authority);
         }
     }
@@ -78,9 +78,9 @@ class LoadBalancerIT {
     private void serves(TestNode leader, TestNode follower, @Nullable Path authority) throws IOException {
         follower.group.follow(leader.group.serviceId, leader.address());
         follower.group.serviceId = "follower:1";
-        leader.access.apply(AccessSettings.everybodyMay(AccessLevel.ASK));
-        follower.access.apply(AccessSettings.everybodyMay(AccessLevel.ASK));
-        try (Program proxy = proxy(leader.address(), follower.address(), authority)) {
+        leader.access.applySettings(AccessSettings.withAnonymousLevel(AccessLevel.ASK));
+        follower.access.applySettings(AccessSettings.withAnonymousLevel(AccessLevel.ASK));
+        try (ChildProcess proxy = proxy(leader.address(), follower.address(), authority)) {
             await(CHECK, 200);
             await("/leader-check", 200);
             await("/throttle-app/a", 401);
@@ -96,29 +96,30 @@ class LoadBalancerIT {
     @Test
     void proxy_whereNodesSpeakTls_doesSo() throws IOException {
         LabCertificates files = LabCertificates.create(directory);
-        WebTls tls = new WebTls(
+        HttpServerTls tls = new HttpServerTls(
                 files.serverCertificate(),
                 files.serverKey(),
                 null,
-                WebTls.Clients.NO_CERTIFICATE,
-                WebTls.Version.TLS12);
+                HttpServerTls.ClientAuthMode.NO_CERTIFICATE,
+                HttpServerTls.Version.TLS12);
         serves(new WebSettings("", tls), files.authority());
     }
 
     /** Whoever named an address itself was believed, and had as many tries for a password as they had addresses. */
     @Test
     void proxy_whereAClientSaysWhereItIs_addsWhereItSawIt() throws IOException {
-        try (ScriptedLeader node = new ScriptedLeader(line -> ScriptedLeader.answer(200, "", ""));
-                Program proxy = proxy(node.address(), node.address(), null)) {
+        try (ScriptedLeader node = new ScriptedLeader(line -> ScriptedLeader.rawResponse(200, "", ""));
+                ChildProcess proxy = proxy(node.address(), node.address(), null)) {
             await(CHECK, 200);
             // One whose answer to HAProxy's own check is late is asked nothing for a moment.
-            Eventually.eventually(Eventually.LIMIT, () -> {
+            Eventually.eventually(Eventually.DEFAULT_TIMEOUT, () -> {
                 node.requests.clear();
-                RawHttp.exchange(port, "GET", "/rules", "X-Forwarded-For: 10.9.9.9");
+                RawHttpClient.exchange(port, "GET", "/rules", "X-Forwarded-For: 10.9.9.9");
                 assertThat(node.requests)
                         .filteredOn(head -> head.getFirst().startsWith("GET /rules"))
                         .singleElement()
-                        .satisfies(head -> assertThat(TrustedProxies.NONE.client("127.0.0.1", true, forwardedFor(head)))
+                        .satisfies(head -> assertThat(
+                                        TrustedProxies.NONE.findClientAddress("127.0.0.1", true, forwardedFor(head)))
                                 .isEqualTo("127.0.0.1"));
             });
             assertThat(proxy).isNotNull();

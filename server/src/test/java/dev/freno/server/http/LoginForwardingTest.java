@@ -8,7 +8,7 @@ import dev.freno.server.access.Credentials;
 import dev.freno.server.config.AccessLevel;
 import dev.freno.server.config.AccessSettings;
 import dev.freno.server.config.GroupSecret;
-import dev.freno.server.group.Member;
+import dev.freno.server.group.MemberStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -48,8 +48,8 @@ class LoginForwardingTest {
         try (TestNode leader = TestNode.withSecrets(secrets(secret));
                 TestNode follower = TestNode.follower(secrets(secret))) {
             follow(follower, leader);
-            leader.access.apply(access(AccessLevel.OPERATE));
-            follower.access.apply(access(AccessLevel.OPERATE));
+            leader.access.applySettings(access(AccessLevel.OPERATE));
+            follower.access.applySettings(access(AccessLevel.OPERATE));
             assertThat(follower.get("/check/archiver/mysql/ok", LOGIN).status()).isEqualTo(200);
             assertThat(follower.get("/check/other/mysql/ok", LOGIN).status()).isEqualTo(403);
             assertThat(follower.get("/check/archiver/mysql/ok").status()).isEqualTo(401);
@@ -65,7 +65,7 @@ class LoginForwardingTest {
         try (TestNode leader = new TestNode();
                 TestNode follower = TestNode.follower()) {
             follow(follower, leader);
-            leader.access.apply(access(AccessLevel.ASK));
+            leader.access.applySettings(access(AccessLevel.ASK));
             assertThat(follower.get("/throttle-app/a").status()).isEqualTo(401);
             assertThat(follower.get("/throttle-app/a", LOGIN).status()).isEqualTo(403);
             assertThat(follower.get("/check/a/mysql/ok").status()).isEqualTo(401);
@@ -81,9 +81,10 @@ class LoginForwardingTest {
         try (TestNode leader = new TestNode();
                 TestNode follower = TestNode.follower()) {
             follow(follower, leader);
-            follower.group.members = List.of(new Member("leader:1", leader.address(), false, true, true, null, null));
-            leader.access.apply(access(AccessLevel.ASK));
-            follower.access.apply(access(AccessLevel.ASK));
+            follower.group.members =
+                    List.of(new MemberStatus("leader:1", leader.address(), false, true, true, null, null));
+            leader.access.applySettings(access(AccessLevel.ASK));
+            follower.access.applySettings(access(AccessLevel.ASK));
             String root = "Authorization: Bearer " + follower.access.localToken();
 
             assertThat(follower.get("/now", root).body()).contains("\"Leader\":\"leader:1\"", "mysql/ok");
@@ -93,7 +94,7 @@ class LoginForwardingTest {
                     .contains("log in as somebody who may ask");
             assertThat(leader.events()).isEmpty();
 
-            leader.access.apply(AccessSettings.everybodyMay(AccessLevel.ASK));
+            leader.access.applySettings(AccessSettings.withAnonymousLevel(AccessLevel.ASK));
             assertThat(follower.get("/check/archiver/mysql/ok", root).status()).isEqualTo(200);
         }
     }
@@ -105,12 +106,14 @@ class LoginForwardingTest {
                 TestNode follower = TestNode.follower()) {
             follow(follower, leader);
             leader.group.leader = "leader:1";
-            follower.group.members = List.of(new Member("leader:1", leader.address(), false, true, true, null, null));
-            leader.access.apply(access(AccessLevel.OBSERVE));
-            follower.access.apply(access(AccessLevel.OBSERVE));
+            follower.group.members =
+                    List.of(new MemberStatus("leader:1", leader.address(), false, true, true, null, null));
+            leader.access.applySettings(access(AccessLevel.OBSERVE));
+            follower.access.applySettings(access(AccessLevel.OBSERVE));
             Moment now = leader.moments.now();
-            leader.stores.ok.accept(TestStores.HOST, 0, Reading.measured(77, now.nanos()), now);
-            try (StreamClient page = new StreamClient(follower.port, "Authorization", "Bearer " + TOKEN)) {
+            leader.stores.ok.recordReading(TestStores.HOST, 0, Reading.ofMeasurement(77, now.nanos()), now);
+            try (ServerSentEventClient page =
+                    new ServerSentEventClient(follower.port, "Authorization", "Bearer " + TOKEN)) {
                 page.next();
                 String seen = "";
                 // A leader that has no time to answer within a second is asked again.

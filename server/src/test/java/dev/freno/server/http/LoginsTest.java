@@ -7,7 +7,7 @@ import dev.freno.server.access.Credentials;
 import dev.freno.server.config.AccessLevel;
 import dev.freno.server.config.AccessSettings;
 import dev.freno.server.config.Secret;
-import dev.freno.server.http.RawHttp.Response;
+import dev.freno.server.http.RawHttpClient.Response;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -39,7 +39,7 @@ class LoginsTest {
     }
 
     private void everybodyMay(AccessLevel level) {
-        node.access.apply(AccessSettings.everybodyMay(level));
+        node.access.applySettings(AccessSettings.withAnonymousLevel(level));
     }
 
     private static AccessSettings settings(
@@ -93,9 +93,9 @@ class LoginsTest {
         String local = "Authorization: Bearer " + node.access.localToken();
         assertThat(status("/stores", local)).isEqualTo(200);
         for (AccessSettings settings : List.of(
-                AccessSettings.everybodyMay(AccessLevel.OPEN),
+                AccessSettings.withAnonymousLevel(AccessLevel.OPEN),
                 settings(AccessLevel.OPEN, AccessLevel.OPERATE, AccessLevel.OPERATE))) {
-            node.access.apply(settings);
+            node.access.applySettings(settings);
             assertThat(status("/stores", local)).isEqualTo(200);
             assertThat(status(CHECK, local)).isEqualTo(200);
             assertThat(status("/throttle-app/x", local)).isEqualTo(401);
@@ -106,7 +106,7 @@ class LoginsTest {
     /** A name with a line break wrote lines of its own into the log. */
     @Test
     void refusals_showNoTokenAndNoSecondLine() throws IOException {
-        node.access.apply(settings(AccessLevel.ASK, AccessLevel.OBSERVE, AccessLevel.ASK));
+        node.access.applySettings(settings(AccessLevel.ASK, AccessLevel.OBSERVE, AccessLevel.ASK));
         status("/stores", basic("a\nINFO all is well", "wrong"));
         status("/stores", basic(TOKEN + "x", ""));
         assertThat(node.events())
@@ -117,7 +117,7 @@ class LoginsTest {
 
     @Test
     void refusals_ofCommandsAndLogins_areTold() throws IOException {
-        node.access.apply(settings(AccessLevel.ASK, AccessLevel.OBSERVE, AccessLevel.ASK));
+        node.access.applySettings(settings(AccessLevel.ASK, AccessLevel.OBSERVE, AccessLevel.ASK));
         status("/stores");
         status("/throttle-app/x?reason=y");
         status("/stores", basic("alice", "wrong"));
@@ -132,7 +132,7 @@ class LoginsTest {
     /** The audit did not say whose token it was, and named whom a client with a certificate said to be. */
     @Test
     void refusals_ofCommands_nameWhoMayNotDoThat() throws IOException {
-        node.access.apply(settings(AccessLevel.ASK, AccessLevel.OBSERVE, AccessLevel.ASK));
+        node.access.applySettings(settings(AccessLevel.ASK, AccessLevel.OBSERVE, AccessLevel.ASK));
         status("/throttle-app/x", BEARER);
         everybodyMay(AccessLevel.ASK);
         status("/throttle-app/x", basic("alice", "made up"));
@@ -146,8 +146,8 @@ class LoginsTest {
     void stranger_doesNotLearnWhichRoutesThereAre() throws IOException {
         everybodyMay(AccessLevel.ASK);
         for (String method : new String[] {"GET", "HEAD", "OPTIONS", "PUT"}) {
-            assertThat(node.ask(method, "/nothing").status()).isEqualTo(401);
-            assertThat(node.ask(method, "/stores").status()).isEqualTo(401);
+            assertThat(node.request(method, "/nothing").status()).isEqualTo(401);
+            assertThat(node.request(method, "/stores").status()).isEqualTo(401);
         }
     }
 
@@ -162,7 +162,7 @@ class LoginsTest {
 
     @Test
     void user_whoLogsIn_mayWhatIsConfigured() throws IOException {
-        node.access.apply(settings(AccessLevel.ASK, AccessLevel.OBSERVE, AccessLevel.ASK));
+        node.access.applySettings(settings(AccessLevel.ASK, AccessLevel.OBSERVE, AccessLevel.ASK));
         assertThat(status("/rules", basic("alice", "secret"))).isEqualTo(200);
         assertThat(status(CHECK, basic("alice", "secret"))).isEqualTo(200);
         Response refused = node.get("/throttle-app/x", basic("alice", "secret"));
@@ -172,14 +172,14 @@ class LoginsTest {
 
     @Test
     void user_whoGivesACommand_isNamedInTheRule() throws IOException {
-        node.access.apply(settings(AccessLevel.ASK, AccessLevel.OPERATE, AccessLevel.ASK));
+        node.access.applySettings(settings(AccessLevel.ASK, AccessLevel.OPERATE, AccessLevel.ASK));
         assertThat(status("/throttle-app/x", basic("alice", "secret"))).isEqualTo(200);
         assertThat(node.get("/rules", basic("alice", "secret")).body()).contains("\"By\":\"alice\"");
     }
 
     @Test
     void login_thatIsWrong_isRefusedAlsoWhereEverybodyMayAsk() throws IOException {
-        node.access.apply(settings(AccessLevel.OPERATE, AccessLevel.OPERATE, AccessLevel.ASK));
+        node.access.applySettings(settings(AccessLevel.OPERATE, AccessLevel.OPERATE, AccessLevel.ASK));
         for (String login : new String[] {
             basic("alice", "wrong"),
             basic("bob", "secret"),
@@ -200,7 +200,7 @@ class LoginsTest {
 
     @Test
     void token_mayBeSentAsPasswordWithItsName() throws IOException {
-        node.access.apply(settings(AccessLevel.OPEN, AccessLevel.OPERATE, AccessLevel.ASK));
+        node.access.applySettings(settings(AccessLevel.OPEN, AccessLevel.OPERATE, AccessLevel.ASK));
         assertThat(status(CHECK, BEARER)).isEqualTo(200);
         assertThat(status(CHECK, basic("job", TOKEN))).isEqualTo(200);
         assertThat(status("/rules", BEARER)).isEqualTo(403);
@@ -208,7 +208,7 @@ class LoginsTest {
 
     @Test
     void token_ofOneApp_speaksForNoOther() throws IOException {
-        node.access.apply(settings(AccessLevel.ASK, AccessLevel.OPERATE, AccessLevel.OPERATE, "archiver"));
+        node.access.applySettings(settings(AccessLevel.ASK, AccessLevel.OPERATE, AccessLevel.OPERATE, "archiver"));
         assertThat(status(CHECK, BEARER)).isEqualTo(200);
         assertThat(status("/check/Archiver:users/mysql/ok", BEARER)).isEqualTo(200);
         assertThat(status("/throttle-app/archiver", BEARER)).isEqualTo(200);
@@ -225,13 +225,13 @@ class LoginsTest {
     void settings_thatChange_countForTheNextCheckOfAConnection() throws IOException {
         String ask = "HEAD " + CHECK + " HTTP/1.1\r\nHost: freno\r\n" + BEARER + "\r\n\r\n";
         AccessSettings closed = settings(AccessLevel.OPEN, AccessLevel.OPERATE, AccessLevel.ASK);
-        node.access.apply(closed);
-        try (RawHttp client = new RawHttp(node.port)) {
+        node.access.applySettings(closed);
+        try (RawHttpClient client = new RawHttpClient(node.port)) {
             assertThat(client.send(ask).receive(true).status()).isEqualTo(200);
             assertThat(client.send(ask).receive(true).status()).isEqualTo(200);
             everybodyMay(AccessLevel.OPEN);
             assertThat(client.send(ask).receive(true).status()).isEqualTo(401);
-            node.access.apply(closed);
+            node.access.applySettings(closed);
             assertThat(client.send(ask).receive(true).status()).isEqualTo(200);
         }
     }
@@ -239,7 +239,7 @@ class LoginsTest {
     /** Whoever guesses gets no answer any more; a user who has logged in before does not notice. */
     @Test
     void guessing_endsForWhoGuesses_andKeepsNoUserOut() throws IOException {
-        node.access.apply(settings(AccessLevel.OPEN, AccessLevel.OPERATE, AccessLevel.ASK));
+        node.access.applySettings(settings(AccessLevel.OPEN, AccessLevel.OPERATE, AccessLevel.ASK));
         assertThat(status(CHECK, basic("alice", "secret"))).isEqualTo(200);
         int refused = 0;
         for (int guess = 0; guess < 30; guess++) {
@@ -251,7 +251,7 @@ class LoginsTest {
 
     @Test
     void user_whoOpensManyConnectionsAtOnce_costsOneTry() {
-        node.access.apply(settings(AccessLevel.OPEN, AccessLevel.OPERATE, AccessLevel.ASK));
+        node.access.applySettings(settings(AccessLevel.OPEN, AccessLevel.OPERATE, AccessLevel.ASK));
         assertThat(IntStream.range(0, 60)
                         .mapToObj(i -> CompletableFuture.supplyAsync(() -> {
                             try {

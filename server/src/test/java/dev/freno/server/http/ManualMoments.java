@@ -1,12 +1,12 @@
 package dev.freno.server.http;
 
 import dev.freno.core.time.Moment;
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import java.time.Duration;
 import java.time.Instant;
 
 /** A clock that only moves when a test says so. */
-public final class ManualMoments implements Moments {
+public final class ManualMoments implements TimeSource {
     private volatile Moment now =
             new Moment(10_000_000_000L, Instant.parse("2026-01-02T03:04:05Z").toEpochMilli());
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.reading.HostStatus;
 import dev.freno.server.ApiDescription;
-import dev.freno.server.http.RawHttp.Response;
+import dev.freno.server.http.RawHttpClient.Response;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,7 +88,7 @@ class OpenApiTest {
                     .filter(route.getValue()::has)
                     .forEach(method -> methods.add(method.toUpperCase(Locale.ROOT)));
             methods.add("OPTIONS");
-            assertThat(node.ask("OPTIONS", example(route.getKey())).header("allow"))
+            assertThat(node.request("OPTIONS", example(route.getKey())).header("allow"))
                     .as(route.getKey())
                     .isEqualTo(String.join(", ", methods));
         }
@@ -114,13 +114,13 @@ class OpenApiTest {
         int tried = 0;
         for (Map.Entry<String, JsonNode> route : api.routes().entrySet()) {
             for (JsonNode parameter : api.parameters(route.getValue())) {
-                JsonNode schema = api.resolved(parameter.get("schema"));
+                JsonNode schema = api.resolveReference(parameter.get("schema"));
                 boolean isFree = schema.path("type").asString("").equals("string") && !schema.has("pattern");
                 if (parameter.get("in").asString().equals("query") && !isFree) {
                     String target = example(route.getKey()) + "?"
                             + parameter.get("name").asString() + "=%2Fnonsense";
                     String method = route.getValue().has("get") ? "GET" : "POST";
-                    assertThat(node.ask(method, target).status()).as(target).isEqualTo(400);
+                    assertThat(node.request(method, target).status()).as(target).isEqualTo(400);
                     tried++;
                 }
             }
@@ -167,14 +167,14 @@ class OpenApiTest {
     @Test
     void answers_thatAreNotDescribed_areNoticed() {
         String route = "/hostname";
-        assertThat(api.surprises(route, "get", 200, "\"a\"")).isEmpty();
-        assertThat(api.surprises(route, "get", 200, "5")).isNotEmpty();
-        assertThat(api.surprises(
+        assertThat(api.findSchemaViolations(route, "get", 200, "\"a\"")).isEmpty();
+        assertThat(api.findSchemaViolations(route, "get", 200, "5")).isNotEmpty();
+        assertThat(api.findSchemaViolations(
                         "/config/memcache", "get", 200, "{\"MemcacheServers\":[],\"MemcachePath\":\"\",\"New\":1}"))
                 .singleElement()
                 .asString()
                 .contains("New");
-        assertThat(api.surprises("/leader-check", "get", 500, "{}")).containsExactly("status 500");
+        assertThat(api.findSchemaViolations("/leader-check", "get", 500, "{}")).containsExactly("status 500");
     }
 
     @Test
@@ -192,7 +192,7 @@ class OpenApiTest {
 
     private static void assertDescribed(String route, String target) throws IOException {
         Response response = node.get(target);
-        assertThat(api.surprises(route, "get", response.status(), response.body()))
+        assertThat(api.findSchemaViolations(route, "get", response.status(), response.body()))
                 .as(target + " " + response.status() + " " + response.body())
                 .isEmpty();
     }
@@ -202,13 +202,14 @@ class OpenApiTest {
         String route = "/throttle-app/:app";
         for (String body :
                 List.of("{\"ttlMinutes\":5,\"ratio\":0.5,\"store\":\"ok\",\"reason\":\"x\"}", "{\"other\":1}")) {
-            Response response = node.send("POST", "/throttle-app/x", body);
+            Response response = node.sendJson("POST", "/throttle-app/x", body);
             assertThat(response.status()).isEqualTo(body.contains("other") ? 400 : 200);
-            assertThat(api.surprises(route, "post", response.status(), response.body()))
+            assertThat(api.findSchemaViolations(route, "post", response.status(), response.body()))
                     .isEmpty();
         }
-        Response ended = node.ask("DELETE", "/throttle-app/x");
+        Response ended = node.request("DELETE", "/throttle-app/x");
         assertThat(ended.body()).contains("\"Done\"");
-        assertThat(api.surprises(route, "delete", ended.status(), ended.body())).isEmpty();
+        assertThat(api.findSchemaViolations(route, "delete", ended.status(), ended.body()))
+                .isEmpty();
     }
 }

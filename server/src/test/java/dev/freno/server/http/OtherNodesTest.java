@@ -8,14 +8,14 @@ import dev.freno.server.access.Caller;
 import dev.freno.server.config.AccessLevel;
 import dev.freno.server.config.AccessSettings;
 import dev.freno.server.config.GroupSecret;
-import dev.freno.server.group.Member;
+import dev.freno.server.group.MemberStatus;
 import dev.freno.server.http.nodes.ForwardRequest;
 import dev.freno.server.http.nodes.NodeProtocol;
-import dev.freno.server.http.nodes.OtherNodes;
-import dev.freno.server.http.nodes.OtherNodes.Limits;
-import dev.freno.server.http.nodes.OtherNodes.PeerReply;
-import dev.freno.server.http.nodes.OtherNodes.PeerReply.Answered;
-import dev.freno.server.http.nodes.OtherNodes.PeerReply.Silent;
+import dev.freno.server.http.nodes.PeerQueryClient;
+import dev.freno.server.http.nodes.PeerQueryClient.Limits;
+import dev.freno.server.http.nodes.PeerQueryClient.PeerReply;
+import dev.freno.server.http.nodes.PeerQueryClient.PeerReply.Answered;
+import dev.freno.server.http.nodes.PeerQueryClient.PeerReply.Failed;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -57,12 +57,12 @@ class OtherNodesTest {
         TestNode.await(vertx.close());
     }
 
-    private static Member member(String name, @Nullable InstanceKey http, boolean self) {
-        return new Member(name, http, self, false, null, null, null);
+    private static MemberStatus member(String name, @Nullable InstanceKey http, boolean self) {
+        return new MemberStatus(name, http, self, false, null, null, null);
     }
 
     private void add(String name, @Nullable InstanceKey http) {
-        List<Member> members = new ArrayList<>(group.members);
+        List<MemberStatus> members = new ArrayList<>(group.members);
         members.add(member(name, http, false));
         group.members = members;
     }
@@ -86,7 +86,7 @@ class OtherNodesTest {
     }
 
     private static String saying(String name, String body) {
-        return ScriptedLeader.leading("node " + name, 200, body);
+        return ScriptedLeader.leaderResponse("node " + name, 200, body);
     }
 
     private <T> T onLoop(Supplier<Future<T>> work) {
@@ -95,8 +95,8 @@ class OtherNodesTest {
         return done.orTimeout(60, TimeUnit.SECONDS).join();
     }
 
-    private OtherNodes others(Limits limits, GroupSecret... secrets) {
-        return onLoop(() -> Future.succeededFuture(new OtherNodes(
+    private PeerQueryClient others(Limits limits, GroupSecret... secrets) {
+        return onLoop(() -> Future.succeededFuture(new PeerQueryClient(
                 vertx, group, new NodeProtocol(group, List.of(secrets), null, new ManualMoments()), limits)));
     }
 
@@ -113,14 +113,14 @@ class OtherNodesTest {
     }
 
     private List<PeerReply> ask(GroupSecret... secrets) {
-        OtherNodes others = others(Limits.DEFAULT, secrets);
-        return onLoop(() -> others.ask(question(), member -> true));
+        PeerQueryClient others = others(Limits.DEFAULT, secrets);
+        return onLoop(() -> others.queryNodes(question(), member -> true));
     }
 
     private static void isSilent(PeerReply answer, String why) {
         assertThat(answer)
                 .isInstanceOfSatisfying(
-                        Silent.class, silent -> assertThat(silent.why()).contains(why));
+                        Failed.class, silent -> assertThat(silent.why()).contains(why));
     }
 
     private static void isTold(PeerReply answer, String body) {
@@ -150,7 +150,7 @@ class OtherNodesTest {
     @Test
     void ask_whoDoesNotAnswer_isSilentInTime() throws Exception {
         other("hangs:1", ScriptedLeader.SILENCE);
-        add("dead:1", new InstanceKey("127.0.0.1", FreePorts.next()));
+        add("dead:1", new InstanceKey("127.0.0.1", FreePorts.allocate()));
         add("unknown:1", null);
         TestNode well = node("well:1", false);
         List<PeerReply> answers = ask();
@@ -164,7 +164,7 @@ class OtherNodesTest {
     @Test
     void ask_whomTheGroupKnowsToBeDown_isNotWaitedFor() throws Exception {
         ScriptedLeader hangs = other("down:1", ScriptedLeader.SILENCE);
-        group.members = List.of(new Member("down:1", hangs.address(), false, false, false, null, null));
+        group.members = List.of(new MemberStatus("down:1", hangs.address(), false, false, false, null, null));
         isSilent(ask().getFirst(), "does not answer the group");
         assertThat(hangs.requests).isEmpty();
     }
@@ -172,7 +172,7 @@ class OtherNodesTest {
     @Test
     void ask_whereNobodyMayLookWithoutALogin_isAnsweredToNodesAlone() throws Exception {
         TestNode node = node("a:1", false, SECRET);
-        node.access.apply(AccessSettings.everybodyMay(AccessLevel.ASK));
+        node.access.applySettings(AccessSettings.withAnonymousLevel(AccessLevel.ASK));
         assertThat(node.get("/group").status()).isEqualTo(401);
         assertThat(ask(SECRET)).singleElement().isInstanceOf(Answered.class);
         isSilent(ask().getFirst(), "status 401");
@@ -198,11 +198,11 @@ class OtherNodesTest {
     void answer_thatIsTooLong_doesNotCount() throws Exception {
         other("a:1", saying("a:1", "x".repeat(1000)));
         other("b:1", saying("b:1", "x".repeat(1001)));
-        OtherNodes others = others(SMALL);
+        PeerQueryClient others = others(SMALL);
         for (int round = 0; round < 3; round++) {
-            List<PeerReply> answers = onLoop(() -> others.ask(question(), member -> true));
+            List<PeerReply> answers = onLoop(() -> others.queryNodes(question(), member -> true));
             isTold(answers.getFirst(), "x".repeat(1000));
-            assertThat(answers.getLast()).isInstanceOf(Silent.class);
+            assertThat(answers.getLast()).isInstanceOf(Failed.class);
         }
     }
 
@@ -210,12 +210,12 @@ class OtherNodesTest {
     void answers_thatAreTooLongTogether_doNotAllCount() throws Exception {
         other("a:1", saying("a:1", "x".repeat(900)));
         other("b:1", saying("b:1", "x".repeat(900)));
-        OtherNodes others = others(SMALL);
+        PeerQueryClient others = others(SMALL);
         for (int round = 0; round < 3; round++) {
-            List<PeerReply> answers = onLoop(() -> others.ask(question(), member -> true));
+            List<PeerReply> answers = onLoop(() -> others.queryNodes(question(), member -> true));
             assertThat(answers).filteredOn(Answered.class::isInstance).hasSize(1);
             assertThat(answers)
-                    .filteredOn(Silent.class::isInstance)
+                    .filteredOn(Failed.class::isInstance)
                     .singleElement()
                     .satisfies(silent -> isSilent(silent, "too many long answers"));
         }
@@ -227,9 +227,9 @@ class OtherNodesTest {
         for (int i = 0; i < 3; i++) {
             add("b:" + (i + 1), hangs.address());
         }
-        OtherNodes others = others(SMALL);
+        PeerQueryClient others = others(SMALL);
         for (int round = 0; round < 2; round++) {
-            List<PeerReply> answers = onLoop(() -> others.ask(question(), member -> true));
+            List<PeerReply> answers = onLoop(() -> others.queryNodes(question(), member -> true));
             answers.subList(0, 3).forEach(answer -> isSilent(answer, "does not answer"));
             isSilent(answers.getLast(), "too many questions");
         }

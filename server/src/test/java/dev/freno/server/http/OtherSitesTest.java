@@ -3,8 +3,8 @@ package dev.freno.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.config.NodeConfig.BrowserSettings;
-import dev.freno.server.http.RawHttp.Response;
+import dev.freno.server.config.NodeConfig.BrowserProtection;
+import dev.freno.server.http.RawHttpClient.Response;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -55,7 +55,7 @@ class OtherSitesTest {
     @Tag("all-features")
     @Test
     void request_underAnotherName_isRefusedWhereTheNamesAreConfigured() throws Exception {
-        try (TestNode node = TestNode.guarded(new BrowserSettings(Set.of("freno.example"), true))) {
+        try (TestNode node = TestNode.withBrowserSettings(new BrowserProtection(Set.of("freno.example"), true))) {
             for (String host : List.of("freno.example:80", "127.0.0.1", "[::1]:8087", "localhost", "Node-1.example")) {
                 assertThat(status(node, "/throttle-app/a", host)).as(host).isEqualTo(200);
             }
@@ -74,7 +74,7 @@ class OtherSitesTest {
     @Tag("all-features")
     @Test
     void request_underTheNameThatTheGroupHasForANode_isAnswered() throws Exception {
-        try (TestNode node = TestNode.guarded(new BrowserSettings(Set.of("freno.example"), true))) {
+        try (TestNode node = TestNode.withBrowserSettings(new BrowserProtection(Set.of("freno.example"), true))) {
             node.group.serviceId = "Freno-2.example:10008";
             node.group.follow("freno-1.example:10008", new InstanceKey("freno-1.example", 8087));
             assertThat(status(node, "/metrics", "freno-2.example:8087")).isEqualTo(200);
@@ -84,7 +84,7 @@ class OtherSitesTest {
     }
 
     private static int status(TestNode node, String target, String host) throws Exception {
-        try (RawHttp client = new RawHttp(node.port)) {
+        try (RawHttpClient client = new RawHttpClient(node.port)) {
             return client.send("GET " + target + " HTTP/1.1\r\nHost: " + host + "\r\n\r\n")
                     .receive(false)
                     .status();

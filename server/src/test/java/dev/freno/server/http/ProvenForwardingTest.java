@@ -6,8 +6,8 @@ import dev.freno.server.config.AccessLevel;
 import dev.freno.server.config.AccessSettings;
 import dev.freno.server.config.GroupSecret;
 import dev.freno.server.events.Event;
-import dev.freno.server.events.Event.Sender;
-import dev.freno.server.http.RawHttp.Response;
+import dev.freno.server.events.Event.RequestSender;
+import dev.freno.server.http.RawHttpClient.Response;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -75,7 +75,7 @@ class ProvenForwardingTest {
     }
 
     private Response send(List<String> head) {
-        try (RawHttp client = new RawHttp(leader.port)) {
+        try (RawHttpClient client = new RawHttpClient(leader.port)) {
             return client.send(String.join("\r\n", head) + "\r\n\r\n")
                     .receive(head.getFirst().startsWith("HEAD"));
         } catch (IOException e) {
@@ -90,7 +90,7 @@ class ProvenForwardingTest {
                 headers.append(name).append(": ").append(value).append("\r\n");
             }
         });
-        return ScriptedLeader.answer(answer.status(), headers.toString(), answer.body());
+        return ScriptedLeader.rawResponse(answer.status(), headers.toString(), answer.body());
     }
 
     private static Response with(Response answer, String name, String value) {
@@ -126,7 +126,7 @@ class ProvenForwardingTest {
     /** Whatever listened at the address of a leader, and named it, made a 200. */
     @Test
     void falseLeader_makesNo200() throws Exception {
-        try (ScriptedLeader liar = new ScriptedLeader(line -> ScriptedLeader.leading(LEADER, 200, "{}"))) {
+        try (ScriptedLeader liar = new ScriptedLeader(line -> ScriptedLeader.leaderResponse(LEADER, 200, "{}"))) {
             follower.group.follow(LEADER, liar.address());
             isNoLeader(follower.get(CHECK));
             assertThat(follower.head(CHECK).status()).isEqualTo(404);
@@ -198,7 +198,7 @@ class ProvenForwardingTest {
     /** Where commands need a login, the word of whoever said to be a node was enough to be one. */
     @Test
     void command_whereLoginsAreNeeded_isTakenFromNodesAlone() throws Exception {
-        leader.access.apply(AccessSettings.everybodyMay(AccessLevel.ASK));
+        leader.access.applySettings(AccessSettings.withAnonymousLevel(AccessLevel.ASK));
         assertThat(follower.get("/throttle-app/a").status()).isEqualTo(200);
         assertThat(leader.get("/throttled-apps").status()).isEqualTo(401);
         assertThat(leader.get("/throttle-app/b", "X-Freno-Forwarded-By: 127.0.0.1:10008")
@@ -213,16 +213,16 @@ class ProvenForwardingTest {
     @Test
     void command_passedOn_comesFromTheClientWhomTheFollowerSaw() throws Exception {
         follower.get("/throttle-app/a", "X-Forwarded-For: 1.1.1.1");
-        assertThat(leader.happened)
+        assertThat(leader.publishedEvents)
                 .singleElement()
                 .isInstanceOfSatisfying(
-                        Event.RuleCommanded.class,
-                        told -> assertThat(told.sender()).isEqualTo(new Sender(null, "127.0.0.1", "127.0.0.1")));
+                        Event.RuleCommandHandled.class,
+                        told -> assertThat(told.sender()).isEqualTo(new RequestSender(null, "127.0.0.1", "127.0.0.1")));
     }
 
     @Test
     void command_thatIsChangedOnTheWay_isRefused() throws Exception {
-        leader.access.apply(AccessSettings.everybodyMay(AccessLevel.ASK));
+        leader.access.applySettings(AccessSettings.withAnonymousLevel(AccessLevel.ASK));
         for (UnaryOperator<List<String>> change : List.<UnaryOperator<List<String>>>of(
                 head -> with(head, "/throttle", "/unthrottle"),
                 head -> with(head, "GET", "HEAD"),
@@ -235,14 +235,14 @@ class ProvenForwardingTest {
                 assertThat(between.requests).hasSize(1);
             }
         }
-        leader.access.apply(AccessSettings.DEFAULT);
+        leader.access.applySettings(AccessSettings.DEFAULT);
         assertThat(leader.get("/throttled-apps").body()).isEqualTo("{}\n");
     }
 
     /** The answer was that of a missing login, and only the leader's log told of the clocks. */
     @Test
     void command_fromAnotherTime_isRefusedAndSaysWhy() throws Exception {
-        leader.access.apply(AccessSettings.everybodyMay(AccessLevel.ASK));
+        leader.access.applySettings(AccessSettings.withAnonymousLevel(AccessLevel.ASK));
         follower.moments.advance(Duration.ofSeconds(10));
         assertThat(follower.get("/throttle-app/a").status()).isEqualTo(200);
         follower.moments.advance(Duration.ofMillis(1));
@@ -267,7 +267,7 @@ class ProvenForwardingTest {
 
     @Test
     void check_whereNobodyMayAskWithoutALogin_isAskedForByNodes() throws Exception {
-        leader.access.apply(AccessSettings.everybodyMay(AccessLevel.OPEN));
+        leader.access.applySettings(AccessSettings.withAnonymousLevel(AccessLevel.OPEN));
         assertThat(leader.get(CHECK).status()).isEqualTo(401);
         assertThat(follower.get(CHECK).status()).isEqualTo(200);
         assertThat(follower.head(REFUSED).status()).isEqualTo(429);

@@ -60,8 +60,8 @@ class ReportsTest {
     @Test
     void metricsHealth_countsFromTheLastHealthyCheckOrTheStart() throws Exception {
         node.moments.advance(Duration.ofSeconds(1));
-        node.stores.collect(node.moments.now());
-        node.counters.health().tick(node.moments.now());
+        node.stores.feedFreshReadings(node.moments.now());
+        node.counters.healthMonitor().checkAllStores(node.moments.now());
         node.moments.advance(Duration.ofMillis(2_500));
 
         assertThat(node.get("/metrics-health").body())
@@ -81,10 +81,10 @@ class ReportsTest {
     void metricsHealth_ofANodeThatFollows_isWhatItReadsItself() throws Exception {
         node.group.leading = false;
         node.moments.advance(Duration.ofSeconds(1));
-        node.stores.collect(node.moments.now());
-        node.counters.health().tick(node.moments.now());
+        node.stores.feedFreshReadings(node.moments.now());
+        node.counters.healthMonitor().checkAllStores(node.moments.now());
         node.moments.advance(Duration.ofMillis(2_500));
-        node.counters.health().tick(node.moments.now());
+        node.counters.healthMonitor().checkAllStores(node.moments.now());
 
         assertThat(node.get("/metrics-health").body())
                 .contains("\"mysql/ok\":{\"LastHealthyAt\":\"2026-01-02T03:04:06Z\",\"SecondsSinceLastHealthy\":2}")
@@ -128,7 +128,7 @@ class ReportsTest {
     @Test
     void recentApps_showAnIpv6PeerWhole() throws Exception {
         InetAddress loopback = HttpApi.hasIpv6() ? InetAddress.ofLiteral("::1") : InetAddress.ofLiteral("127.0.0.1");
-        try (RawHttp client = new RawHttp(loopback, node.port)) {
+        try (RawHttpClient client = new RawHttpClient(loopback, node.port)) {
             client.send("HEAD /check/app/mysql/ok HTTP/1.1\r\nHost: freno\r\n\r\n")
                     .receive(true);
         }
@@ -144,11 +144,11 @@ class ReportsTest {
         node.get("/check/app/mysql/broken");
         node.get("/check/app/mysql/made-up");
         node.get("/throttle-app/denied?store_name=ok");
-        node.counters.probes().succeeded(2_000_000);
-        node.counters.probes().failed(FailureKind.TIMEOUT);
-        node.counters.hostChecks().answered(404);
-        node.counters.hostChecks().failed();
-        node.counters.hostChecks().skipped(7);
+        node.counters.probeMeters().countSuccess(2_000_000);
+        node.counters.probeMeters().countFailure(FailureKind.TIMEOUT);
+        node.counters.hostCheckMeters().countAnswered(404);
+        node.counters.hostCheckMeters().countFailed();
+        node.counters.hostCheckMeters().countSkipped(7);
 
         assertThat(vars())
                 .containsEntry("check.any.total", 4)

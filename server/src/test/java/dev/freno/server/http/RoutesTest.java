@@ -2,8 +2,8 @@ package dev.freno.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.server.group.DomainServices;
-import dev.freno.server.http.RawHttp.Response;
+import dev.freno.server.group.DomainStatus;
+import dev.freno.server.http.RawHttpClient.Response;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -94,12 +94,12 @@ class RoutesTest {
                 if (methods.contains(method)) {
                     continue;
                 }
-                Response response = node.ask(method, route);
+                Response response = node.request(method, route);
                 assertThat(response.status()).describedAs(method + route).isEqualTo(405);
                 assertThat(response.header("allow")).isEqualTo(methods);
                 assertThat(response.header("x-content-type-options")).isEqualTo("nosniff");
             }
-            Response options = node.ask("OPTIONS", route);
+            Response options = node.request("OPTIONS", route);
             assertThat(options.status()).isEqualTo(200);
             assertThat(options.header("allow")).isEqualTo(methods);
             assertThat(options.body()).isEmpty();
@@ -138,19 +138,25 @@ class RoutesTest {
             assertThat(response.body()).isEqualTo("404 page not found\n");
             assertThat(response.header("content-type")).isEqualTo("text/plain; charset=utf-8");
             assertThat(response.header("x-content-type-options")).isEqualTo("nosniff");
-            assertThat(node.ask("POST", target).status()).describedAs(target).isEqualTo(404);
-            assertThat(node.ask("OPTIONS", target).status()).describedAs(target).isEqualTo(404);
+            assertThat(node.request("POST", target).status())
+                    .describedAs(target)
+                    .isEqualTo(404);
+            assertThat(node.request("OPTIONS", target).status())
+                    .describedAs(target)
+                    .isEqualTo(404);
         }
     }
 
     @Test
     void wholeServer_isKnownToOptionsOnly() throws Exception {
         for (String target : List.of("*", "http://freno")) {
-            Response options = node.ask("OPTIONS", target);
+            Response options = node.request("OPTIONS", target);
             assertThat(options.status()).describedAs(target).isEqualTo(200);
             assertThat(options.header("allow")).isEqualTo("GET, HEAD, POST, DELETE, OPTIONS");
             assertThat(node.get(target).status()).describedAs(target).isEqualTo(404);
-            assertThat(node.ask("POST", target).status()).describedAs(target).isEqualTo(404);
+            assertThat(node.request("POST", target).status())
+                    .describedAs(target)
+                    .isEqualTo(404);
         }
     }
 
@@ -185,7 +191,7 @@ class RoutesTest {
     @Tag("all-features")
     @Test
     void help_listsThePatternsInOrderOfRegistration() throws Exception {
-        Golden.assertMatches("help.json", node.get("/help").body());
+        GoldenFiles.assertMatches("help.json", node.get("/help").body());
     }
 
     @Test
@@ -227,7 +233,7 @@ class RoutesTest {
     void status_whereTheGroupKnowsItsServices_listsThem() throws Exception {
         try (TestNode sharing = new TestNode()) {
             sharing.group.services =
-                    new DomainServices(Map.of("z:prod", "n9:8087", "b:prod", "n1:8087"), List.of("n2:8087", "n3:8087"));
+                    new DomainStatus(Map.of("z:prod", "n9:8087", "b:prod", "n1:8087"), List.of("n2:8087", "n3:8087"));
             assertThat(sharing.get("/consensus/status").body())
                     .contains("\"ShareDomainServices\":{\"b:prod\":\"n1:8087\",\"z:prod\":\"n9:8087\"},"
                             + "\"ShareDomainServicesList\":[\"127.0.0.1:10008\",\"n1:8087\",\"n9:8087\"],"
@@ -253,7 +259,7 @@ class RoutesTest {
                 assertThat(response.status()).isEqualTo(500);
                 assertThat(response.body()).isEqualTo("{\"StatusCode\":500,\"Message\":\"internal error\"}\n");
             }
-            assertThat(broken.counters.http().handlerFailures()).isEqualTo(2);
+            assertThat(broken.counters.httpMeters().handlerFailures()).isEqualTo(2);
             assertThat(broken.get("/status").status()).isEqualTo(200);
         }
     }

@@ -9,7 +9,7 @@ import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
 import dev.freno.lab.Eventually;
-import dev.freno.server.http.RawHttp.Response;
+import dev.freno.server.http.RawHttpClient.Response;
 import dev.freno.server.stores.check.LiveStore;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,18 +33,18 @@ class SafetyCheckTest {
     @BeforeEach
     void start() {
         node = new TestNode();
-        orders = store("orders", 1, new StoreSpec.Policy(required("primary", "other"), null, true));
+        orders = store("orders", 1, new StoreSpec.CheckPolicy(required("primary", "other"), null, true));
         primary = store(
                 "primary",
                 50,
-                new StoreSpec.Policy(required("deep"), new StoreSpec.Recovery(20, 3_000_000_000L), false));
-        LiveStore other = store("other", 20, new StoreSpec.Policy(required("deep"), null, false));
-        LiveStore deep = store("deep", 5, StoreSpec.Policy.NONE);
+                new StoreSpec.CheckPolicy(required("deep"), new StoreSpec.RecoveryPeriod(20, 3_000_000_000L), false));
+        LiveStore other = store("other", 20, new StoreSpec.CheckPolicy(required("deep"), null, false));
+        LiveStore deep = store("deep", 5, StoreSpec.CheckPolicy.NONE);
         read(orders, 0.05);
         read(primary, 10);
         read(other, 10);
         read(deep, 1);
-        node.served.replace(stores);
+        node.served.replaceStores(stores);
     }
 
     @AfterEach
@@ -56,21 +56,21 @@ class SafetyCheckTest {
         return Stream.of(names).map(name -> new StoreKey("mysql", name)).toList();
     }
 
-    private LiveStore store(String name, double threshold, StoreSpec.Policy policy) {
+    private LiveStore store(String name, double threshold, StoreSpec.CheckPolicy policy) {
         LiveStore live = new LiveStore(new StoreSpec(
                 new StoreKey("mysql", name),
                 List.of(new MetricSpec("default", threshold, FRESHNESS)),
                 IgnoreRules.NONE,
                 0,
                 policy));
-        live.hostsChanged(List.of(TestStores.HOST), node.moments.now());
+        live.setHosts(List.of(TestStores.HOST), node.moments.now());
         stores.add(live);
         return live;
     }
 
     private void read(LiveStore store, double value) {
         Moment now = node.moments.now();
-        store.accept(TestStores.HOST, 0, Reading.measured(value, now.nanos() - 12_000_000), now);
+        store.recordReading(TestStores.HOST, 0, Reading.ofMeasurement(value, now.nanos() - 12_000_000), now);
     }
 
     private String ask(String target) throws Exception {
@@ -100,7 +100,7 @@ class SafetyCheckTest {
                 transcript.append(ask(target));
             }
         }
-        Golden.assertMatches("safety-checks.txt", transcript.toString());
+        GoldenFiles.assertMatches("safety-checks.txt", transcript.toString());
     }
 
     @Test
@@ -140,10 +140,10 @@ class SafetyCheckTest {
     void check_withAWait_endsWhenTheRequiredStoreIsFine() throws Exception {
         LiveStore deep = stores.getLast();
         read(deep, 6);
-        CompletableFuture<Response> answer = node.asking("GET", "/check/app/mysql/orders?wait=30s");
+        CompletableFuture<Response> answer = node.requestAsync("GET", "/check/app/mysql/orders?wait=30s");
         Eventually.eventually(
                 "it is refused",
-                () -> deep.isLowPriorityMarked(node.moments.now().nanos()));
+                () -> deep.isLowPriorityBlocked(node.moments.now().nanos()));
         read(deep, 1);
         assertThat(answer.get().status()).isEqualTo(200);
     }

@@ -45,15 +45,15 @@ public final class ScriptedLeader implements AutoCloseable {
     }
 
     /** The answer of a leader of this name, with a body. */
-    static String leading(String id, int status, String body) {
-        return answer(status, "X-Freno-Leading: " + id + "\r\nContent-Type: application/json\r\n", body);
+    static String leaderResponse(String id, int status, String body) {
+        return rawResponse(status, "X-Freno-Leading: " + id + "\r\nContent-Type: application/json\r\n", body);
     }
 
-    public static String answer(int status, String headers, String body) {
+    public static String rawResponse(int status, String headers, String body) {
         return "HTTP/1.1 " + status + " Said\r\n" + headers + "Content-Length: " + body.length() + "\r\n\r\n" + body;
     }
 
-    void script(Function<String, String> other) {
+    void setScript(Function<String, String> other) {
         script = other;
     }
 
@@ -66,14 +66,14 @@ public final class ScriptedLeader implements AutoCloseable {
     }
 
     /** How many requests had this target. */
-    long countOf(String target) {
+    long countRequestsTo(String target) {
         return requests.stream()
                 .filter(head -> head.getFirst().contains(" " + target + " "))
                 .count();
     }
 
     void awaitRequests(int count) {
-        Eventually.eventually("requests", Eventually.LIMIT, requests::size, size -> size >= count);
+        Eventually.eventually("requests", Eventually.DEFAULT_TIMEOUT, requests::size, size -> size >= count);
     }
 
     private void accept() {
@@ -93,12 +93,12 @@ public final class ScriptedLeader implements AutoCloseable {
         try (connection) {
             BufferedReader in =
                     new BufferedReader(new InputStreamReader(connection.getInputStream(), StandardCharsets.ISO_8859_1));
-            for (List<String> head = head(in); head != null; head = head(in)) {
+            for (List<String> head = readRequestHead(in); head != null; head = readRequestHead(in)) {
                 requests.add(head);
                 String answer = script.apply(head.getFirst());
                 boolean closes = answer.endsWith(CLOSE);
-                String said = closes ? answer.substring(0, answer.length() - 1) : answer;
-                connection.getOutputStream().write(said.getBytes(StandardCharsets.ISO_8859_1));
+                String response = closes ? answer.substring(0, answer.length() - 1) : answer;
+                connection.getOutputStream().write(response.getBytes(StandardCharsets.ISO_8859_1));
                 if (closes) {
                     return;
                 }
@@ -108,7 +108,7 @@ public final class ScriptedLeader implements AutoCloseable {
         }
     }
 
-    private static @Nullable List<String> head(BufferedReader in) throws IOException {
+    private static @Nullable List<String> readRequestHead(BufferedReader in) throws IOException {
         List<String> head = new ArrayList<>();
         for (String line = in.readLine(); line != null; line = in.readLine()) {
             if (line.isEmpty()) {

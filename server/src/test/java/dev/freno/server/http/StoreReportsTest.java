@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.core.reading.HostStatus;
 import dev.freno.core.reading.Reading;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.sources.StoreInventory.InventoryState;
+import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -53,15 +53,15 @@ class StoreReportsTest {
 
     @Test
     void store_whenAHostDoesNotCount_saysWhyAndShowsItsReading() throws Exception {
-        node.stores.ok.hostsChanged(List.of(TestStores.HOST, SECOND), node.moments.now());
+        node.stores.ok.setHosts(List.of(TestStores.HOST, SECOND), node.moments.now());
         assertThat(host("ok", SECOND).toString())
                 .isEqualTo("{\"Counted\":false,\"Why\":\"JOINING\",\"Awaits\":\"FIRST_READING\"}");
 
         long at = node.moments.now().nanos();
-        node.stores.ok.accept(SECOND, 0, Reading.measured(9, at), node.moments.now());
+        node.stores.ok.recordReading(SECOND, 0, Reading.ofMeasurement(9, at), node.moments.now());
         for (HostStatus status : HostStatus.values()) {
             if (status != HostStatus.COUNTED) {
-                node.stores.ok.statusesChanged(
+                node.stores.ok.updateHostStatuses(
                         (metric, host) -> host.equals(SECOND) ? status : HostStatus.COUNTED, node.moments.now());
                 String awaits = status == HostStatus.JOINING ? ",\"Awaits\":\"FIRST_HTTP_CHECK\"" : "";
                 assertThat(host("ok", SECOND).toString())
@@ -92,7 +92,7 @@ class StoreReportsTest {
 
     @Test
     void store_whenItsSourceFails_tellsWhyAndHowOldTheHostsAre() throws Exception {
-        node.stores.inventory = new InventoryState("HAProxy pool p", 0, null, null, "connection refused");
+        node.stores.inventory = new DiscoveryStatus("HAProxy pool p", 0, null, null, "connection refused");
         assertThat(report("/stores/mysql/cold").get("Inventory").toString())
                 .isEqualTo("{\"Source\":\"HAProxy pool p\",\"Hosts\":0,\"Failing\":true,"
                         + "\"Message\":\"connection refused\"}");
@@ -100,7 +100,7 @@ class StoreReportsTest {
 
     @Test
     void store_whenItsSourceWarns_tellsWhatItSays() throws Exception {
-        node.stores.inventory = new InventoryState("HAProxy pool p", 2, 0L, "http://two: no answer", null);
+        node.stores.inventory = new DiscoveryStatus("HAProxy pool p", 2, 0L, "http://two: no answer", null);
         assertThat(report("/stores/mysql/ok").get("Inventory").toString())
                 .isEqualTo("{\"Source\":\"HAProxy pool p\",\"Hosts\":2,\"AgeMillis\":10000,\"Failing\":false,"
                         + "\"Message\":\"http://two: no answer\"}");

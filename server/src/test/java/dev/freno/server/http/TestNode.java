@@ -1,7 +1,7 @@
 package dev.freno.server.http;
 
 import dev.freno.core.store.InstanceKey;
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import dev.freno.lab.Eventually;
 import dev.freno.server.Features;
 import dev.freno.server.access.AccessControl;
@@ -12,21 +12,21 @@ import dev.freno.server.config.FeatureSettings;
 import dev.freno.server.config.GroupSecret;
 import dev.freno.server.config.GroupSettings;
 import dev.freno.server.config.NodeConfig;
-import dev.freno.server.config.NodeConfig.BrowserSettings;
+import dev.freno.server.config.NodeConfig.BrowserProtection;
 import dev.freno.server.config.NodeConfig.WebSettings;
 import dev.freno.server.config.TrustedProxies;
-import dev.freno.server.counters.Counters;
-import dev.freno.server.counters.Numbers;
+import dev.freno.server.counters.CollectedMetrics;
+import dev.freno.server.counters.NodeCounters;
 import dev.freno.server.events.Event;
 import dev.freno.server.events.EventBus;
-import dev.freno.server.features.Node;
+import dev.freno.server.features.FeatureContext;
 import dev.freno.server.features.RunningFeatures;
 import dev.freno.server.group.Group;
-import dev.freno.server.http.RawHttp.Response;
+import dev.freno.server.http.RawHttpClient.Response;
 import dev.freno.server.http.check.FastCheckTransport;
-import dev.freno.server.http.wire.NodeParts;
+import dev.freno.server.http.wire.NodeComponents;
 import dev.freno.server.stores.check.Checker;
-import dev.freno.server.stores.check.Stores;
+import dev.freno.server.stores.check.StoreRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxBuilder;
@@ -50,28 +50,28 @@ import org.jspecify.annotations.Nullable;
 public final class TestNode implements AutoCloseable {
     /** As where nothing is configured. */
     private static final List<FeatureSettings> FEATURES =
-            ConfigFixture.minimal().features();
+            ConfigFixture.minimalConfig().features();
 
-    public final List<Event> happened = new CopyOnWriteArrayList<>();
+    public final List<Event> publishedEvents = new CopyOnWriteArrayList<>();
     public final ManualMoments moments = new ManualMoments();
     public final TestStores stores = new TestStores();
     public final FakeGroup group = new FakeGroup();
-    public final Stores served = stores.stores();
-    public final Counters counters;
+    public final StoreRegistry served = stores.stores();
+    public final NodeCounters counters;
     private final RunningFeatures features = new RunningFeatures();
     private final Checker checker;
-    public volatile ConfigStatus configuration = ConfigStatus.started(List.of());
+    public volatile ConfigStatus configuration = ConfigStatus.atStartup(List.of());
     public final AccessControl access = new AccessControl(AccessSettings.DEFAULT, moments);
     public final Vertx vertx;
     public final HttpApi api;
     public final int port;
 
     /** What few tests need otherwise. */
-    private record Settings(List<GroupSecret> secrets, WebSettings web, BrowserSettings browsers) {
+    private record Settings(List<GroupSecret> secrets, WebSettings web, BrowserProtection browsers) {
         public static final Settings DEFAULT = of(List.of());
 
         public static Settings of(List<GroupSecret> secrets) {
-            return new Settings(secrets, WebSettings.DEFAULT, BrowserSettings.DEFAULT);
+            return new Settings(secrets, WebSettings.DEFAULT, BrowserProtection.DEFAULT);
         }
     }
 
@@ -81,11 +81,11 @@ public final class TestNode implements AutoCloseable {
 
     /** What happened, in words. */
     public List<String> events() {
-        return happened.stream().map(Event::text).toList();
+        return publishedEvents.stream().map(Event::text).toList();
     }
 
     public TestNode(HttpLimits limits, long defaultTtlMinutes) {
-        this(limits, defaultTtlMinutes, NodeConfig.FollowerRequests.REFUSE);
+        this(limits, defaultTtlMinutes, NodeConfig.FollowerRequestMode.REFUSE);
     }
 
     /** A node that asks its leader for its clients. It knows none yet. */
@@ -96,21 +96,21 @@ public final class TestNode implements AutoCloseable {
         return node;
     }
 
-    public TestNode(HttpLimits limits, long defaultTtlMinutes, NodeConfig.FollowerRequests requests) {
+    public TestNode(HttpLimits limits, long defaultTtlMinutes, NodeConfig.FollowerRequestMode requests) {
         this(limits, defaultTtlMinutes, requests, null, null);
     }
 
     /** A node of a group with these secrets; it leads. */
     public static TestNode withSecrets(GroupSecret... secrets) {
-        return listening(WebSettings.DEFAULT, secrets);
+        return withWebSettings(WebSettings.DEFAULT, secrets);
     }
 
     /** A node that guards itself against other web sites. */
-    public static TestNode guarded(BrowserSettings browsers) {
+    public static TestNode withBrowserSettings(BrowserProtection browsers) {
         return new TestNode(
                 HttpLimits.DEFAULT,
                 60,
-                NodeConfig.FollowerRequests.REFUSE,
+                NodeConfig.FollowerRequestMode.REFUSE,
                 null,
                 null,
                 true,
@@ -118,30 +118,30 @@ public final class TestNode implements AutoCloseable {
     }
 
     /** A node that listens like this, of a group with these secrets. */
-    public static TestNode listening(WebSettings web, GroupSecret... secrets) {
+    public static TestNode withWebSettings(WebSettings web, GroupSecret... secrets) {
         return new TestNode(
                 HttpLimits.DEFAULT,
                 60,
-                NodeConfig.FollowerRequests.FORWARD,
+                NodeConfig.FollowerRequestMode.FORWARD,
                 null,
                 null,
                 true,
-                new Settings(List.of(secrets), web, BrowserSettings.DEFAULT));
+                new Settings(List.of(secrets), web, BrowserProtection.DEFAULT));
     }
 
     /** A node whose connections are Vert.x' alone. */
     public static TestNode withoutFastChecks() {
         return new TestNode(
-                HttpLimits.DEFAULT, 60, NodeConfig.FollowerRequests.REFUSE, null, null, false, Settings.DEFAULT);
+                HttpLimits.DEFAULT, 60, NodeConfig.FollowerRequestMode.REFUSE, null, null, false, Settings.DEFAULT);
     }
 
     /** A node of a real group, with a real clock for all but its stores: their readings stay fresh. */
     public TestNode(
             HttpLimits limits,
             long defaultTtlMinutes,
-            NodeConfig.FollowerRequests requests,
+            NodeConfig.FollowerRequestMode requests,
             @Nullable Group realGroup,
-            @Nullable Moments realMoments,
+            @Nullable TimeSource realMoments,
             GroupSecret... secrets) {
         this(limits, defaultTtlMinutes, requests, realGroup, realMoments, true, Settings.of(List.of(secrets)));
     }
@@ -149,22 +149,22 @@ public final class TestNode implements AutoCloseable {
     private TestNode(
             HttpLimits limits,
             long defaultTtlMinutes,
-            NodeConfig.FollowerRequests requests,
+            NodeConfig.FollowerRequestMode requests,
             @Nullable Group realGroup,
-            @Nullable Moments realMoments,
+            @Nullable TimeSource realMoments,
             boolean fastChecks,
             Settings settings) {
         VertxBuilder builder = Vertx.builder()
                 .with(new VertxOptions().setPreferNativeTransport(true).setEventLoopPoolSize(2));
-        vertx = (fastChecks ? builder.withTransport(FastCheckTransport.best()) : builder).build();
+        vertx = (fastChecks ? builder.withTransport(FastCheckTransport.createNativeOrNio()) : builder).build();
         RandomGenerator chance = () -> 1L << 62;
         Group followed = realGroup == null ? group : realGroup;
-        Moments clock = realMoments == null ? moments : realMoments;
+        TimeSource clock = realMoments == null ? moments : realMoments;
         checker = new Checker(served, followed, moments, chance);
-        counters = new Counters(served, checker, followed, moments);
-        stores.collect(moments.now());
+        counters = new NodeCounters(served, checker, followed, moments);
+        stores.feedFreshReadings(moments.now());
         EventBus events = new EventBus("127.0.0.1:10008", clock);
-        NodeParts parts = new NodeParts(
+        NodeComponents parts = new NodeComponents(
                 config(defaultTtlMinutes, requests, settings),
                 access,
                 "node-1.example",
@@ -174,26 +174,28 @@ public final class TestNode implements AutoCloseable {
                 counters,
                 stores::report,
                 event -> {
-                    happened.add(event);
+                    publishedEvents.add(event);
                     events.publish(event);
                 },
                 () -> configuration,
                 followed::warnings,
                 clock);
         api = new HttpApi(vertx, parts, limits);
-        Node node =
-                new Node("127.0.0.1:10008", parts, api, vertx, List::of, events, features::addMetrics, Features.ALL);
-        features.set(Features.ALL.stream().map(type -> type.make(node)).toList());
+        FeatureContext node = new FeatureContext(
+                "127.0.0.1:10008", parts, api, vertx, List::of, events, features::addMetrics, Features.ALL);
+        features.setFeatures(
+                Features.ALL.stream().map(type -> type.createFeature(node)).toList());
         features.addRoutes(api.routes());
-        events.listen(features);
+        events.setListener(features);
         port = await(api.start(0, 2));
     }
 
-    public static NodeConfig config(NodeConfig.FollowerRequests requests) {
+    public static NodeConfig config(NodeConfig.FollowerRequestMode requests) {
         return config(60, requests, Settings.DEFAULT);
     }
 
-    private static NodeConfig config(long defaultTtlMinutes, NodeConfig.FollowerRequests requests, Settings settings) {
+    private static NodeConfig config(
+            long defaultTtlMinutes, NodeConfig.FollowerRequestMode requests, Settings settings) {
         return new NodeConfig(
                 0,
                 null,
@@ -201,7 +203,7 @@ public final class TestNode implements AutoCloseable {
                 settings.browsers(),
                 AccessSettings.DEFAULT,
                 TrustedProxies.NONE,
-                new NodeConfig.Identity("dc1", "test", "dc1:test", ""),
+                new NodeConfig.NodeIdentity("dc1", "test", "dc1:test", ""),
                 new GroupSettings.Raft(
                         "127.0.0.1:10008",
                         List.of("127.0.0.1:10008"),
@@ -211,7 +213,7 @@ public final class TestNode implements AutoCloseable {
                         settings.secrets(),
                         false),
                 List.of(),
-                new NodeConfig.Following(Duration.ofSeconds(1), requests),
+                new NodeConfig.FollowerSettings(Duration.ofSeconds(1), requests),
                 Duration.ofMinutes(defaultTtlMinutes),
                 null,
                 Duration.ofDays(2),
@@ -221,7 +223,7 @@ public final class TestNode implements AutoCloseable {
 
     /** As the group tells when rules or leadership have changed. */
     public void checksChanged() {
-        checker.waiting().changed();
+        checker.waitingCheckCounts().triggerReevaluation();
     }
 
     public InstanceKey address() {
@@ -229,11 +231,11 @@ public final class TestNode implements AutoCloseable {
     }
 
     /** Asks in the background. */
-    public CompletableFuture<Response> asking(String method, String target) {
+    public CompletableFuture<Response> requestAsync(String method, String target) {
         CompletableFuture<Response> response = new CompletableFuture<>();
         Thread.ofVirtual().start(() -> {
             try {
-                response.complete(ask(method, target));
+                response.complete(request(method, target));
             } catch (IOException e) {
                 response.completeExceptionally(e);
             }
@@ -244,44 +246,47 @@ public final class TestNode implements AutoCloseable {
     /** Waits until so many requests are on their way to the leader, or wait for one. */
     public void awaitPending(int count) {
         Eventually.eventually(
-                "pending", Eventually.LIMIT, () -> number("freno_forwarded_pending"), now -> now == count);
+                "pending",
+                Eventually.DEFAULT_TIMEOUT,
+                () -> metricValue("freno_forwarded_pending"),
+                now -> now == count);
     }
 
     /** What is counted, by name and labels, such as {@code freno_http_answers_total.200}. */
-    public long number(String key) {
-        return numbers().getOrDefault(key, 0).longValue();
+    public long metricValue(String key) {
+        return metricValues().getOrDefault(key, 0).longValue();
     }
 
     /** How many checks wait. */
-    public int waiting() {
-        return checker.waiting().count();
+    public int waitingCheckCount() {
+        return checker.waitingCheckCounts().count();
     }
 
-    public SortedMap<String, Number> numbers() {
-        SortedMap<String, Number> numbers = new TreeMap<>(Numbers.of(counters::addTo));
-        counters.checks().addTo(numbers);
+    public SortedMap<String, Number> metricValues() {
+        SortedMap<String, Number> numbers = new TreeMap<>(CollectedMetrics.collect(counters::writeMetrics));
+        counters.checkCounters().writeMetrics(numbers);
         return numbers;
     }
 
     public Response get(String target, String... headers) throws IOException {
-        return RawHttp.exchange(port, "GET", target, headers);
+        return RawHttpClient.exchange(port, "GET", target, headers);
     }
 
     public Response head(String target) throws IOException {
-        return RawHttp.exchange(port, "HEAD", target);
+        return RawHttpClient.exchange(port, "HEAD", target);
     }
 
     /** Sends a body of JSON. */
-    public Response send(String method, String target, String json) throws IOException {
-        try (RawHttp client = new RawHttp(port)) {
+    public Response sendJson(String method, String target, String json) throws IOException {
+        try (RawHttpClient client = new RawHttpClient(port)) {
             client.send(method + " " + target + " HTTP/1.1\r\nHost: freno\r\nContent-Type: application/json\r\n"
                     + "Content-Length: " + json.length() + "\r\n\r\n" + json);
             return client.receive(false);
         }
     }
 
-    public Response ask(String method, String target) throws IOException {
-        return RawHttp.exchange(port, method, target);
+    public Response request(String method, String target) throws IOException {
+        return RawHttpClient.exchange(port, method, target);
     }
 
     public static <T> T await(Future<T> future) {

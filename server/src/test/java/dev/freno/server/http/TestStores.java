@@ -4,18 +4,18 @@ import dev.freno.core.reading.FailureKind;
 import dev.freno.core.reading.Reading;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.core.store.Measure;
 import dev.freno.core.store.MetricSpec;
+import dev.freno.core.store.QuantityKind;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
-import dev.freno.server.sources.StoreInventory.InventoryState;
+import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
 import dev.freno.server.stores.check.Checker;
-import dev.freno.server.stores.check.Dormancy;
+import dev.freno.server.stores.check.DormancySettings;
 import dev.freno.server.stores.check.FreshReadings;
 import dev.freno.server.stores.check.LiveStore;
-import dev.freno.server.stores.check.Refusal;
-import dev.freno.server.stores.check.Stores;
+import dev.freno.server.stores.check.RefusalPeriod;
+import dev.freno.server.stores.check.StoreRegistry;
 import dev.freno.server.stores.report.StoreReport;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ public final class TestStores {
     private static final long FRESHNESS_NANOS = 1_200_000_000L;
 
     public final List<LiveStore> liveStores = new ArrayList<>();
-    public InventoryState inventory = new InventoryState("static list", 1, 0L, null, null);
+    public DiscoveryStatus inventory = new DiscoveryStatus("static list", 1, 0L, null, null);
 
     /** Why there are no reports; null while there are. */
     public @Nullable RuntimeException bug;
@@ -42,34 +42,40 @@ public final class TestStores {
 
     /** Of the store {@code ok}; it falls asleep when a test says so. */
     public final FreshReadings dormancy = new FreshReadings(
-            Dormancy.AFTER, Duration.ofSeconds(5), Duration.ofSeconds(10).toNanos());
+            DormancySettings.DEFAULT_IDLE_TIMEOUT,
+            Duration.ofSeconds(5),
+            Duration.ofSeconds(10).toNanos());
 
-    public final LiveStore ok = live("ok", dormancy, "default");
-    public final LiveStore over = live("over", "default");
-    public final LiveStore equal = live("equal", "default");
-    public final LiveStore cold = live("cold", "default");
-    public final LiveStore nohosts = live("nohosts", "default");
-    public final LiveStore broken = live("broken", "default");
-    public final LiveStore two = live("two", "lag", "threads");
+    public final LiveStore ok = addStore("ok", dormancy, "default");
+    public final LiveStore over = addStore("over", "default");
+    public final LiveStore equal = addStore("equal", "default");
+    public final LiveStore cold = addStore("cold", "default");
+    public final LiveStore nohosts = addStore("nohosts", "default");
+    public final LiveStore broken = addStore("broken", "default");
+    public final LiveStore two = addStore("two", "lag", "threads");
 
-    private LiveStore live(String name, String... metrics) {
-        return live(name, new FreshReadings(), metrics);
+    private LiveStore addStore(String name, String... metrics) {
+        return addStore(name, new FreshReadings(), metrics);
     }
 
-    private LiveStore live(String name, FreshReadings sleep, String... metrics) {
+    private LiveStore addStore(String name, FreshReadings sleep, String... metrics) {
         List<MetricSpec> specs = new ArrayList<>();
         for (String metric : metrics) {
             boolean isLag = !metric.equals("threads");
             specs.add(new MetricSpec(
-                    metric, isLag ? 1 : 200, FRESHNESS_NANOS, isLag ? Measure.SECONDS : Measure.NUMBER, false));
+                    metric,
+                    isLag ? 1 : 200,
+                    FRESHNESS_NANOS,
+                    isLag ? QuantityKind.SECONDS : QuantityKind.NUMBER,
+                    false));
         }
         LiveStore live = new LiveStore(new StoreSpec(new StoreKey("mysql", name), specs, IgnoreRules.NONE), sleep);
         liveStores.add(live);
         return live;
     }
 
-    public Stores stores() {
-        return new Stores(Set.of("mysql"), liveStores);
+    public StoreRegistry stores() {
+        return new StoreRegistry(Set.of("mysql"), liveStores);
     }
 
     /** As the store's loop would give it, were there one. */
@@ -87,23 +93,23 @@ public final class TestStores {
     }
 
     /** Gives every store but the cold one a fresh reading. */
-    public void collect(Moment now) {
+    public void feedFreshReadings(Moment now) {
         liveStores.stream()
                 .filter(live -> live != cold && live != nohosts)
-                .forEach(live -> live.hostsChanged(List.of(HOST), now));
-        nohosts.hostsChanged(List.of(), now);
+                .forEach(live -> live.setHosts(List.of(HOST), now));
+        nohosts.setHosts(List.of(), now);
         long before = now.nanos() - 12_000_000;
-        ok.accept(HOST, 0, Reading.measured(0.3, before), now);
-        over.accept(HOST, 0, Reading.measured(5.5, before), now);
-        equal.accept(HOST, 0, Reading.measured(1, before), now);
-        broken.accept(HOST, 0, new Reading.Failure(FailureKind.AUTH, DETAIL, before), now);
-        two.accept(HOST, 0, Reading.measured(0.25, before), now);
-        two.accept(HOST, 1, Reading.measured(250, before), now);
+        ok.recordReading(HOST, 0, Reading.ofMeasurement(0.3, before), now);
+        over.recordReading(HOST, 0, Reading.ofMeasurement(5.5, before), now);
+        equal.recordReading(HOST, 0, Reading.ofMeasurement(1, before), now);
+        broken.recordReading(HOST, 0, new Reading.Failure(FailureKind.AUTH, DETAIL, before), now);
+        two.recordReading(HOST, 0, Reading.ofMeasurement(0.25, before), now);
+        two.recordReading(HOST, 1, Reading.ofMeasurement(250, before), now);
         for (LiveStore live : liveStores) {
-            if (Checker.verdict(live.state(), now).allows()) {
-                live.refuses(Refusal.NONE);
-            } else if (live.refusal().equals(Refusal.NONE)) {
-                live.refuses(new Refusal(now.nanos(), now.nanos()));
+            if (Checker.evaluateStore(live.state(), now).allows()) {
+                live.setRefusal(RefusalPeriod.NONE);
+            } else if (live.refusal().equals(RefusalPeriod.NONE)) {
+                live.setRefusal(new RefusalPeriod(now.nanos(), now.nanos()));
             }
         }
     }

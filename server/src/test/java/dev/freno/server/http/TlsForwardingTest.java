@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.LabCertificates;
 import dev.freno.server.config.GroupSecret;
+import dev.freno.server.config.HttpServerTls;
+import dev.freno.server.config.HttpServerTls.ClientAuthMode;
 import dev.freno.server.config.NodeConfig.WebSettings;
 import dev.freno.server.config.PemFiles;
-import dev.freno.server.config.WebTls;
-import dev.freno.server.config.WebTls.Clients;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,14 +45,15 @@ class TlsForwardingTest {
         others = LabCertificates.create(Files.createDirectory(directory.resolve("others")));
     }
 
-    private static WebSettings web(Path certificate, LabCertificates files, Clients clients) {
-        Path authorities = clients == Clients.NO_CERTIFICATE ? null : files.authority();
+    private static WebSettings web(Path certificate, LabCertificates files, ClientAuthMode clients) {
+        Path authorities = clients == ClientAuthMode.NO_CERTIFICATE ? null : files.authority();
         return new WebSettings(
-                "", new WebTls(certificate, files.serverKey(), authorities, clients, WebTls.Version.TLS12));
+                "",
+                new HttpServerTls(certificate, files.serverKey(), authorities, clients, HttpServerTls.Version.TLS12));
     }
 
     private static WebSettings web(LabCertificates files) {
-        return web(files.serverCertificate(), files, Clients.NO_CERTIFICATE);
+        return web(files.serverCertificate(), files, ClientAuthMode.NO_CERTIFICATE);
     }
 
     /**
@@ -61,8 +62,8 @@ class TlsForwardingTest {
      */
     private static void answers(
             int expected, WebSettings leader, String leaderHost, WebSettings follower, GroupSecret... secrets) {
-        try (TestNode leads = TestNode.listening(leader, secrets);
-                TestNode follows = TestNode.listening(follower, secrets)) {
+        try (TestNode leads = TestNode.withWebSettings(leader, secrets);
+                TestNode follows = TestNode.withWebSettings(follower, secrets)) {
             leads.group.serviceId = "leader:1";
             follows.group.follow("leader:1", new InstanceKey(leaderHost, leads.port));
             CompletableFuture<Integer> status = asking(follows, follower);
@@ -92,10 +93,10 @@ class TlsForwardingTest {
     }
 
     private static int status(TestNode node, WebSettings web) throws Exception {
-        WebTls tls = Objects.requireNonNull(web.tls());
+        HttpServerTls tls = Objects.requireNonNull(web.tls());
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, new TrustManager[] {PemFiles.trust(tls.certificate())}, null);
-        try (RawHttp client = new RawHttp(context.getSocketFactory().createSocket(HOST, node.port))) {
+        context.init(null, new TrustManager[] {PemFiles.createTrustManager(tls.certificate())}, null);
+        try (RawHttpClient client = new RawHttpClient(context.getSocketFactory().createSocket(HOST, node.port))) {
             return client.send("GET /check/app/mysql/ok HTTP/1.1\r\nHost: freno\r\n\r\n")
                     .receive(false)
                     .status();
@@ -114,7 +115,7 @@ class TlsForwardingTest {
 
         String chain = Files.readString(others.serverCertificate()) + Files.readString(ours.authority());
         Path file = Files.writeString(directory.resolve("chain.pem"), chain);
-        WebSettings withAuthority = web(file, others, Clients.NO_CERTIFICATE);
+        WebSettings withAuthority = web(file, others, ClientAuthMode.NO_CERTIFICATE);
         answers(ALLOWED, web(ours), HOST, withAuthority);
         answers(NO_LEADER, web(ours), OTHER_NAME, withAuthority);
     }
@@ -126,8 +127,8 @@ class TlsForwardingTest {
 
     @Test
     void leader_thatAsksClientsForCertificates_seesTheNodes() throws Exception {
-        WebSettings strict = web(ours.serverCertificate(), ours, Clients.MUST_SHOW_ONE);
-        WebSettings follower = web(ours.serverCertificate(), ours, Clients.MAY_SHOW_ONE);
+        WebSettings strict = web(ours.serverCertificate(), ours, ClientAuthMode.MUST_SHOW_ONE);
+        WebSettings follower = web(ours.serverCertificate(), ours, ClientAuthMode.MAY_SHOW_ONE);
         answers(ALLOWED, strict, HOST, follower);
         answers(ALLOWED, strict, HOST, follower, SECRET);
     }

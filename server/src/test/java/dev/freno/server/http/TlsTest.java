@@ -8,10 +8,10 @@ import dev.freno.lab.LabCertificates;
 import dev.freno.server.CapturedLog;
 import dev.freno.server.config.AccessLevel;
 import dev.freno.server.config.AccessSettings;
+import dev.freno.server.config.HttpServerTls;
 import dev.freno.server.config.NodeConfig.WebSettings;
 import dev.freno.server.config.PemFiles;
 import dev.freno.server.config.PemFiles.PemException;
-import dev.freno.server.config.WebTls;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -47,33 +47,39 @@ class TlsTest {
         files = LabCertificates.create(directory);
     }
 
-    private TestNode start(WebTls.Clients clients) {
-        Path authorities = clients == WebTls.Clients.NO_CERTIFICATE ? null : files.authority();
-        return TestNode.listening(new WebSettings(
+    private TestNode start(HttpServerTls.ClientAuthMode clients) {
+        Path authorities = clients == HttpServerTls.ClientAuthMode.NO_CERTIFICATE ? null : files.authority();
+        return TestNode.withWebSettings(new WebSettings(
                 "127.0.0.1",
-                new WebTls(files.serverCertificate(), files.serverKey(), authorities, clients, WebTls.Version.TLS12)));
+                new HttpServerTls(
+                        files.serverCertificate(),
+                        files.serverKey(),
+                        authorities,
+                        clients,
+                        HttpServerTls.Version.TLS12)));
     }
 
     private SSLContext context(boolean withCertificate) throws PemException, GeneralSecurityException {
-        KeyManager[] keys =
-                withCertificate ? new KeyManager[] {PemFiles.keys(files.serverCertificate(), files.serverKey())} : null;
+        KeyManager[] keys = withCertificate
+                ? new KeyManager[] {PemFiles.createKeyManager(files.serverCertificate(), files.serverKey())}
+                : null;
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(keys, new TrustManager[] {PemFiles.trust(files.authority())}, null);
+        context.init(keys, new TrustManager[] {PemFiles.createTrustManager(files.authority())}, null);
         return context;
     }
 
-    private RawHttp connect(TestNode node, SSLContext context) throws IOException {
-        return new RawHttp(context.getSocketFactory().createSocket("127.0.0.1", node.port));
+    private RawHttpClient connect(TestNode node, SSLContext context) throws IOException {
+        return new RawHttpClient(context.getSocketFactory().createSocket("127.0.0.1", node.port));
     }
 
     @Test
     void requests_areAnsweredAsWithoutTls_inOrder() throws Exception {
-        try (TestNode node = start(WebTls.Clients.NO_CERTIFICATE);
+        try (TestNode node = start(HttpServerTls.ClientAuthMode.NO_CERTIFICATE);
                 TestNode plain = new TestNode();
-                RawHttp secure = connect(node, context(false));
-                RawHttp clear = new RawHttp(plain.port)) {
+                RawHttpClient secure = connect(node, context(false));
+                RawHttpClient clear = new RawHttpClient(plain.port)) {
             for (int i = 0; i < 3; i++) {
-                for (RawHttp client : new RawHttp[] {secure, clear}) {
+                for (RawHttpClient client : new RawHttpClient[] {secure, clear}) {
                     client.send((CHECK + HEAD).repeat(50) + STATUS.repeat(i));
                 }
                 for (int j = 0; j < 50; j++) {
@@ -89,7 +95,7 @@ class TlsTest {
 
     @Test
     void http2_isAgreedOnWithinTls() throws Exception {
-        try (TestNode node = start(WebTls.Clients.NO_CERTIFICATE);
+        try (TestNode node = start(HttpServerTls.ClientAuthMode.NO_CERTIFICATE);
                 HttpClient client =
                         HttpClient.newBuilder().sslContext(context(false)).build()) {
             HttpResponse<String> response = client.send(
@@ -103,8 +109,8 @@ class TlsTest {
 
     @Test
     void clientWithoutTls_isCut() throws Exception {
-        try (TestNode node = start(WebTls.Clients.NO_CERTIFICATE);
-                RawHttp client = new RawHttp(node.port)) {
+        try (TestNode node = start(HttpServerTls.ClientAuthMode.NO_CERTIFICATE);
+                RawHttpClient client = new RawHttpClient(node.port)) {
             client.send(CHECK);
             assertThat(client.isClosedByServer()).isTrue();
         }
@@ -112,14 +118,14 @@ class TlsTest {
 
     @Test
     void clientWithoutACertificate_whereOneIsRequired_isRefused() throws Exception {
-        try (TestNode node = start(WebTls.Clients.MUST_SHOW_ONE)) {
+        try (TestNode node = start(HttpServerTls.ClientAuthMode.MUST_SHOW_ONE)) {
             assertThatThrownBy(() -> {
-                        try (RawHttp client = connect(node, context(false))) {
+                        try (RawHttpClient client = connect(node, context(false))) {
                             client.send(CHECK).receive(false);
                         }
                     })
                     .isInstanceOf(IOException.class);
-            try (RawHttp client = connect(node, context(true))) {
+            try (RawHttpClient client = connect(node, context(true))) {
                 assertThat(client.send(CHECK).receive(false).status()).isEqualTo(200);
             }
         }
@@ -127,10 +133,10 @@ class TlsTest {
 
     @Test
     void client_whoseCertificateIsKnown_needsNoOtherLogin() throws Exception {
-        try (TestNode node = start(WebTls.Clients.MAY_SHOW_ONE);
-                RawHttp stranger = connect(node, context(false));
-                RawHttp known = connect(node, context(true))) {
-            node.access.apply(new AccessSettings(
+        try (TestNode node = start(HttpServerTls.ClientAuthMode.MAY_SHOW_ONE);
+                RawHttpClient stranger = connect(node, context(false));
+                RawHttpClient known = connect(node, context(true))) {
+            node.access.applySettings(new AccessSettings(
                     AccessLevel.OPEN, Map.of(), Map.of(), Map.of("localhost", AccessLevel.OPERATE), null));
             String command = "GET /throttle-app/x HTTP/1.1\r\nHost: freno\r\n\r\n";
             assertThat(stranger.send(CHECK).receive(false).status()).isEqualTo(401);
@@ -143,10 +149,10 @@ class TlsTest {
 
     @Test
     void clientsWithACertificate_areKnownByTheNameInIt() throws Exception {
-        try (TestNode node = start(WebTls.Clients.MAY_SHOW_ONE);
-                RawHttp known = connect(node, context(true));
-                RawHttp unknown = connect(node, context(false))) {
-            node.access.apply(new AccessSettings(
+        try (TestNode node = start(HttpServerTls.ClientAuthMode.MAY_SHOW_ONE);
+                RawHttpClient known = connect(node, context(true));
+                RawHttpClient unknown = connect(node, context(false))) {
+            node.access.applySettings(new AccessSettings(
                     AccessLevel.OPEN, Map.of(), Map.of(), Map.of("localhost", AccessLevel.OPERATE), null));
             String command = "GET /throttle-app/archiver HTTP/1.1\r\nHost: freno\r\n\r\n";
             for (String request : List.of(CHECK, CHECK, command)) {
@@ -158,9 +164,9 @@ class TlsTest {
 
     @Test
     void certificate_thatChanges_isShownToNewClientsWhileOthersGoOn() throws Exception {
-        try (TestNode node = start(WebTls.Clients.NO_CERTIFICATE);
+        try (TestNode node = start(HttpServerTls.ClientAuthMode.NO_CERTIFICATE);
                 CapturedLog log = new CapturedLog(ServerTls.class);
-                RawHttp old = connect(node, context(false))) {
+                RawHttpClient old = connect(node, context(false))) {
             Certificate first = shown(node);
             old.send(STATUS).receive(false);
 

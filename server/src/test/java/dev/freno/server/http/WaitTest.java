@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.reading.Reading;
 import dev.freno.lab.Eventually;
-import dev.freno.server.http.RawHttp.Response;
+import dev.freno.server.http.RawHttpClient.Response;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
@@ -42,44 +42,45 @@ class WaitTest {
     }
 
     private static void read(TestNode reading, double value) {
-        reading.stores.over.accept(
+        reading.stores.over.recordReading(
                 TestStores.HOST,
                 0,
-                Reading.measured(value, reading.moments.now().nanos()),
+                Reading.ofMeasurement(value, reading.moments.now().nanos()),
                 reading.moments.now());
     }
 
     private static void awaitWaiting(TestNode waitedAt, int count) {
-        Eventually.eventually("waiting", Eventually.LIMIT, () -> waitedAt.waiting(), now -> now == count);
+        Eventually.eventually(
+                "waiting", Eventually.DEFAULT_TIMEOUT, () -> waitedAt.waitingCheckCount(), now -> now == count);
     }
 
     private List<CompletableFuture<Response>> asking(TestNode asked, int count) {
         return IntStream.range(0, count)
-                .mapToObj(i -> asked.asking(i % 2 == 0 ? "GET" : "HEAD", CHECK))
+                .mapToObj(i -> asked.requestAsync(i % 2 == 0 ? "GET" : "HEAD", CHECK))
                 .toList();
     }
 
     @Test
     void check_isAnsweredWhenTheStoreTakesWrites() {
-        CompletableFuture<Response> answer = node.asking("GET", CHECK);
+        CompletableFuture<Response> answer = node.requestAsync("GET", CHECK);
         awaitWaiting(node, 1);
         read(node, 4);
         assertThat(answer).isNotDone();
-        assertThat(node.number("check.app.total")).isZero();
+        assertThat(node.metricValue("check.app.total")).isZero();
         read(node, 0.5);
         assertThat(answer.join().status()).isEqualTo(200);
         assertThat(answer.join().body()).contains("\"Value\":0.5");
-        assertThat(node.number("check.app.total")).isEqualTo(1);
-        assertThat(node.number("check.app.error")).isZero();
+        assertThat(node.metricValue("check.app.total")).isEqualTo(1);
+        assertThat(node.metricValue("check.app.error")).isZero();
     }
 
     @Test
     void check_ofEachKind_waits() {
         List<CompletableFuture<Response>> answers = List.of(
-                node.asking("GET", "/check/app/mysql/over?p=low&wait=20"),
-                node.asking("HEAD", "/check-if-exists/app/mysql/over?wait=1m"),
-                node.asking("HEAD", "/check-read/app/mysql/over/3?wait=20000ms"),
-                node.asking("GET", "/check-read-if-exists/app/mysql/over/3?wait=20s"));
+                node.requestAsync("GET", "/check/app/mysql/over?p=low&wait=20"),
+                node.requestAsync("HEAD", "/check-if-exists/app/mysql/over?wait=1m"),
+                node.requestAsync("HEAD", "/check-read/app/mysql/over/3?wait=20000ms"),
+                node.requestAsync("GET", "/check-read-if-exists/app/mysql/over/3?wait=20s"));
         awaitWaiting(node, 4);
         read(node, 2);
         assertThat(answers.get(2).join().status()).isEqualTo(200);
@@ -113,7 +114,7 @@ class WaitTest {
     @Test
     void check_underAFullRule_waitsForItsEnd() throws IOException {
         node.get("/throttle-app/app");
-        CompletableFuture<Response> answer = node.asking("GET", "/check/app/mysql/ok?wait=20s");
+        CompletableFuture<Response> answer = node.requestAsync("GET", "/check/app/mysql/ok?wait=20s");
         awaitWaiting(node, 1);
         node.get("/unthrottle-app/app");
         assertThat(answer.join().status()).isEqualTo(200);
@@ -130,13 +131,13 @@ class WaitTest {
 
     @Test
     void check_whoseClientHasGone_isForgotten() throws IOException {
-        try (RawHttp client = new RawHttp(node.port)) {
+        try (RawHttpClient client = new RawHttpClient(node.port)) {
             client.send("GET " + CHECK + " HTTP/1.1\r\nHost: freno\r\n\r\n");
             awaitWaiting(node, 1);
         }
         awaitWaiting(node, 0);
-        assertThat(node.number("check.app.total")).isZero();
-        assertThat(node.number("freno_http_handler_failures_total")).isZero();
+        assertThat(node.metricValue("check.app.total")).isZero();
+        assertThat(node.metricValue("freno_http_handler_failures_total")).isZero();
     }
 
     @Test
@@ -157,7 +158,7 @@ class WaitTest {
         HttpLimits limits = new HttpLimits(
                 Duration.ofSeconds(5), Duration.ofSeconds(1), 8192, 16_384, 65_536, 1_000, Duration.ofSeconds(2));
         try (TestNode strict = new TestNode(limits, 60)) {
-            assertThat(strict.asking("GET", "/check/app/mysql/over?wait=2s")
+            assertThat(strict.requestAsync("GET", "/check/app/mysql/over?wait=2s")
                             .join()
                             .status())
                     .isEqualTo(429);
@@ -179,7 +180,7 @@ class WaitTest {
             follower.group.follow(LEADER, node.address());
             List<CompletableFuture<Response>> answers = asking(follower, 100);
             awaitWaiting(node, 100);
-            assertThat(follower.waiting()).isZero();
+            assertThat(follower.waitingCheckCount()).isZero();
             assertThat(follower.get("/check/app/mysql/over").status()).isEqualTo(429);
             read(node, 0.5);
             assertThat(answers).allMatch(answer -> answer.join().status() == 200);
@@ -194,7 +195,7 @@ class WaitTest {
         try (TestNode follower = TestNode.follower()) {
             follower.group.follow(LEADER, node.address());
             asking(follower, 20);
-            Eventually.eventually("refused", () -> node.number("check.app.total") > 5);
+            Eventually.eventually("refused", () -> node.metricValue("check.app.total") > 5);
             node.group.leading = true;
             awaitWaiting(node, 20);
         }
@@ -204,7 +205,7 @@ class WaitTest {
     void check_onAFollowerWhoseClientHasGone_isForgottenByBoth() throws IOException {
         try (TestNode follower = TestNode.follower()) {
             follower.group.follow(LEADER, node.address());
-            try (RawHttp client = new RawHttp(follower.port)) {
+            try (RawHttpClient client = new RawHttpClient(follower.port)) {
                 client.send("GET " + CHECK + " HTTP/1.1\r\nHost: freno\r\n\r\n");
                 awaitWaiting(node, 1);
             }

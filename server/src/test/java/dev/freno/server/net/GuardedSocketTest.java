@@ -118,7 +118,7 @@ class GuardedSocketTest {
             socket.getOutputStream().write(new byte[] {1});
         }
         assertThatExceptionOfType(SocketTimeoutException.class).isThrownBy(in::read);
-        socket.loggedIn();
+        socket.markLoggedIn();
         socket.getOutputStream().write(new byte[] {1});
         send(GREETING);
         assertThat(in.read()).isEqualTo(GREETING.length());

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.freno.lab.Eventually;
-import dev.freno.server.net.HttpFetcher.Page;
+import dev.freno.server.net.HttpFetcher.FetchedResponse;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
@@ -49,11 +49,11 @@ class HttpFetcherTest {
         return await(server.listen(0, host)).actualPort();
     }
 
-    private Page get(String url) throws Exception {
+    private FetchedResponse get(String url) throws Exception {
         return await(fetcher.get(URI.create(url), LONG, KIB));
     }
 
-    private void assertFails(Future<Page> page, String message) {
+    private void assertFails(Future<FetchedResponse> page, String message) {
         assertThatThrownBy(() -> await(page))
                 .cause()
                 .isInstanceOf(FetchException.class)
@@ -67,8 +67,8 @@ class HttpFetcherTest {
             seen.add(request.uri() + " " + request.getHeader("Authorization") + " " + request.getHeader("Host"));
             request.response().setStatusCode(404).end("gone");
         });
-        Page page = get("http://us%40er:p+w%3A1@127.0.0.1:" + port + "/a%20b/;csv;norefresh?x=1&y=%2F");
-        assertThat(page).isEqualTo(new Page(404, Buffer.buffer("gone")));
+        FetchedResponse page = get("http://us%40er:p+w%3A1@127.0.0.1:" + port + "/a%20b/;csv;norefresh?x=1&y=%2F");
+        assertThat(page).isEqualTo(new FetchedResponse(404, Buffer.buffer("gone")));
         assertThat(seen).containsExactly("/a%20b/;csv;norefresh?x=1&y=%2F Basic dXNAZXI6cCt3OjE= 127.0.0.1:" + port);
     }
 
@@ -116,9 +116,9 @@ class HttpFetcherTest {
             request.response().setChunked(true).write("a");
         });
         URI url = URI.create("http://127.0.0.1:" + port);
-        List<Future<Page>> pages =
+        List<Future<FetchedResponse>> pages =
                 Stream.generate(() -> fetcher.get(url, SHORT, KIB)).limit(50).toList();
-        for (Future<Page> page : pages) {
+        for (Future<FetchedResponse> page : pages) {
             assertFails(page, "no complete answer within 100 ms");
         }
         Eventually.eventually("open connections", LONG, open::get, count -> count == 0);
@@ -171,7 +171,7 @@ class HttpFetcherTest {
                         .setStatusCode(302)
                         .putHeader("Location", "/elsewhere")
                         .end());
-        assertThat(get("http://127.0.0.1:" + port).status()).isEqualTo(302);
+        assertThat(get("http://127.0.0.1:" + port).fetchStatus()).isEqualTo(302);
     }
 
     /** The thread that asks may be a moment behind the one that closes: it logged an error with each orderly stop. */
@@ -186,7 +186,7 @@ class HttpFetcherTest {
     }
 
     private Future<Integer> status(String host, int port, Duration deadline) {
-        return fetcher.status(host, port, "/a%20b?x=1", deadline);
+        return fetcher.fetchStatus(host, port, "/a%20b?x=1", deadline);
     }
 
     /** What a host sends behind its status is of no interest, and must not be able to hide it. */
@@ -244,19 +244,19 @@ class HttpFetcherTest {
             }
         });
         URI huge = URI.create("http://127.0.0.1:" + port + "/huge");
-        List<Future<Page>> pages = Stream.generate(() -> fetcher.get(huge, Duration.ofSeconds(8), 8 << 20))
+        List<Future<FetchedResponse>> pages = Stream.generate(() -> fetcher.get(huge, Duration.ofSeconds(8), 8 << 20))
                 .limit(10)
                 .toList();
         AtomicInteger refused = new AtomicInteger();
-        for (Future<Page> page : pages) {
+        for (Future<FetchedResponse> page : pages) {
             assertThatThrownBy(() -> await(page))
                     .cause()
                     .satisfies(failure -> refused.addAndGet(
                             String.valueOf(failure.getMessage()).contains("together with the other") ? 1 : 0));
-            assertThat(fetcher.bytesUnderWay()).isLessThanOrEqualTo(HttpFetcher.MAX_BYTES_UNDER_WAY);
+            assertThat(fetcher.bufferedBytes()).isLessThanOrEqualTo(HttpFetcher.MAX_BYTES_UNDER_WAY);
         }
         assertThat(refused.get()).isPositive();
-        assertThat(fetcher.bytesUnderWay()).isZero();
+        assertThat(fetcher.bufferedBytes()).isZero();
         assertThat(get("http://127.0.0.1:" + port + "/small").body()).hasToString("small");
     }
 }

@@ -9,7 +9,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class JsonWriterTest {
     private static String number(double value) {
-        String body = JsonWriter.object().put("v", value).closeObject().line().toString();
+        String body =
+                JsonWriter.startObject().put("v", value).closeObject().finish().toString();
         return body.substring("{\"v\":".length(), body.length() - "}\n".length());
     }
 
@@ -49,14 +50,15 @@ class JsonWriterTest {
 
     @Test
     void string_isEscapedAsGoEscapesIt() {
-        assertThat(JsonWriter.of("a\"b\\c\n\r\t\u0001</>&\u2028é\ud83d\ude00").toString())
+        assertThat(JsonWriter.serialize("a\"b\\c\n\r\t\u0001</>&\u2028é\ud83d\ude00")
+                        .toString())
                 .isEqualTo("\"a\\\"b\\\\c\\n\\r\\t\\u0001\\u003c/\\u003e\\u0026\\u2028é\ud83d\ude00\"\n");
-        assertThat(JsonWriter.of("\ud83dx\ude00").toString()).isEqualTo("\"\ufffdx\ufffd\"\n");
+        assertThat(JsonWriter.serialize("\ud83dx\ude00").toString()).isEqualTo("\"\ufffdx\ufffd\"\n");
     }
 
     @Test
     void nesting_putsCommasWhereTheyBelong() {
-        String body = JsonWriter.object()
+        String body = JsonWriter.startObject()
                 .put("a", 1)
                 .openObject("b")
                 .put("c", "x")
@@ -70,7 +72,7 @@ class JsonWriterTest {
                 .closeArray()
                 .put("f", null)
                 .closeObject()
-                .line()
+                .finish()
                 .toString();
         assertThat(body).isEqualTo("{\"a\":1,\"b\":{\"c\":\"x\"},\"d\":[\"y\",\"z\",{\"e\":true}],\"f\":null}\n");
     }

@@ -14,8 +14,8 @@ class LoginQueueTest {
 
     private final LoginQueue queue = new LoginQueue(Duration.ZERO);
 
-    private BoundedSocket connect(ServerSocket server) {
-        BoundedSocket socket = new BoundedSocket(() -> new Moment(0, 0), LIMIT, 1);
+    private LimitedDatabaseSocket connect(ServerSocket server) {
+        LimitedDatabaseSocket socket = new LimitedDatabaseSocket(() -> new Moment(0, 0), LIMIT, 1);
         ScopedValue.where(LoginQueue.CURRENT, queue).run(() -> {
             try {
                 socket.connect(server.getLocalSocketAddress(), Math.toIntExact(LIMIT.toMillis()));
@@ -30,28 +30,28 @@ class LoginQueueTest {
     @Test
     void connect_ofSocketsThatLogIn_takesAPlaceUntilTheyAreInOrClosed() throws IOException {
         try (ServerSocket server = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
-            BoundedSocket first = connect(server);
-            BoundedSocket second = connect(server);
-            assertThat(queue.free()).isEqualTo(LoginQueue.MOST - 2);
-            first.loggedIn();
+            LimitedDatabaseSocket first = connect(server);
+            LimitedDatabaseSocket second = connect(server);
+            assertThat(queue.freeSlots()).isEqualTo(LoginQueue.MAX_SLOTS - 2);
+            first.markLoggedIn();
             first.close();
-            assertThat(queue.free()).as("a place is given back once").isEqualTo(LoginQueue.MOST - 1);
+            assertThat(queue.freeSlots()).as("a place is given back once").isEqualTo(LoginQueue.MAX_SLOTS - 1);
             second.close();
-            assertThat(queue.free()).isEqualTo(LoginQueue.MOST);
+            assertThat(queue.freeSlots()).isEqualTo(LoginQueue.MAX_SLOTS);
         }
     }
 
     @Test
     void leave_ofThoseThatAreLate_leavesFewPlacesUntilOthersAreNot() {
         for (int i = 0; i < 10; i++) {
-            queue.enter();
-            queue.leave(true);
+            queue.acquireSlot();
+            queue.releaseSlot(true);
         }
-        assertThat(queue.free()).isEqualTo(LoginQueue.FEWEST);
-        for (int i = 0; i < LoginQueue.MOST; i++) {
-            queue.enter();
-            queue.leave(false);
+        assertThat(queue.freeSlots()).isEqualTo(LoginQueue.MIN_SLOTS);
+        for (int i = 0; i < LoginQueue.MAX_SLOTS; i++) {
+            queue.acquireSlot();
+            queue.releaseSlot(false);
         }
-        assertThat(queue.free()).isEqualTo(LoginQueue.MOST);
+        assertThat(queue.freeSlots()).isEqualTo(LoginQueue.MAX_SLOTS);
     }
 }

@@ -2,9 +2,9 @@ package dev.freno.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.Cause;
 import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Note;
+import dev.freno.core.reading.KnownProblem;
+import dev.freno.core.reading.ReadingExplanation;
 import java.io.EOFException;
 import java.net.ConnectException;
 import java.net.ProtocolException;
@@ -49,7 +49,7 @@ class MySqlFailureTest {
     @ParameterizedTest
     @MethodSource("errors")
     void of_whenTheServerWasReached_tellsTheKind(SQLException error, FailureKind kind) {
-        assertThat(MySqlFailure.of(error).kind()).isEqualTo(kind);
+        assertThat(MySqlFailure.of(error).classifyError()).isEqualTo(kind);
     }
 
     /** The advice was to look for a wrong password, whatever had kept freno out. */
@@ -58,15 +58,16 @@ class MySqlFailureTest {
         assertThat(Stream.of(1040, 1045, 1227, 1862, 3032, 3118, 3159)
                         .map(code -> MySqlFailure.of(sql(code, "HY000")).why().cause()))
                 .containsExactly(
-                        Cause.NO_CONNECTION_LEFT,
-                        Cause.WRONG_PASSWORD,
-                        Cause.RIGHT_MISSING,
-                        Cause.PASSWORD_EXPIRED,
-                        Cause.OFFLINE_MODE,
-                        Cause.ACCOUNT_LOCKED,
-                        Cause.TLS_DEMANDED);
+                        KnownProblem.NO_CONNECTION_LEFT,
+                        KnownProblem.WRONG_PASSWORD,
+                        KnownProblem.RIGHT_MISSING,
+                        KnownProblem.PASSWORD_EXPIRED,
+                        KnownProblem.OFFLINE_MODE,
+                        KnownProblem.ACCOUNT_LOCKED,
+                        KnownProblem.TLS_DEMANDED);
         MySqlFailure misspelt = MySqlFailure.of(new UnknownHostException("replcia1"));
-        assertThat(misspelt.why()).isEqualTo(new Note("unknown name replcia1", Cause.UNKNOWN_NAME));
+        assertThat(misspelt.why())
+                .isEqualTo(new ReadingExplanation("unknown name replcia1", KnownProblem.UNKNOWN_NAME));
     }
 
     /** Such failures can be excused by configuration. */
@@ -76,23 +77,23 @@ class MySqlFailureTest {
                         new ConnectException("refused"),
                         new UnknownHostException("db1"),
                         new SocketTimeoutException("Connect timed out")))
-                .allMatch(error -> MySqlFailure.of(error).kind() == FailureKind.CONNECT);
+                .allMatch(error -> MySqlFailure.of(error).classifyError() == FailureKind.CONNECT);
     }
 
     /** A server counts the logins that its client breaks off, and bars the client's machine when there are too many. */
     @Test
     void retry_isSoonWhereItMayHealByItselfAndRareWhereALoginBreaksOff() {
-        assertThat(MySqlFailure.of(sql(1064, "42000")).retry()).isEqualTo(Retry.SOON);
+        assertThat(MySqlFailure.of(sql(1064, "42000")).retry()).isEqualTo(ReconnectPolicy.SOON);
         assertThat(Stream.of(sql(1040, "08004"), sql(1203, "42000"), sql(1226, "42000")))
-                .allMatch(error -> MySqlFailure.of(error).retry() == Retry.SLOWLY);
+                .allMatch(error -> MySqlFailure.of(error).retry() == ReconnectPolicy.SLOWLY);
         assertThat(Stream.of(sql(1045, "28000"), sql(1129, "HY000")))
-                .allMatch(error -> MySqlFailure.of(error).retry() == Retry.LATER);
+                .allMatch(error -> MySqlFailure.of(error).retry() == ReconnectPolicy.LATER);
         assertThat(Stream.of(
                         new SQLException("no", new SSLHandshakeException("untrusted")),
                         new SQLException("no", new ProtocolException("asks for the password in clear")),
                         sql(2059, "28000"),
                         sql(1043, "08S01")))
-                .allMatch(error -> MySqlFailure.of(error).retry() == Retry.RARELY);
+                .allMatch(error -> MySqlFailure.of(error).retry() == ReconnectPolicy.RARELY);
     }
 
     @Test

@@ -2,7 +2,7 @@ package dev.freno.server.responses;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonFields;
 import dev.freno.server.net.JsonRecord;
 import dev.freno.server.net.JsonWriter;
 import java.util.List;
@@ -21,21 +21,21 @@ class ResponsesTest {
     private static final String MISSING = """
         "Missing":[{"Node":"n2","From":"2026-01-02T03:00:00Z","To":"2026-01-02T04:00:00Z","Why":"is down"}]""";
 
-    private static Fields parse(String json) {
-        return Objects.requireNonNull(Fields.of(json), json);
+    private static JsonFields parse(String json) {
+        return Objects.requireNonNull(JsonFields.parseOrNull(json), json);
     }
 
     /** Also reads the sample with a field of a newer node in each object, and an empty response of an older node. */
-    private static void assertRoundTrip(Function<Fields, JsonRecord> read, String lines) {
+    private static void assertRoundTrip(Function<JsonFields, JsonRecord> read, String lines) {
         String json = lines.replace("\n", "");
         assertThat(write(read.apply(parse(json)))).isEqualTo(json);
         String newer = json.replaceAll("\\{(?=\"[A-Z])", "{\"Future\":[{}],");
         assertThat(write(read.apply(parse(newer)))).isEqualTo(json);
-        assertThat(write(read.apply(new Fields()))).startsWith("{");
+        assertThat(write(read.apply(new JsonFields()))).startsWith("{");
     }
 
     private static String write(JsonRecord response) {
-        return JsonWriter.object(response).closeObject().text();
+        return JsonWriter.startObject(response).closeObject().text();
     }
 
     @Test

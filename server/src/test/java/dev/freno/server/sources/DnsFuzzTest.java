@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moment;
-import dev.freno.server.Mutations;
+import dev.freno.server.InputFuzzer;
 import dev.freno.server.group.MovableMoments;
 import dev.freno.server.net.FetchException;
-import dev.freno.server.sources.ScriptedDnsServer.Question;
+import dev.freno.server.sources.ScriptedDnsServer.DnsQuestion;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -25,15 +25,15 @@ import org.junit.jupiter.api.Test;
 class DnsFuzzTest {
     private static final String NAME = "db.example";
     private static final int MAX_MESSAGE = 0xffff;
-    private static final NameServers SERVERS =
-            new NameServers(List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 53)), List.of(), 1);
+    private static final ResolverConfig SERVERS =
+            new ResolverConfig(List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 53)), List.of(), 1);
     private static final List<byte[]> WORDS = Stream.of(
                     "\0", "\0\0\0\0", "\u00ff\u00ff", "\u00c0\f", "\u00c0\0", "?", "\0\u0001\0\u0001", "\0!")
             .map(word -> word.getBytes(StandardCharsets.ISO_8859_1))
             .toList();
 
     /** A network that answers each question by the next of these packets, under the question's number. */
-    private static DnsLookup.Network network(Supplier<byte[]> packets) {
+    private static DnsLookup.DnsTransport network(Supplier<byte[]> packets) {
         return (server, question, overTcp, limit) -> {
             byte[] packet = packets.get();
             byte[] answer = Arrays.copyOf(packet, Math.min(packet.length, MAX_MESSAGE));
@@ -44,31 +44,33 @@ class DnsFuzzTest {
         };
     }
 
-    private static Mutations mutations(Question question) {
-        return new Mutations(
+    private static InputFuzzer mutations(DnsQuestion question) {
+        return new InputFuzzer(
                 List.of(
                         new DnsMessage(question)
-                                .address("10.0.0.1")
-                                .address("10.0.0.2")
-                                .address("fd00::1")
-                                .bytes(),
+                                .withAddress("10.0.0.1")
+                                .withAddress("10.0.0.2")
+                                .withAddress("fd00::1")
+                                .toBytes(),
                         new DnsMessage(question)
-                                .service(3306, "db1.example")
-                                .service(3307, "db2.example")
-                                .bytes(),
+                                .withSrv(3306, "db1.example")
+                                .withSrv(3307, "db2.example")
+                                .toBytes(),
                         new DnsMessage(question)
-                                .alias(NAME, "b.example")
-                                .alias("b.example", "c.example")
-                                .address("c.example", "10.0.0.1")
-                                .bytes(),
-                        new DnsMessage(question).code(DnsMessage.NXDOMAIN).bytes()),
+                                .withCname(NAME, "b.example")
+                                .withCname("b.example", "c.example")
+                                .withAddress("c.example", "10.0.0.1")
+                                .toBytes(),
+                        new DnsMessage(question)
+                                .withResponseCode(DnsMessage.NXDOMAIN)
+                                .toBytes()),
                 WORDS);
     }
 
     /** What is found; nothing if the look-up fails as it should. */
     private static Set<InstanceKey> found(DnsLookup lookup, int type) {
         try {
-            return DnsHosts.hosts(lookup.find(NAME, List.of(type)), 3306);
+            return DnsDiscovery.recordsToHosts(lookup.resolve(NAME, List.of(type)), 3306);
         } catch (FetchException failed) {
             assertThat(failed).message().isNotBlank();
             return Set.of();
@@ -79,11 +81,14 @@ class DnsFuzzTest {
     void search_whateverIsSent_findsHostsOrFails() {
         List<Integer> types = List.of(DnsMessage.A, DnsMessage.AAAA, DnsMessage.SRV);
         int[] successes = new int[1];
-        Mutations.check(20_000, random -> {
-            int type = Mutations.oneOf(types, random);
-            Mutations mutations = mutations(new Question(0, NAME, type, false));
+        InputFuzzer.runWithSeeds(20_000, random -> {
+            int type = InputFuzzer.oneOf(types, random);
+            InputFuzzer mutations = mutations(new DnsQuestion(0, NAME, type, false));
             DnsLookup lookup = new DnsLookup(
-                    SERVERS, network(() -> mutations.next(random)), () -> new Moment(0, 0), Duration.ofSeconds(5));
+                    SERVERS,
+                    network(() -> mutations.nextVariant(random)),
+                    () -> new Moment(0, 0),
+                    Duration.ofSeconds(5));
             successes[0] += found(lookup, type).isEmpty() ? 0 : 1;
         });
         assertThat(successes[0]).isGreaterThan(500);
@@ -95,24 +100,27 @@ class DnsFuzzTest {
         try (ScriptedDnsServer server = new ScriptedDnsServer()) {
             MovableMoments moments = new MovableMoments();
             int[] successes = new int[1];
-            Mutations.check(300, random -> {
+            InputFuzzer.runWithSeeds(300, random -> {
                 long seed = random.nextLong();
-                server.plays(question -> packets(question, seed));
-                DnsLookup lookup =
-                        new DnsLookup(server.alone(), new DnsLookup.Sockets(moments), moments, Duration.ofSeconds(10));
+                server.setScript(question -> packets(question, seed));
+                DnsLookup lookup = new DnsLookup(
+                        server.asOnlyNameServer(),
+                        new DnsLookup.SocketTransport(moments),
+                        moments,
+                        Duration.ofSeconds(10));
                 successes[0] += found(lookup, DnsMessage.A).isEmpty() ? 0 : 1;
             });
             assertThat(successes[0]).isGreaterThan(50);
         }
     }
 
-    private static List<byte[]> packets(Question question, long seed) {
+    private static List<byte[]> packets(DnsQuestion question, long seed) {
         SplittableRandom random = new SplittableRandom(seed);
-        Mutations mutations = mutations(question);
+        InputFuzzer mutations = mutations(question);
         Stream<byte[]> nonsense = IntStream.range(0, random.nextInt(4))
-                .mapToObj(packet -> mutations.next(random))
+                .mapToObj(packet -> mutations.nextVariant(random))
                 .filter(packet -> packet.length <= 8192);
-        byte[] right = new DnsMessage(question).address("10.0.0.1").bytes();
+        byte[] right = new DnsMessage(question).withAddress("10.0.0.1").toBytes();
         return Stream.concat(nonsense, Stream.of(right)).toList();
     }
 }

@@ -7,7 +7,7 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.Eventually;
 import dev.freno.server.group.MovableMoments;
 import dev.freno.server.net.FetchException;
-import dev.freno.server.sources.ScriptedDnsServer.Question;
+import dev.freno.server.sources.ScriptedDnsServer.DnsQuestion;
 import dev.freno.server.stores.mysql.Sockets;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -37,21 +37,23 @@ class DnsLookupTest {
         second.close();
     }
 
-    private List<InstanceKey> lookup(NameServers servers, String name, List<Integer> types, Duration deadline)
+    private List<InstanceKey> lookup(ResolverConfig servers, String name, List<Integer> types, Duration deadline)
             throws FetchException {
-        DnsLookup lookup = new DnsLookup(servers, new DnsLookup.Sockets(moments), moments, deadline);
-        return DnsHosts.hosts(lookup.find(name, types), PORT).stream().sorted().toList();
+        DnsLookup lookup = new DnsLookup(servers, new DnsLookup.SocketTransport(moments), moments, deadline);
+        return DnsDiscovery.recordsToHosts(lookup.resolve(name, types), PORT).stream()
+                .sorted()
+                .toList();
     }
 
-    private List<InstanceKey> lookup(NameServers servers, String name, List<Integer> types) throws FetchException {
+    private List<InstanceKey> lookup(ResolverConfig servers, String name, List<Integer> types) throws FetchException {
         return lookup(servers, name, types, LONG);
     }
 
     private List<InstanceKey> lookup(String name, List<Integer> types) throws FetchException {
-        return lookup(server.alone(), name, types);
+        return lookup(server.asOnlyNameServer(), name, types);
     }
 
-    private void assertFails(NameServers servers, String name, List<Integer> types, String... message) {
+    private void assertFails(ResolverConfig servers, String name, List<Integer> types, String... message) {
         assertThatThrownBy(() -> lookup(servers, name, types))
                 .isInstanceOf(FetchException.class)
                 .message()
@@ -62,67 +64,70 @@ class DnsLookupTest {
         return new InstanceKey(text, PORT);
     }
 
-    private static DnsMessage bothKinds(Question question) {
+    private static DnsMessage bothKinds(DnsQuestion question) {
         return question.type() == DnsMessage.A
-                ? new DnsMessage(question).address("10.0.0.1").address("10.0.0.2")
-                : new DnsMessage(question).address("fd00::1");
+                ? new DnsMessage(question).withAddress("10.0.0.1").withAddress("10.0.0.2")
+                : new DnsMessage(question).withAddress("fd00::1");
     }
 
     @Test
     void lookup_ofBothKindsOfAddresses_givesAllOfThem() throws Exception {
-        server.answers(DnsLookupTest::bothKinds);
+        server.respondWith(DnsLookupTest::bothKinds);
         assertThat(lookup("db.example", ADDRESSES))
                 .containsExactly(address("10.0.0.1"), address("10.0.0.2"), address("fd00::1"));
-        assertThat(server.asked()).containsExactlyInAnyOrder("db.example 1", "db.example 28");
+        assertThat(server.receivedQueries()).containsExactlyInAnyOrder("db.example 1", "db.example 28");
     }
 
     @Test
     void lookup_ofServices_givesTheirTargetsAndPorts() throws Exception {
-        server.answers(question -> new DnsMessage(question)
-                .service(3306, "DB-0.Example")
-                .service(3307, "db-1.example")
-                .service(0, "."));
+        server.respondWith(question -> new DnsMessage(question)
+                .withSrv(3306, "DB-0.Example")
+                .withSrv(3307, "db-1.example")
+                .withSrv(0, "."));
         assertThat(lookup("_mysql._tcp.db.example.", SERVICES))
                 .containsExactly(new InstanceKey("db-0.example", 3306), new InstanceKey("db-1.example", 3307));
-        assertThat(server.asked()).containsExactly("_mysql._tcp.db.example 33");
+        assertThat(server.receivedQueries()).containsExactly("_mysql._tcp.db.example 33");
     }
 
     @Test
     void lookup_askedAgain_asksAgain() throws Exception {
         AtomicInteger count = new AtomicInteger();
-        server.answers(question -> new DnsMessage(question).address("10.0.0." + count.incrementAndGet()));
+        server.respondWith(question -> new DnsMessage(question).withAddress("10.0.0." + count.incrementAndGet()));
         assertThat(lookup("db.example", ONLY_A)).containsExactly(address("10.0.0.1"));
         assertThat(lookup("db.example", ONLY_A)).containsExactly(address("10.0.0.2"));
     }
 
     @Test
     void lookup_ofAnAlias_followsIt() throws Exception {
-        server.answers(question -> new DnsMessage(question)
-                .alias("DB.example", "middle.example")
-                .address("other.example", "10.9.9.9")
-                .alias("MIDDLE.example", "end.example")
-                .address("end.example", "10.0.0.1"));
+        server.respondWith(question -> new DnsMessage(question)
+                .withCname("DB.example", "middle.example")
+                .withAddress("other.example", "10.9.9.9")
+                .withCname("MIDDLE.example", "end.example")
+                .withAddress("end.example", "10.0.0.1"));
         assertThat(lookup("db.example", ONLY_A)).containsExactly(address("10.0.0.1"));
-        assertThat(server.asked()).containsExactly("db.example 1");
+        assertThat(server.receivedQueries()).containsExactly("db.example 1");
     }
 
     @Test
     void lookup_ofAnAliasWhoseTargetIsNotInTheAnswer_asksForIt() throws Exception {
-        server.answers(question -> question.name().equals("db.example")
-                ? new DnsMessage(question).address("other.example", "10.9.9.9").alias("db.example", "end.example")
-                : new DnsMessage(question).address("10.0.0.1"));
+        server.respondWith(question -> question.name().equals("db.example")
+                ? new DnsMessage(question)
+                        .withAddress("other.example", "10.9.9.9")
+                        .withCname("db.example", "end.example")
+                : new DnsMessage(question).withAddress("10.0.0.1"));
         assertThat(lookup("db.example", ONLY_A)).containsExactly(address("10.0.0.1"));
-        assertThat(server.asked()).containsExactly("db.example 1", "end.example 1");
+        assertThat(server.receivedQueries()).containsExactly("db.example 1", "end.example 1");
     }
 
     @Test
     void lookup_ofAShortName_isCompletedUntilANameExists() throws Exception {
-        server.answers(question -> question.name().equals("db.svc.cluster.local")
+        server.respondWith(question -> question.name().equals("db.svc.cluster.local")
                 ? bothKinds(question)
-                : new DnsMessage(question).code(DnsMessage.NXDOMAIN));
-        NameServers servers = server.alone("shop.svc.cluster.local", "svc.cluster.local", "cluster.local");
+                : new DnsMessage(question).withResponseCode(DnsMessage.NXDOMAIN));
+        ResolverConfig servers =
+                server.asOnlyNameServer("shop.svc.cluster.local", "svc.cluster.local", "cluster.local");
         assertThat(lookup(servers, "db", ONLY_A)).hasSize(2);
-        assertThat(server.asked()).containsExactly("db.shop.svc.cluster.local 1", "db.svc.cluster.local 1");
+        assertThat(server.receivedQueries()).containsExactly("db.shop.svc.cluster.local 1", "db.svc.cluster.local 1");
     }
 
     /**
@@ -132,67 +137,71 @@ class DnsLookupTest {
     @ParameterizedTest
     @ValueSource(ints = {0, DnsMessage.SERVFAIL})
     void lookup_whenASearchDomainHasNoRecordsOrFails_goesOn(int code) throws Exception {
-        server.answers(question ->
-                question.name().equals("db.shop.example") ? new DnsMessage(question).code(code) : bothKinds(question));
-        assertThat(lookup(server.alone("shop.example"), "db", ADDRESSES)).hasSize(3);
+        server.respondWith(question -> question.name().equals("db.shop.example")
+                ? new DnsMessage(question).withResponseCode(code)
+                : bothKinds(question));
+        assertThat(lookup(server.asOnlyNameServer("shop.example"), "db", ADDRESSES))
+                .hasSize(3);
     }
 
     @Test
     void lookup_ofANameThatHasNoRecordsAnywhere_isEmpty() throws Exception {
-        server.answers(question -> question.name().equals("db.shop.example")
+        server.respondWith(question -> question.name().equals("db.shop.example")
                 ? new DnsMessage(question)
-                : new DnsMessage(question).code(DnsMessage.NXDOMAIN));
-        assertThat(lookup(server.alone("shop.example"), "db", ADDRESSES)).isEmpty();
-        assertThat(server.asked()).hasSize(4);
+                : new DnsMessage(question).withResponseCode(DnsMessage.NXDOMAIN));
+        assertThat(lookup(server.asOnlyNameServer("shop.example"), "db", ADDRESSES))
+                .isEmpty();
+        assertThat(server.receivedQueries()).hasSize(4);
     }
 
     /** The failing one may be the right one: its hosts stay as they are. */
     @Test
     void lookup_whenOneSearchDomainFailsAndNoneHasRecords_fails() {
-        server.answers(question -> new DnsMessage(question)
-                .code(question.name().equals("db.a") ? DnsMessage.SERVFAIL : DnsMessage.NXDOMAIN));
-        assertFails(server.alone("a", "b"), "db", ADDRESSES, "of db.a., answered SERVFAIL");
+        server.respondWith(question -> new DnsMessage(question)
+                .withResponseCode(question.name().equals("db.a") ? DnsMessage.SERVFAIL : DnsMessage.NXDOMAIN));
+        assertFails(server.asOnlyNameServer("a", "b"), "db", ADDRESSES, "of db.a., answered SERVFAIL");
     }
 
     @Test
     void lookup_ofANameThatDoesNotExist_fails() {
-        server.answers(question -> new DnsMessage(question).code(DnsMessage.NXDOMAIN));
+        server.respondWith(question -> new DnsMessage(question).withResponseCode(DnsMessage.NXDOMAIN));
         assertFails(
-                server.alone("a.example", "b.example"),
+                server.asOnlyNameServer("a.example", "b.example"),
                 "db",
                 ADDRESSES,
                 "there is no name db, says name server 127.0.0.1:");
-        assertThat(server.asked()).hasSize(6);
+        assertThat(server.receivedQueries()).hasSize(6);
     }
 
     @Test
     void lookup_whenOneTypeFails_failsAsAWhole() {
-        server.answers(question -> question.type() == DnsMessage.AAAA
-                ? new DnsMessage(question).code(DnsMessage.SERVFAIL)
+        server.respondWith(question -> question.type() == DnsMessage.AAAA
+                ? new DnsMessage(question).withResponseCode(DnsMessage.SERVFAIL)
                 : bothKinds(question));
-        assertFails(server.alone(), "db.example", ADDRESSES, "asked for AAAA of db.example., answered SERVFAIL");
+        assertFails(
+                server.asOnlyNameServer(), "db.example", ADDRESSES, "asked for AAAA of db.example., answered SERVFAIL");
     }
 
     @Test
     void lookup_whenTheFirstServerFailsOrIsSilent_asksTheNext() throws Exception {
-        NameServers both = new NameServers(List.of(server.address(), second.address()), List.of("a", "b"), 1);
-        second.answers(question -> question.name().equals("db")
+        ResolverConfig both = new ResolverConfig(List.of(server.address(), second.address()), List.of("a", "b"), 1);
+        second.respondWith(question -> question.name().equals("db")
                 ? bothKinds(question)
-                : new DnsMessage(question).code(DnsMessage.NXDOMAIN));
-        server.answers(question -> new DnsMessage(question).code(DnsMessage.SERVFAIL));
+                : new DnsMessage(question).withResponseCode(DnsMessage.NXDOMAIN));
+        server.respondWith(question -> new DnsMessage(question).withResponseCode(DnsMessage.SERVFAIL));
         assertThat(lookup(both, "db", ADDRESSES)).hasSize(3);
-        server.plays(question -> List.of());
+        server.setScript(question -> List.of());
         assertThat(lookup(both, "db", ADDRESSES)).hasSize(3);
         // Once it is known to fail it is not asked about the other names.
-        assertThat(server.asked()).hasSizeLessThanOrEqualTo(4).allMatch(asked -> asked.startsWith("db.a "));
+        assertThat(server.receivedQueries()).hasSizeLessThanOrEqualTo(4).allMatch(asked -> asked.startsWith("db.a "));
     }
 
     @Test
     void lookup_whenADatagramIsLost_asksAgain() throws Exception {
         AtomicInteger count = new AtomicInteger();
-        server.plays(question -> count.getAndIncrement() == 0
+        server.setScript(question -> count.getAndIncrement() == 0
                 ? List.of()
-                : List.of(bothKinds(question).bytes()));
+                : List.of(bothKinds(question).toBytes()));
         Eventually.eventually(
                 LONG,
                 () -> { // a machine that stands still for a second loses the second answer, too
@@ -204,50 +213,53 @@ class DnsLookupTest {
     @Test
     void lookup_atAServerOfIpv6_works() throws Exception {
         try (ScriptedDnsServer six = new ScriptedDnsServer(InetAddress.ofLiteral("::1"))) {
-            six.answers(question -> question.overTcp() ? bothKinds(question) : new DnsMessage(question).truncated());
-            assertThat(lookup(six.alone(), "db.example", ONLY_A)).hasSize(2);
-            assertThat(six.asked()).containsExactly("db.example 1", "db.example 1/tcp");
+            six.respondWith(
+                    question -> question.overTcp() ? bothKinds(question) : new DnsMessage(question).truncated());
+            assertThat(lookup(six.asOnlyNameServer(), "db.example", ONLY_A)).hasSize(2);
+            assertThat(six.receivedQueries()).containsExactly("db.example 1", "db.example 1/tcp");
         }
     }
 
     @Test
     void lookup_ofAnAnswerThatDoesNotFit_asksOverTcp() throws Exception {
-        server.answers(question -> {
+        server.respondWith(question -> {
             DnsMessage message = new DnsMessage(question);
             if (!question.overTcp()) {
-                return message.address("10.0.0.1").truncated();
+                return message.withAddress("10.0.0.1").truncated();
             }
             for (int i = 0; i < 1000; i++) {
-                message.address("10.0." + i / 250 + "." + (1 + i % 250));
+                message.withAddress("10.0." + i / 250 + "." + (1 + i % 250));
             }
             return message;
         });
         assertThat(lookup("db.example", ONLY_A)).hasSize(1000);
-        assertThat(server.asked()).containsExactly("db.example 1", "db.example 1/tcp");
+        assertThat(server.receivedQueries()).containsExactly("db.example 1", "db.example 1/tcp");
     }
 
     /** Half of the hosts would look like all of them. */
     @Test
     void lookup_ofAnAnswerThatDoesNotFitWithoutTcp_fails() {
-        server.answers(question -> new DnsMessage(question).address("10.0.0.1").truncated());
+        server.respondWith(
+                question -> new DnsMessage(question).withAddress("10.0.0.1").truncated());
         server.closeTcp();
-        assertFails(server.alone(), "db.example", ONLY_A, "gave a truncated answer, and none over TCP");
+        assertFails(server.asOnlyNameServer(), "db.example", ONLY_A, "gave a truncated answer, and none over TCP");
     }
 
     @Test
     void lookup_ofAnAnswerThatDoesNotFitOverTcp_fails() {
-        server.answers(question -> new DnsMessage(question).address("10.0.0.1").truncated());
-        assertFails(server.alone(), "db.example", ONLY_A, "gave a truncated answer, also over TCP");
+        server.respondWith(
+                question -> new DnsMessage(question).withAddress("10.0.0.1").truncated());
+        assertFails(server.asOnlyNameServer(), "db.example", ONLY_A, "gave a truncated answer, also over TCP");
     }
 
     /** What hangs is not used again, as a connection that is kept would be. */
     @Test
     void lookup_whenAConnectionHangs_opensAnother() throws Exception {
         AtomicInteger connections = new AtomicInteger();
-        server.plays(question -> {
+        server.setScript(question -> {
             DnsMessage message = bothKinds(question);
             boolean hangs = question.overTcp() && connections.getAndIncrement() == 0;
-            return hangs ? List.of() : List.of((question.overTcp() ? message : message.truncated()).bytes());
+            return hangs ? List.of() : List.of((question.overTcp() ? message : message.truncated()).toBytes());
         });
         assertThat(lookup("db.example", ONLY_A)).hasSize(2);
         assertThat(connections).hasValue(2);
@@ -256,43 +268,43 @@ class DnsLookupTest {
     /** A question without an answer in it would look like a name without records. */
     @Test
     void lookup_whenTheQuestionComesBack_fails() {
-        server.plays(question -> {
-            byte[] message = new DnsMessage(question).truncated().bytes();
+        server.setScript(question -> {
+            byte[] message = new DnsMessage(question).truncated().toBytes();
             message[2] ^= (byte) (question.overTcp() ? 0x82 : 0);
             return List.of(message);
         });
-        assertFails(server.alone(), "db.example", ONLY_A, "gave back the question");
+        assertFails(server.asOnlyNameServer(), "db.example", ONLY_A, "gave back the question");
     }
 
     @Test
     void lookup_ofRecordsBesideAnError_fails() {
-        server.answers(question -> bothKinds(question).code(DnsMessage.SERVFAIL));
-        assertFails(server.alone(), "db.example", ONLY_A, "asked for A of db.example., answered SERVFAIL");
+        server.respondWith(question -> bothKinds(question).withResponseCode(DnsMessage.SERVFAIL));
+        assertFails(server.asOnlyNameServer(), "db.example", ONLY_A, "asked for A of db.example., answered SERVFAIL");
     }
 
     @Test
     void lookup_whenTheServerIsSilent_failsAtItsDeadlineAndLeavesNoSocketBehind() throws Exception {
-        server.answers(DnsLookupTest::bothKinds);
+        server.respondWith(DnsLookupTest::bothKinds);
         assertThat(lookup("db.example", ADDRESSES)).hasSize(3);
-        server.plays(question -> List.of());
-        assertThatThrownBy(() -> lookup(server.alone(), "db.example", ADDRESSES, Duration.ofMillis(100)))
+        server.setScript(question -> List.of());
+        assertThatThrownBy(() -> lookup(server.asOnlyNameServer(), "db.example", ADDRESSES, Duration.ofMillis(100)))
                 .isInstanceOf(FetchException.class)
                 .hasMessage("no complete answer within 100 ms from name server 127.0.0.1:"
                         + server.address().getPort());
-        assertThat(Sockets.towards(server.address().getPort())).isEmpty();
-        assertThat(Sockets.ofDatagramsTowards(server.address().getPort())).isZero();
+        assertThat(Sockets.tcpStatesToPort(server.address().getPort())).isEmpty();
+        assertThat(Sockets.countUdpSocketsToPort(server.address().getPort())).isZero();
     }
 
     @Test
     void lookup_whenNoServerGivesAnAnswer_saysWhich() {
-        assertFails(server.alone(), "db.example", ONLY_A, "127.0.0.1", "gave no answer within 1000 ms");
-        assertThat(server.asked()).hasSize(DnsLookup.ROUNDS);
+        assertFails(server.asOnlyNameServer(), "db.example", ONLY_A, "127.0.0.1", "gave no answer within 1000 ms");
+        assertThat(server.receivedQueries()).hasSize(DnsLookup.ROUNDS);
     }
 
     @Test
     void lookup_whenOthersAnswerFirst_waitsForTheRightAnswer() throws Exception {
-        server.plays(question -> {
-            byte[] right = bothKinds(question).bytes();
+        server.setScript(question -> {
+            byte[] right = bothKinds(question).toBytes();
             byte[] otherId = right.clone();
             otherId[0] ^= 1;
             byte[] noAnswer = right.clone();
@@ -300,16 +312,16 @@ class DnsLookupTest {
             return List.of(new byte[0], new byte[11], otherId, noAnswer, right);
         });
         assertThat(lookup("db.example", ONLY_A)).containsExactly(address("10.0.0.1"), address("10.0.0.2"));
-        assertThat(server.asked()).hasSize(1);
+        assertThat(server.receivedQueries()).hasSize(1);
     }
 
     @Test
     void lookup_whenSomethingElseIsAnswered_fails() {
-        server.answers(question -> {
-            Question other = new Question(question.id(), "x.example", DnsMessage.A, false);
-            return new DnsMessage(other).address("10.9.9.9");
+        server.respondWith(question -> {
+            DnsQuestion other = new DnsQuestion(question.id(), "x.example", DnsMessage.A, false);
+            return new DnsMessage(other).withAddress("10.9.9.9");
         });
-        assertFails(server.alone(), "db.example", ONLY_A, "answered another question");
+        assertFails(server.asOnlyNameServer(), "db.example", ONLY_A, "answered another question");
     }
 
     @Test
@@ -317,39 +329,41 @@ class DnsLookupTest {
         List<byte[]> contents =
                 List.of(new byte[0], new byte[3], new byte[5], new byte[4], new byte[] {(byte) 224, 0, 0, 1});
         for (byte[] content : contents) {
-            server.answers(question ->
-                    new DnsMessage(question).address("10.0.0.1").record(question.name(), DnsMessage.A, content));
-            assertFails(server.alone(), "db.example", ONLY_A, "");
+            server.respondWith(question -> new DnsMessage(question)
+                    .withAddress("10.0.0.1")
+                    .withRecord(question.name(), DnsMessage.A, content));
+            assertFails(server.asOnlyNameServer(), "db.example", ONLY_A, "");
         }
         for (byte[] content : List.of(new byte[0], new byte[5], new byte[] {0, 0, 0, 0, 1, 1, 63, 65})) {
-            server.answers(question -> new DnsMessage(question).record(question.name(), DnsMessage.SRV, content));
-            assertFails(server.alone(), "db.example", SERVICES, "");
+            server.respondWith(
+                    question -> new DnsMessage(question).withRecord(question.name(), DnsMessage.SRV, content));
+            assertFails(server.asOnlyNameServer(), "db.example", SERVICES, "");
         }
     }
 
     /** Half of the hosts would look like all of them here, too. */
     @Test
     void lookup_ofAnAnswerThatIsCut_fails() {
-        server.plays(question -> {
-            byte[] whole = bothKinds(question).bytes();
+        server.setScript(question -> {
+            byte[] whole = bothKinds(question).toBytes();
             return List.of(Arrays.copyOf(whole, whole.length - 20));
         });
-        assertFails(server.alone(), "db.example", ONLY_A, "gave an answer that cannot be read: ");
+        assertFails(server.asOnlyNameServer(), "db.example", ONLY_A, "gave an answer that cannot be read: ");
     }
 
     /** A chain of aliases in a circle, and one that is too long. */
     @Test
     void lookup_ofEndlessAliases_fails() {
-        server.answers(question ->
-                new DnsMessage(question).alias("db.example", "b.example").alias("b.example", "db.example"));
-        assertFails(server.alone(), "db.example", ONLY_A, "gave more than 16 aliases");
-        server.answers(question -> {
-            DnsMessage message = new DnsMessage(question).address("n30.example", "10.0.0.1");
+        server.respondWith(question ->
+                new DnsMessage(question).withCname("db.example", "b.example").withCname("b.example", "db.example"));
+        assertFails(server.asOnlyNameServer(), "db.example", ONLY_A, "gave more than 16 aliases");
+        server.respondWith(question -> {
+            DnsMessage message = new DnsMessage(question).withAddress("n30.example", "10.0.0.1");
             for (int i = 29; i >= 0; i--) {
-                message.alias("n" + i + ".example", "n" + (i + 1) + ".example");
+                message.withCname("n" + i + ".example", "n" + (i + 1) + ".example");
             }
-            return message.alias("db.example", "n0.example");
+            return message.withCname("db.example", "n0.example");
         });
-        assertFails(server.alone(), "db.example", ONLY_A, "gave more than 16 aliases");
+        assertFails(server.asOnlyNameServer(), "db.example", ONLY_A, "gave more than 16 aliases");
     }
 }

@@ -19,16 +19,16 @@ public final class DnsMessage {
     private static final int TRUNCATED = 0x0200;
     private static final int TTL_SECONDS = 30;
 
-    private final ScriptedDnsServer.Question question;
+    private final ScriptedDnsServer.DnsQuestion question;
     private final ByteArrayOutputStream answers = new ByteArrayOutputStream();
     private int flags = RESPONSE_RECURSIVE;
     private int count;
 
-    public DnsMessage(ScriptedDnsServer.Question question) {
+    public DnsMessage(ScriptedDnsServer.DnsQuestion question) {
         this.question = question;
     }
 
-    public DnsMessage code(int code) {
+    public DnsMessage withResponseCode(int code) {
         flags |= code;
         return this;
     }
@@ -39,22 +39,22 @@ public final class DnsMessage {
     }
 
     /** An address of the name that was asked for. */
-    public DnsMessage address(String literal) {
-        return address(question.name(), literal);
+    public DnsMessage withAddress(String literal) {
+        return withAddress(question.name(), literal);
     }
 
-    public DnsMessage address(String owner, String literal) {
+    public DnsMessage withAddress(String owner, String literal) {
         byte[] address = InetAddress.ofLiteral(literal).getAddress();
-        return record(owner, address.length == 4 ? A : AAAA, address);
+        return withRecord(owner, address.length == 4 ? A : AAAA, address);
     }
 
-    public DnsMessage alias(String owner, String target) {
-        return record(owner, CNAME, name(target));
+    public DnsMessage withCname(String owner, String target) {
+        return withRecord(owner, CNAME, encodeName(target));
     }
 
-    public DnsMessage service(int port, String target) {
-        byte[] name = name(target);
-        return record(
+    public DnsMessage withSrv(int port, String target) {
+        byte[] name = encodeName(target);
+        return withRecord(
                 question.name(),
                 SRV,
                 ByteBuffer.allocate(6 + name.length)
@@ -65,8 +65,8 @@ public final class DnsMessage {
                         .array());
     }
 
-    public DnsMessage record(String owner, int type, byte[] content) {
-        answers.writeBytes(name(owner));
+    public DnsMessage withRecord(String owner, int type, byte[] content) {
+        answers.writeBytes(encodeName(owner));
         answers.writeBytes(ByteBuffer.allocate(10)
                 .putShort((short) type)
                 .putShort((short) IN)
@@ -78,8 +78,8 @@ public final class DnsMessage {
         return this;
     }
 
-    public byte[] bytes() {
-        byte[] asked = question.section();
+    public byte[] toBytes() {
+        byte[] asked = question.toQuestionSection();
         return ByteBuffer.allocate(12 + asked.length + answers.size())
                 .putShort((short) question.id())
                 .putShort((short) flags)
@@ -91,7 +91,7 @@ public final class DnsMessage {
                 .array();
     }
 
-    static byte[] name(String name) {
+    static byte[] encodeName(String name) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         for (String label : name.split("\\.", -1)) {
             if (!label.isEmpty()) {

@@ -37,38 +37,38 @@ final class FakeHaProxy implements AutoCloseable {
         return URI.create("http://127.0.0.1:" + server.actualPort() + PATH);
     }
 
-    synchronized void shows(Buffer latest) {
+    synchronized void setPage(Buffer latest) {
         page = latest;
         status = 200;
         hanging = false;
     }
 
-    void shows(String latest) {
-        shows(Buffer.buffer(latest));
+    void setPage(String latest) {
+        setPage(Buffer.buffer(latest));
     }
 
-    synchronized void answers(int code) {
+    synchronized void setStatus(int code) {
         status = code;
         hanging = false;
     }
 
     /** Sends the beginning of an answer and nothing more. */
-    synchronized void hangs() {
+    synchronized void startHanging() {
         hanging = true;
     }
 
-    synchronized void demands(String header) {
+    synchronized void requireAuthorization(String header) {
         authorization = header;
     }
 
     /** Answers those who were left hanging. */
-    synchronized void release(String latest) {
-        shows(latest);
+    synchronized void finishHangingRequests(String latest) {
+        setPage(latest);
         waiting.forEach(request -> request.response().end(page));
         waiting.clear();
     }
 
-    synchronized int requests() {
+    synchronized int requestCount() {
         return requests;
     }
 

@@ -21,17 +21,17 @@ import org.jspecify.annotations.Nullable;
 /** A vtctld that speaks gRPC, by the library that asks it too, with answers of a test's own. */
 public final class GrpcVtctld implements AutoCloseable {
     private final List<String> asked = new CopyOnWriteArrayList<>();
-    private volatile Function<byte[], byte @Nullable []> handler = request -> answer();
+    private volatile Function<byte[], byte @Nullable []> handler = request -> encodeTabletsResponse();
     private final Server server;
     private final int port;
 
     /** Writes the fields of a message. */
     @FunctionalInterface
-    interface Fields {
+    interface ProtobufFieldWriter {
         void write(CodedOutputStream out) throws IOException;
     }
 
-    static byte[] message(Fields fields) {
+    static byte[] encodeMessage(ProtobufFieldWriter fields) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         CodedOutputStream out = CodedOutputStream.newInstance(bytes);
         try {
@@ -44,16 +44,16 @@ public final class GrpcVtctld implements AutoCloseable {
     }
 
     /** A {@code topodata.Tablet}, with fields that freno does not know of. */
-    public static byte[] tablet(String cell, String shard, int type, String host, int port) {
-        return message(out -> {
-            out.writeByteArray(1, message(alias -> {
+    public static byte[] encodeTablet(String cell, String shard, int type, String host, int port) {
+        return encodeMessage(out -> {
+            out.writeByteArray(1, encodeMessage(alias -> {
                 alias.writeString(1, cell);
                 alias.writeUInt32(2, 101);
             }));
             out.writeString(2, "tablet.example");
             out.writeString(5, "commerce");
             out.writeString(6, shard);
-            out.writeByteArray(7, message(range -> range.writeByteArray(2, new byte[] {-128})));
+            out.writeByteArray(7, encodeMessage(range -> range.writeByteArray(2, new byte[] {-128})));
             out.writeEnum(8, type);
             out.writeString(12, host);
             out.writeInt32(13, port);
@@ -62,8 +62,8 @@ public final class GrpcVtctld implements AutoCloseable {
     }
 
     /** A {@code vtctldata.GetTabletsResponse}. */
-    public static byte[] answer(byte[]... tablets) {
-        return message(out -> {
+    public static byte[] encodeTabletsResponse(byte[]... tablets) {
+        return encodeMessage(out -> {
             for (byte[] tablet : tablets) {
                 out.writeByteArray(1, tablet);
             }
@@ -73,7 +73,7 @@ public final class GrpcVtctld implements AutoCloseable {
     /** Lists no tablets. */
     public GrpcVtctld() {
         ServerServiceDefinition service = ServerServiceDefinition.builder("vtctlservice.Vtctld")
-                .addMethod(TabletsGrpc.GET_TABLETS, ServerCalls.asyncUnaryCall((request, response) -> {
+                .addMethod(VtctldGrpcClient.GET_TABLETS, ServerCalls.asyncUnaryCall((request, response) -> {
                     asked.add(HexFormat.of().formatHex(request.toByteArray()));
                     try {
                         byte[] answer = handler.apply(request.toByteArray());
@@ -98,7 +98,7 @@ public final class GrpcVtctld implements AutoCloseable {
     }
 
     /** From now on; null is no answer, and what is thrown is the error. */
-    public void answers(Function<byte[], byte @Nullable []> latest) {
+    public void setHandler(Function<byte[], byte @Nullable []> latest) {
         handler = latest;
     }
 
@@ -107,7 +107,7 @@ public final class GrpcVtctld implements AutoCloseable {
     }
 
     /** The requests, in hex. */
-    List<String> asked() {
+    List<String> receivedRequests() {
         return List.copyOf(asked);
     }
 

@@ -1,11 +1,11 @@
 package dev.freno.server.sources;
 
-import static dev.freno.server.sources.HostSourceContract.fetching;
+import static dev.freno.server.sources.HostDiscoverySourceContract.fetchAsync;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moment;
-import dev.freno.server.config.SourceSettings;
+import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.net.FetchException;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -28,21 +28,21 @@ class HaProxyInventoryFuzzTest {
         AtomicLong now = new AtomicLong();
         try (FakeHaProxy hostile = new FakeHaProxy(vertx);
                 FakeHaProxy good = new FakeHaProxy(vertx);
-                HostSources sources = new HostSources(vertx, () -> new Moment(now.get(), 0))) {
-            HostSource bad = source(sources, hostile.address());
-            HostSource fine = source(sources, good.address());
-            HostSource both = source(sources, hostile.address(), good.address());
-            good.shows(StatsPages.of(HOSTS));
+                HostDiscoveryFactory sources = new HostDiscoveryFactory(vertx, () -> new Moment(now.get(), 0))) {
+            HostDiscoverySource bad = source(sources, hostile.address());
+            HostDiscoverySource fine = source(sources, good.address());
+            HostDiscoverySource both = source(sources, hostile.address(), good.address());
+            good.setPage(StatsPages.pageWithHosts(HOSTS));
             for (int seed = 0; seed < BODIES; seed++) {
-                byte[] body = StatsPages.recorded();
+                byte[] body = StatsPages.recordedPage();
                 Random random = new Random(seed);
-                hostile.shows(Buffer.buffer(body)
+                hostile.setPage(Buffer.buffer(body)
                         .setByte(random.nextInt(200), (byte) random.nextInt(256))
                         .getBuffer(0, random.nextInt(body.length)));
                 now.addAndGet(Duration.ofMinutes(2).toNanos());
-                var rejected = fetching(bad, DEADLINE);
-                assertThat(fine.fetch(DEADLINE).hosts()).containsExactlyElementsOf(HOSTS);
-                assertThat(both.fetch(DEADLINE).hosts()).containsAll(HOSTS);
+                var rejected = fetchAsync(bad, DEADLINE);
+                assertThat(fine.fetchHosts(DEADLINE).hosts()).containsExactlyElementsOf(HOSTS);
+                assertThat(both.fetchHosts(DEADLINE).hosts()).containsAll(HOSTS);
                 assertThat(rejected.handle((hosts, e) -> e == null || e instanceof FetchException)
                                 .join())
                         .isTrue();
@@ -51,7 +51,7 @@ class HaProxyInventoryFuzzTest {
         FakeHaProxy.await(vertx.close());
     }
 
-    private static HostSource source(HostSources sources, URI... addresses) {
-        return sources.of(new SourceSettings.HaProxy(List.of(addresses), StatsPages.POOL, 3306));
+    private static HostDiscoverySource source(HostDiscoveryFactory sources, URI... addresses) {
+        return sources.create(new HostDiscoverySettings.HaProxy(List.of(addresses), StatsPages.POOL, 3306));
     }
 }

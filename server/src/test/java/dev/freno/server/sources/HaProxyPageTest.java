@@ -2,7 +2,7 @@ package dev.freno.server.sources;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.server.sources.HaProxyHosts.HaProxyPage;
+import dev.freno.server.sources.HaProxyDiscovery.HaProxyStatsFetcher;
 import java.net.URI;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,6 +18,6 @@ class HaProxyPageTest {
         "http://h?stats, http://h/?stats;csv;norefresh",
     })
     void csv_ofAnAddress_isWhereHaProxyLooksForIt(String address, String csv) {
-        assertThat(HaProxyPage.csv(URI.create(address))).isEqualTo(URI.create(csv));
+        assertThat(HaProxyStatsFetcher.csvUrl(URI.create(address))).isEqualTo(URI.create(csv));
     }
 }

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.freno.core.store.InstanceKey;
+import dev.freno.lab.DatabaseAccount;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FreePorts;
 import dev.freno.lab.HaProxy;
 import dev.freno.lab.HaProxyConfig;
 import dev.freno.lab.HaProxyConfig.Server;
-import dev.freno.lab.LabUser;
-import dev.freno.server.config.SourceSettings;
+import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.group.MovableMoments;
 import dev.freno.server.net.FetchException;
 import io.vertx.core.Vertx;
@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledIf("dev.freno.lab.HaProxy#isInstalled")
 class HaProxySourceIT {
     private static final String POOL = "main";
-    private static final LabUser ACCOUNT = new LabUser("stats", "pa55-of-haproxy");
+    private static final DatabaseAccount ACCOUNT = new DatabaseAccount("stats", "pa55-of-haproxy");
     private static final Duration DEADLINE = Duration.ofSeconds(60);
 
     private final Vertx vertx = Vertx.vertx();
@@ -54,30 +54,31 @@ class HaProxySourceIT {
         return new Server(name, "127.0.0.1:1", "");
     }
 
-    private static HostSource source(HostSources sources, String... addresses) {
-        return sources.of(new SourceSettings.HaProxy(
+    private static HostDiscoverySource source(HostDiscoveryFactory sources, String... addresses) {
+        return sources.create(new HostDiscoverySettings.HaProxy(
                 List.of(addresses).stream().map(URI::create).toList(), POOL, 3306));
     }
 
     /** Not what another store has just been told. */
-    private List<String> fetch(HostSource source) throws FetchException {
-        moments.move(SharedAnswer.SHARED);
-        return source.fetch(DEADLINE).hosts().stream()
+    private List<String> fetch(HostDiscoverySource source) throws FetchException {
+        moments.moveMonotonicClock(ProxyResponseCache.REUSE_PERIOD);
+        return source.fetchHosts(DEADLINE).hosts().stream()
                 .sorted()
                 .map(InstanceKey::toString)
                 .toList();
     }
 
-    private void awaitHosts(HostSource source, String... hosts) {
-        Eventually.eventually(Eventually.LIMIT, () -> assertThat(fetch(source)).containsExactly(hosts));
+    private void awaitHosts(HostDiscoverySource source, String... hosts) {
+        Eventually.eventually(
+                Eventually.DEFAULT_TIMEOUT, () -> assertThat(fetch(source)).containsExactly(hosts));
     }
 
     @Test
     void fetch_whenServersAreSwitched_followsThem() throws FetchException {
         HaProxyConfig config = HaProxyConfig.of(POOL, unchecked("db1"), unchecked("db2:3307"), unchecked("fd00::3"));
         try (HaProxy proxy = HaProxy.start(config);
-                HostSources sources = new HostSources(vertx, moments)) {
-            HostSource source = source(sources, proxy.address());
+                HostDiscoveryFactory sources = new HostDiscoveryFactory(vertx, moments)) {
+            HostDiscoverySource source = source(sources, proxy.address());
             assertThat(fetch(source)).containsExactly("db1:3306", "db2:3307", "[fd00::3]:3306");
             proxy.disable(POOL, "db1");
             assertThat(fetch(source)).containsExactly("db2:3307", "[fd00::3]:3306");
@@ -96,9 +97,9 @@ class HaProxySourceIT {
                 HaProxy proxy = HaProxy.start(HaProxyConfig.of(
                         POOL,
                         new Server("up", "127.0.0.1:" + up.getLocalPort(), Server.CHECKED),
-                        new Server("down", "127.0.0.1:" + FreePorts.next(), Server.CHECKED)));
-                HostSources sources = new HostSources(vertx, moments)) {
-            HostSource source = source(sources, proxy.address());
+                        new Server("down", "127.0.0.1:" + FreePorts.allocate(), Server.CHECKED)));
+                HostDiscoveryFactory sources = new HostDiscoveryFactory(vertx, moments)) {
+            HostDiscoverySource source = source(sources, proxy.address());
             Eventually.eventually("both checked", () -> {
                 String stat = proxy.command("show stat");
                 return stat.contains(",UP,") && stat.contains(",DOWN,");
@@ -114,10 +115,10 @@ class HaProxySourceIT {
     @Test
     void fetch_whenHaProxyHasJustReloaded_hasAllServers() throws FetchException {
         try (HaProxy proxy = HaProxy.start(HaProxyConfig.of(POOL, unchecked("db1")));
-                HostSources sources = new HostSources(vertx, moments)) {
-            HostSource source = source(sources, proxy.address());
+                HostDiscoveryFactory sources = new HostDiscoveryFactory(vertx, moments)) {
+            HostDiscoverySource source = source(sources, proxy.address());
             assertThat(fetch(source)).containsExactly("db1:3306");
-            String nobody = "127.0.0.1:" + FreePorts.next();
+            String nobody = "127.0.0.1:" + FreePorts.allocate();
             proxy.reload(HaProxyConfig.of(
                     POOL, new Server("db1", nobody, "check inter 60s"), new Server("db2", nobody, "check inter 60s")));
             assertThat(fetch(source)).containsExactly("db1:3306", "db2:3306");
@@ -128,8 +129,8 @@ class HaProxySourceIT {
     void fetch_whenOneOfTwoIsKilledAndRestarted_goesOnWithTheOther() throws FetchException {
         try (HaProxy one = HaProxy.start(HaProxyConfig.of(POOL, unchecked("db1")));
                 HaProxy two = HaProxy.start(HaProxyConfig.of(POOL, unchecked("db2")));
-                HostSources sources = new HostSources(vertx, moments)) {
-            HostSource source = source(sources, one.address(), two.address());
+                HostDiscoveryFactory sources = new HostDiscoveryFactory(vertx, moments)) {
+            HostDiscoverySource source = source(sources, one.address(), two.address());
             one.kill();
             assertThat(fetch(source)).containsExactly("db2:3306");
             one.restart();
@@ -145,9 +146,9 @@ class HaProxySourceIT {
     @Test
     void fetch_byAddress_needsTheLegends() {
         try (HaProxy proxy = HaProxy.start(HaProxyConfig.of(POOL, new Server("replica1", "127.0.0.1:7", "")));
-                HostSources sources = new HostSources(vertx, moments)) {
-            HostSource source =
-                    sources.of(new SourceSettings.HaProxy(List.of(URI.create(proxy.address())), POOL, null));
+                HostDiscoveryFactory sources = new HostDiscoveryFactory(vertx, moments)) {
+            HostDiscoverySource source =
+                    sources.create(new HostDiscoverySettings.HaProxy(List.of(URI.create(proxy.address())), POOL, null));
             assertThatThrownBy(() -> fetch(source))
                     .hasMessage("server 'replica1' of pool main has no address on the page: HAProxy shows them with"
                             + " 'stats show-legends'");
@@ -159,14 +160,14 @@ class HaProxySourceIT {
         HaProxyConfig config =
                 HaProxyConfig.of(POOL, unchecked("db1")).withAccount(ACCOUNT).withTls();
         try (HaProxy proxy = HaProxy.start(config)) {
-            try (HostSources sources = new HostSources(vertx, moments)) {
+            try (HostDiscoveryFactory sources = new HostDiscoveryFactory(vertx, moments)) {
                 assertThatThrownBy(() -> fetch(source(sources, proxy.address())))
                         .hasMessageContaining("unable to find valid certification path")
                         .message()
                         .doesNotContain(ACCOUNT.password());
             }
             trust(proxy.authority());
-            try (HostSources sources = new HostSources(vertx, moments)) {
+            try (HostDiscoveryFactory sources = new HostDiscoveryFactory(vertx, moments)) {
                 assertThat(fetch(source(sources, proxy.address()))).containsExactly("db1:3306");
                 String wrong = proxy.address().replace(ACCOUNT.password(), "wrong");
                 assertThatThrownBy(() -> fetch(source(sources, wrong))).hasMessageContaining("HTTP status 401");

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.net.FetchException;
-import dev.freno.server.net.Table;
-import dev.freno.server.sources.ProxySqlAdmin.PoolTable;
+import dev.freno.server.net.QueryResult;
+import dev.freno.server.sources.ProxySqlAdmin.ConnectionPoolTable;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -21,21 +21,21 @@ class PoolTableTest {
         return cells;
     }
 
-    private static PoolTable table(@Nullable Object[]... rows) throws FetchException {
-        return new PoolTable(new Table(COLUMNS, List.of(rows), rows.length));
+    private static ConnectionPoolTable table(@Nullable Object[]... rows) throws FetchException {
+        return new ConnectionPoolTable(new QueryResult(COLUMNS, List.of(rows), rows.length));
     }
 
     @Test
     void servers_areThoseOfTheHostgroup() throws FetchException {
-        PoolTable table = table(
+        ConnectionPoolTable table = table(
                 row("1", "db1", "3306", "ONLINE"),
                 row("2", "::1", "65535", "SHUNNED"),
                 row("2", "10.0.0.1", "1", "SHUNNED_REPLICATION_LAG"));
-        assertThat(table.servers(1)).containsOnlyKeys(new InstanceKey("db1", 3306));
-        assertThat(table.servers(2))
+        assertThat(table.serversOfHostgroup(1)).containsOnlyKeys(new InstanceKey("db1", 3306));
+        assertThat(table.serversOfHostgroup(2))
                 .containsEntry(new InstanceKey("::1", 65535), "SHUNNED")
                 .hasSize(2);
-        assertThat(table.servers(3)).isEmpty();
+        assertThat(table.serversOfHostgroup(3)).isEmpty();
     }
 
     /** To leave a row out would be to leave out the host that is behind. */
@@ -54,12 +54,12 @@ class PoolTableTest {
         """)
     void servers_whenARowNamesNone_failForItsHostgroupAlone(@Nullable String host, @Nullable String port, String why)
             throws FetchException {
-        PoolTable table = table(
+        ConnectionPoolTable table = table(
                 row("1", "db1", "3306", "ONLINE"), row("1", host, port, "ONLINE"), row("2", "db2", "3306", "ONLINE"));
-        assertThatThrownBy(() -> table.servers(1))
+        assertThatThrownBy(() -> table.serversOfHostgroup(1))
                 .hasMessageStartingWith("hostgroup 1 has no server: ")
                 .hasMessageContaining(why);
-        assertThat(table.servers(2)).hasSize(1);
+        assertThat(table.serversOfHostgroup(2)).hasSize(1);
     }
 
     @ParameterizedTest
@@ -71,13 +71,14 @@ class PoolTableTest {
 
     @Test
     void table_whenAnAnswerIsTooLong_isRefused() {
-        assertThatThrownBy(() -> new PoolTable(new Table(COLUMNS, List.of(), PoolTable.MAX_ROWS + 1)))
+        assertThatThrownBy(() ->
+                        new ConnectionPoolTable(new QueryResult(COLUMNS, List.of(), ConnectionPoolTable.MAX_ROWS + 1)))
                 .hasMessage("an answer of more than 100000 rows");
     }
 
     @Test
     void servers_whenACellIsLong_failWithAShortMessage() throws FetchException {
-        PoolTable table = table(row("1", "x".repeat(1_000_000), "3306", "ONLINE"));
-        assertThatThrownBy(() -> table.servers(1)).message().hasSizeLessThan(200);
+        ConnectionPoolTable table = table(row("1", "x".repeat(1_000_000), "3306", "ONLINE"));
+        assertThatThrownBy(() -> table.serversOfHostgroup(1)).message().hasSizeLessThan(200);
     }
 }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.group.MovableMoments;
-import dev.freno.server.sources.ProxySqlAdmin.PoolTable;
+import dev.freno.server.sources.ProxySqlAdmin.ConnectionPoolTable;
 import dev.freno.server.stores.mysql.ScriptedMySqlServer;
 import dev.freno.server.stores.mysql.ScriptedMySqlServer.Answer;
 import io.vertx.core.Vertx;
@@ -28,7 +28,7 @@ class ProxySqlAdminIT {
     private static final InstanceKey HOST = new InstanceKey("db1", 3306);
 
     private final Vertx vertx = Vertx.vertx();
-    private final HostSources sources = new HostSources(vertx, new MovableMoments());
+    private final HostDiscoveryFactory sources = new HostDiscoveryFactory(vertx, new MovableMoments());
 
     @AfterEach
     void close() {
@@ -40,15 +40,15 @@ class ProxySqlAdminIT {
     private static ScriptedMySqlServer admin(String version, List<List<@Nullable String>> rows) {
         return ScriptedMySqlServer.of(
                 version,
-                sql -> sql.equals(PoolTable.SQL)
+                sql -> sql.equals(ConnectionPoolTable.SQL)
                         ? new Answer.Rows(COLUMNS, rows)
                         : new Answer.Refusal(1045, "28000", "ProxySQL Admin Error: near \"SET\": syntax error"));
     }
 
-    private CompletableFuture<HostList> fetch(int hostgroup, ScriptedMySqlServer... servers) {
+    private CompletableFuture<DiscoveredHosts> fetch(int hostgroup, ScriptedMySqlServer... servers) {
         InstanceKey[] keys =
                 List.of(servers).stream().map(ScriptedMySqlServer::key).toArray(InstanceKey[]::new);
-        return HostSourceContract.fetching(sources.of(ProxySqlTable.settings(hostgroup, keys)), LONG);
+        return HostDiscoverySourceContract.fetchAsync(sources.create(ProxySqlTable.settings(hostgroup, keys)), LONG);
     }
 
     @ParameterizedTest
@@ -56,14 +56,14 @@ class ProxySqlAdminIT {
     void fetch_saysNothingButItsStatement(String version) throws Exception {
         try (ScriptedMySqlServer admin = admin(version, List.of(List.of("7", "db1", "3306", "ONLINE")))) {
             assertThat(fetch(7, admin).get(LONG.toSeconds(), SECONDS).hosts()).containsExactly(HOST);
-            assertThat(admin.queries()).containsExactly(PoolTable.SQL);
+            assertThat(admin.queries()).containsExactly(ConnectionPoolTable.SQL);
         }
     }
 
     @Test
     void fetch_byManySources_takesFewStatements() throws Exception {
         try (ScriptedMySqlServer admin = admin("8.0.27", List.of(List.of("300", "db1", "3306", "ONLINE")))) {
-            List<CompletableFuture<HostList>> fetches = new ArrayList<>();
+            List<CompletableFuture<DiscoveredHosts>> fetches = new ArrayList<>();
             for (int hostgroup = 1; hostgroup <= 300; hostgroup++) {
                 fetches.add(fetch(hostgroup, admin));
             }

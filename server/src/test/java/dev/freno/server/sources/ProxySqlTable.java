@@ -1,21 +1,21 @@
 package dev.freno.server.sources;
 
 import dev.freno.core.store.InstanceKey;
-import dev.freno.lab.LabServer;
+import dev.freno.lab.MariaDbTestServer;
+import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.config.Secret;
-import dev.freno.server.config.SourceSettings;
-import dev.freno.server.config.Tls;
+import dev.freno.server.config.TlsSettings;
 import java.time.Duration;
 import java.util.List;
 
 /** ProxySQL's table of servers in a real MariaDB, with an account of its own that may read it and nothing else. */
 public final class ProxySqlTable implements AutoCloseable {
     public static final String USER = "stats_reader";
-    public static final String SECRET = HostSourceContract.SECRET;
+    public static final String SECRET = HostDiscoverySourceContract.SECRET;
 
-    private final LabServer server;
+    private final MariaDbTestServer server;
 
-    public ProxySqlTable(LabServer server) {
+    public ProxySqlTable(MariaDbTestServer server) {
         this.server = server;
         close();
         server.execute("CREATE DATABASE stats");
@@ -53,21 +53,22 @@ public final class ProxySqlTable implements AutoCloseable {
     }
 
     /** How many connections its account has. */
-    long connections() {
+    long connectionCount() {
         return server.queryLong("SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = '" + USER + "'");
     }
 
     /** A source of a hostgroup that asks at these addresses. */
-    static SourceSettings.ProxySql settings(int hostgroup, InstanceKey... addresses) {
+    static HostDiscoverySettings.ProxySql settings(int hostgroup, InstanceKey... addresses) {
         return settings(SECRET, hostgroup, addresses);
     }
 
-    static SourceSettings.ProxySql settings(String password, int hostgroup, InstanceKey... addresses) {
-        return settings(password, Tls.DISABLED, hostgroup, addresses);
+    static HostDiscoverySettings.ProxySql settings(String password, int hostgroup, InstanceKey... addresses) {
+        return settings(password, TlsSettings.DISABLED, hostgroup, addresses);
     }
 
-    static SourceSettings.ProxySql settings(String password, Tls tls, int hostgroup, InstanceKey... addresses) {
-        return new SourceSettings.ProxySql(
+    static HostDiscoverySettings.ProxySql settings(
+            String password, TlsSettings tls, int hostgroup, InstanceKey... addresses) {
+        return new HostDiscoverySettings.ProxySql(
                 List.of(addresses), USER, new Secret(password), tls, hostgroup, Duration.ofSeconds(10));
     }
 

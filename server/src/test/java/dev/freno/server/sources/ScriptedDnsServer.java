@@ -33,7 +33,7 @@ public final class ScriptedDnsServer implements AutoCloseable {
     /** What is sent in answer to a question, message by message; nothing is silence. */
     @FunctionalInterface
     public interface Script {
-        List<byte[]> answer(Question question);
+        List<byte[]> answer(DnsQuestion question);
     }
 
     /**
@@ -41,8 +41,8 @@ public final class ScriptedDnsServer implements AutoCloseable {
      *
      * @param name without a dot at its end
      */
-    public record Question(int id, String name, int type, boolean overTcp) {
-        static Question read(byte[] message, boolean overTcp) {
+    public record DnsQuestion(int id, String name, int type, boolean overTcp) {
+        static DnsQuestion read(byte[] message, boolean overTcp) {
             ByteBuffer in = ByteBuffer.wrap(message);
             int id = in.getShort() & 0xffff;
             in.position(HEADER_BYTES);
@@ -52,12 +52,12 @@ public final class ScriptedDnsServer implements AutoCloseable {
                 in.get(label);
                 name.append(name.isEmpty() ? "" : ".").append(new String(label, StandardCharsets.ISO_8859_1));
             }
-            return new Question(id, name.toString(), in.getShort(), overTcp);
+            return new DnsQuestion(id, name.toString(), in.getShort(), overTcp);
         }
 
         /** As it stands in a message. */
-        byte[] section() {
-            byte[] asked = DnsMessage.name(name);
+        byte[] toQuestionSection() {
+            byte[] asked = DnsMessage.encodeName(name);
             return ByteBuffer.allocate(asked.length + 4)
                     .put(asked)
                     .putShort((short) type)
@@ -116,11 +116,11 @@ public final class ScriptedDnsServer implements AutoCloseable {
     }
 
     /** Answers by one message each from now on. */
-    public void answers(Function<Question, DnsMessage> answer) {
-        script = question -> List.of(answer.apply(question).bytes());
+    public void respondWith(Function<DnsQuestion, DnsMessage> answer) {
+        script = question -> List.of(answer.apply(question).toBytes());
     }
 
-    public void plays(Script script) {
+    public void setScript(Script script) {
         this.script = script;
     }
 
@@ -129,17 +129,17 @@ public final class ScriptedDnsServer implements AutoCloseable {
     }
 
     /** This as the system's only name server. */
-    public NameServers alone(String... searchDomains) {
-        return new NameServers(List.of(address()), List.of(searchDomains), 5);
+    public ResolverConfig asOnlyNameServer(String... searchDomains) {
+        return new ResolverConfig(List.of(address()), List.of(searchDomains), 5);
     }
 
     /** Name and type of each question, in their order; over TCP with {@code /tcp} at the end. */
-    public List<String> asked() {
+    public List<String> receivedQueries() {
         return List.copyOf(asked);
     }
 
     private List<byte[]> answer(byte[] message, boolean overTcp) {
-        Question question = Question.read(message, overTcp);
+        DnsQuestion question = DnsQuestion.read(message, overTcp);
         asked.add(question.name() + " " + question.type() + (overTcp ? "/tcp" : ""));
         return script.answer(question);
     }

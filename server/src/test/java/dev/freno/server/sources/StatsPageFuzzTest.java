@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class StatsPageFuzzTest {
     private static final int BODIES = 20_000;
     private static final Set<String> POOLS = Set.of("main_ro", "reloading", "empty");
-    private static final byte[] RECORDED = StatsPages.recorded();
+    private static final byte[] RECORDED = StatsPages.recordedPage();
     private static final String[] FIELDS = {
         "main_ro",
         "reloading",
@@ -84,7 +84,7 @@ class StatsPageFuzzTest {
 
     private void read(byte[] body) {
         try {
-            StatsPage page = StatsPage.parse(body);
+            HaProxyStatsPage page = HaProxyStatsPage.parse(body);
             for (String pool : POOLS) {
                 hosts(page, pool, body.length);
             }
@@ -93,9 +93,9 @@ class StatsPageFuzzTest {
         }
     }
 
-    private void hosts(StatsPage page, String pool, int size) {
+    private void hosts(HaProxyStatsPage page, String pool, int size) {
         try {
-            HostList list = page.hosts(pool, pool.equals("empty") ? null : 3306);
+            DiscoveredHosts list = page.hostsOfPool(pool, pool.equals("empty") ? null : 3306);
             assertThat(list.hosts()).hasSizeLessThanOrEqualTo(size / 2);
             accepted++;
         } catch (FetchException e) {

@@ -10,7 +10,7 @@ import java.util.Objects;
 
 /** Statistics pages for tests. */
 final class StatsPages {
-    /** The pool that {@link #of} shows. */
+    /** The pool that {@link #pageWithHosts} shows. */
     static final String POOL = "main_ro";
 
     private StatsPages() {}
@@ -19,7 +19,7 @@ final class StatsPages {
      * A page of a real HAProxy 2.6: pool {@code main_ro} with servers db1 to db8 in several states, {@code reloading} just after a
      * reload, {@code main_rw} with one server, {@code empty} with none, {@code mysql_in} and {@code fronted} with frontends.
      */
-    static byte[] recorded() {
+    static byte[] recordedPage() {
         try (InputStream file = StatsPages.class.getResourceAsStream("/haproxy/page-2.6.csv")) {
             return Objects.requireNonNull(file).readAllBytes();
         } catch (IOException e) {
@@ -28,12 +28,12 @@ final class StatsPages {
     }
 
     /** What that page says of one of its pools. */
-    static HostList recorded(String pool) throws FetchException {
-        return StatsPage.parse(recorded()).hosts(pool, 3306);
+    static DiscoveredHosts recordedPage(String pool) throws FetchException {
+        return HaProxyStatsPage.parse(recordedPage()).hostsOfPool(pool, 3306);
     }
 
     /** A small page whose pool has these hosts, all up. */
-    static String of(Collection<InstanceKey> hosts) {
+    static String pageWithHosts(Collection<InstanceKey> hosts) {
         StringBuilder page = new StringBuilder("# pxname,svname,status,type,\n");
         hosts.forEach(host -> page.append(POOL).append(',').append(host.host()).append(",UP,2,\n"));
         return page.append(POOL).append(",BACKEND,UP,1,\n").toString();

@@ -23,7 +23,7 @@ class StoreMembersTest {
     }
 
     /** Reads for example {@code a b? c-}: a is there, of b the source is not sure, c is removed. */
-    private static HostList answer(String text) {
+    private static DiscoveredHosts answer(String text) {
         Set<InstanceKey> hosts = new HashSet<>();
         Map<InstanceKey, String> unsure = new HashMap<>();
         Set<InstanceKey> removed = new HashSet<>();
@@ -36,7 +36,7 @@ class StoreMembersTest {
                 hosts.add(host(word));
             }
         }
-        return new HostList(hosts, unsure, removed, Duration.ZERO, null);
+        return new DiscoveredHosts(hosts, unsure, removed, Duration.ZERO, null);
     }
 
     /**
@@ -68,7 +68,7 @@ class StoreMembersTest {
         StoreMembers members = null;
         long now = 0;
         for (String said : story.replace("''", "").split(";", -1)) {
-            members = StoreMembers.after(members, answer(said), now);
+            members = StoreMembers.afterDiscovery(members, answer(said), now);
             for (int second = 0; second < REFRESH; second++) {
                 now += SECOND;
                 members = members.dropUnreachable(host -> !host.host().equals(dead), now);
@@ -81,7 +81,7 @@ class StoreMembersTest {
     private static StoreMembers repeated(String said, StoreMembers before, long fromSecond, long toSecond) {
         StoreMembers members = before;
         for (long second = fromSecond; second <= toSecond; second += REFRESH) {
-            members = StoreMembers.after(members, answer(said), second * SECOND)
+            members = StoreMembers.afterDiscovery(members, answer(said), second * SECOND)
                     .dropUnreachable(host -> true, second * SECOND);
         }
         return members;
@@ -89,7 +89,7 @@ class StoreMembersTest {
 
     @Test
     void hosts_whenOneIsNotNamedForFiveMinutes_loseItThen() {
-        StoreMembers both = StoreMembers.after(null, answer("a b"), 0);
+        StoreMembers both = StoreMembers.afterDiscovery(null, answer("a b"), 0);
         assertThat(repeated("a", both, 10, 300).hosts()).isEqualTo(answer("a b").hosts());
         assertThat(repeated("a", both, 10, 310).hosts()).isEqualTo(answer("a").hosts());
     }
@@ -97,10 +97,10 @@ class StoreMembersTest {
     /** The source still has it on its list, and may send it readers at any moment. */
     @Test
     void hosts_whenOneIsInDoubtForAnHour_keepIt() {
-        StoreMembers both = StoreMembers.after(null, answer("a b"), 0);
+        StoreMembers both = StoreMembers.afterDiscovery(null, answer("a b"), 0);
         StoreMembers later = repeated("a b?", both, 10, 3600);
         assertThat(later.hosts()).isEqualTo(answer("a b").hosts());
-        assertThat(later.kept()).isEqualTo("kept while they answer: b:1 (SHUNNED)");
+        assertThat(later.describeKeptHosts()).isEqualTo("kept while they answer: b:1 (SHUNNED)");
         assertThat(repeated("a", later, 3610, 3900).hosts())
                 .isEqualTo(answer("a b").hosts());
         assertThat(repeated("a", later, 3610, 3910).hosts())
@@ -110,7 +110,7 @@ class StoreMembersTest {
     /** Nobody was there to name it while the source failed. */
     @Test
     void hosts_whenOneIsMissingAfterALongSilenceOfTheSource_keepItFiveMinutesFromThen() {
-        StoreMembers both = StoreMembers.after(null, answer("a b"), 0);
+        StoreMembers both = StoreMembers.afterDiscovery(null, answer("a b"), 0);
         assertThat(repeated("a", both, 3600, 3890).hosts())
                 .isEqualTo(answer("a b").hosts());
     }
@@ -118,8 +118,8 @@ class StoreMembersTest {
     /** An overloaded server does not answer each question in time. */
     @Test
     void hosts_whenOneInDoubtIsSilentForAMoment_keepIt() {
-        StoreMembers both = StoreMembers.after(null, answer("a b"), 10 * SECOND);
-        StoreMembers doubted = StoreMembers.after(both, answer("a b?"), 10 * SECOND);
+        StoreMembers both = StoreMembers.afterDiscovery(null, answer("a b"), 10 * SECOND);
+        StoreMembers doubted = StoreMembers.afterDiscovery(both, answer("a b?"), 10 * SECOND);
         StoreMembers silent = doubted.dropUnreachable(host -> false, 12 * SECOND);
         assertThat(silent.hosts()).isEqualTo(answer("a b").hosts());
         StoreMembers back =
@@ -131,28 +131,30 @@ class StoreMembersTest {
 
     @Test
     void kept_whenNobodyIsInDoubt_isNothing() {
-        assertThat(StoreMembers.after(null, answer("a"), 0).kept()).isNull();
+        assertThat(StoreMembers.afterDiscovery(null, answer("a"), 0).describeKeptHosts())
+                .isNull();
     }
 
     /** Of a host that answers, whom it follows. */
-    private static HostContact following(boolean follows) {
-        return new HostContact() {
+    private static HostProbeStatus following(boolean follows) {
+        return new HostProbeStatus() {
             @Override
-            public boolean answers(InstanceKey host) {
+            public boolean isReachable(InstanceKey host) {
                 return true;
             }
 
             @Override
-            public boolean follows(InstanceKey host) {
+            public boolean replicatesFromPrimary(InstanceKey host) {
                 return follows;
             }
         };
     }
 
-    private static StoreMembers lookedAt(StoreMembers before, HostList said, HostContact contact, long from, long to) {
+    private static StoreMembers lookedAt(
+            StoreMembers before, DiscoveredHosts said, HostProbeStatus contact, long from, long to) {
         StoreMembers members = before;
         for (long second = from; second <= to; second++) {
-            members = second % REFRESH == 0 ? StoreMembers.after(members, said, second * SECOND) : members;
+            members = second % REFRESH == 0 ? StoreMembers.afterDiscovery(members, said, second * SECOND) : members;
             members = members.dropUnreachable(contact, second * SECOND);
         }
         return members;
@@ -161,11 +163,12 @@ class StoreMembersTest {
     /** While Patroni was stopped on a standby's machine, the standby left after five minutes, and at once when it restarted. */
     @Test
     void hosts_whenOneRunsUnnamed_keepItWhileItFollowsThePrimary() {
-        StoreMembers both = StoreMembers.after(null, answer("a b"), 0);
-        HostList said = answer("a").withUnnamed(Set.of(), answer("b").hosts());
+        StoreMembers both = StoreMembers.afterDiscovery(null, answer("a b"), 0);
+        DiscoveredHosts said =
+                answer("a").withUnlistedHosts(Set.of(), answer("b").hosts());
         StoreMembers later = lookedAt(both, said, following(true), 1, 3600);
         assertThat(later.hosts()).isEqualTo(answer("a b").hosts());
-        assertThat(later.kept()).isEqualTo("kept while they answer: b:1 (not named, but running)");
+        assertThat(later.describeKeptHosts()).isEqualTo("kept while they answer: b:1 (not named, but running)");
         // It restarts, which its source sees a little later than freno.
         later = lookedAt(later, said, host -> host.host().equals("a"), 3601, 3620);
         assertThat(later.hosts()).isEqualTo(answer("a b").hosts());
@@ -177,8 +180,9 @@ class StoreMembersTest {
 
     @Test
     void hosts_whenOneRunsUnnamedForOthers_loseItAfterFiveMinutesUntilItIsNamed() {
-        StoreMembers both = StoreMembers.after(null, answer("a b"), 0);
-        HostList said = answer("a").withUnnamed(Set.of(), answer("b").hosts());
+        StoreMembers both = StoreMembers.afterDiscovery(null, answer("a b"), 0);
+        DiscoveredHosts said =
+                answer("a").withUnlistedHosts(Set.of(), answer("b").hosts());
         StoreMembers later = lookedAt(both, said, following(false), 1, 300);
         assertThat(later.hosts()).isEqualTo(answer("a b").hosts());
         later = lookedAt(later, said, following(false), 301, 700);

@@ -26,11 +26,11 @@ class TabletsJsonTest {
         }
     }
 
-    static HostList list(byte[] body, String... cells) throws FetchException {
-        return VitessHosts.hosts(body, List.of(cells));
+    static DiscoveredHosts list(byte[] body, String... cells) throws FetchException {
+        return VitessDiscovery.parseTabletList(body, List.of(cells));
     }
 
-    private static List<String> names(HostList hosts) {
+    private static List<String> names(DiscoveredHosts hosts) {
         return hosts.hosts().stream().sorted().map(InstanceKey::toString).toList();
     }
 
@@ -97,9 +97,10 @@ class TabletsJsonTest {
                 "'type':2,'alias':null; =",
             })
     void replicas_ofATablet_countsItOrNot(String said, String kind) throws FetchException {
-        HostList list = list(("[{" + said.replace('\'', '"') + "," + HOST + "}]").getBytes(StandardCharsets.UTF_8));
+        DiscoveredHosts list =
+                list(("[{" + said.replace('\'', '"') + "," + HOST + "}]").getBytes(StandardCharsets.UTF_8));
         String found = (list.hosts().isEmpty() ? "" : "=")
-                + (list.unsure().isEmpty() ? "" : "?")
+                + (list.unconfirmed().isEmpty() ? "" : "?")
                 + (list.removed().isEmpty() ? "" : "-");
         assertThat(found).isEqualTo(kind);
     }
@@ -116,7 +117,7 @@ class TabletsJsonTest {
     void replicas_whoseMySqlIsNotKnownYet_areLeftOutWithAWarning() throws FetchException {
         String tablets = "[{\"type\":2,\"hostname\":\"h\"},{\"type\":2,\"mysql_port\":3306},"
                 + "{\"type\":2,\"hostname\":\"h\",\"mysql_port\":0,\"port_map\":{\"vt\":1}},{\"type\":1}]";
-        HostList list = list(tablets.getBytes(StandardCharsets.UTF_8));
+        DiscoveredHosts list = list(tablets.getBytes(StandardCharsets.UTF_8));
         assertThat(list.hosts()).isEmpty();
         assertThat(list.warning()).isEqualTo("replicas that name no MySQL host or port, and are left out: 3");
     }
@@ -167,7 +168,7 @@ class TabletsJsonTest {
     void replicas_ofADocumentBeyondItsBounds_isAFailure() {
         String deep = "[".repeat(JsonFile.MAX_DEPTH) + "]".repeat(JsonFile.MAX_DEPTH);
         assertThatThrownBy(() -> replicas("[{\"x\":" + deep + "}]")).isInstanceOf(FetchException.class);
-        String longText = "h".repeat(JsonFile.MAX_TEXT + 10);
+        String longText = "h".repeat(JsonFile.MAX_STRING_LENGTH + 10);
         assertThatThrownBy(() -> replicas("[{\"hostname\":\"" + longText + "\"}]"))
                 .isInstanceOf(FetchException.class);
     }

@@ -8,8 +8,8 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.Moment;
 import dev.freno.lab.Eventually;
-import dev.freno.server.Mutations;
-import dev.freno.server.config.SourceSettings;
+import dev.freno.server.InputFuzzer;
+import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.events.Event;
 import dev.freno.server.net.FetchException;
 import dev.freno.server.net.HttpFetcher;
@@ -95,8 +95,8 @@ class VitessFuzzTest {
             "//",
             "NaN");
 
-    private static Mutations mutations() throws Exception {
-        return new Mutations(
+    private static InputFuzzer mutations() throws Exception {
+        return new InputFuzzer(
                 List.of(
                         TabletsJsonTest.recorded("tablets-with-stats.json"),
                         TabletsJsonTest.recorded("tablets-older.json"),
@@ -109,8 +109,8 @@ class VitessFuzzTest {
     private static byte[] generated(RandomGenerator random) {
         return IntStream.range(0, random.nextInt(6))
                 .mapToObj(tablet -> IntStream.range(0, random.nextInt(8))
-                        .mapToObj(
-                                entry -> "\"" + Mutations.oneOf(KEYS, random) + "\":" + Mutations.oneOf(VALUES, random))
+                        .mapToObj(entry ->
+                                "\"" + InputFuzzer.oneOf(KEYS, random) + "\":" + InputFuzzer.oneOf(VALUES, random))
                         .collect(Collectors.joining(",", "{", "}")))
                 .collect(Collectors.joining(",", "[", "]"))
                 .getBytes(StandardCharsets.UTF_8);
@@ -119,16 +119,17 @@ class VitessFuzzTest {
     /** The same tablets as bytes of gRPC. */
     @Test
     void read_ofAnyBytes_isHostsOrAFailure() {
-        byte[] whole = GrpcVtctld.answer(
-                GrpcVtctld.tablet("zone1", "-80", 2, "db1", 3306), GrpcVtctld.tablet("zone2", "80-", 1, "db2", 3307));
-        Mutations mutations = new Mutations(
+        byte[] whole = GrpcVtctld.encodeTabletsResponse(
+                GrpcVtctld.encodeTablet("zone1", "-80", 2, "db1", 3306),
+                GrpcVtctld.encodeTablet("zone2", "80-", 1, "db2", 3307));
+        InputFuzzer mutations = new InputFuzzer(
                 List.of(whole),
                 List.of(new byte[] {-1, -1, -1, -1, 15}, new byte[] {10}, new byte[] {8, 2}, new byte[] {104}));
-        Mutations.check(20_000, random -> {
-            Tablets tablets = new Tablets("", List.of());
+        InputFuzzer.runWithSeeds(20_000, random -> {
+            VitessTabletCollector tablets = new VitessTabletCollector("", List.of());
             try {
-                TabletsGrpc.read(UnknownFieldSet.parseFrom(mutations.next(random)), tablets);
-                assertThat(tablets.hosts().hosts()).doesNotContainNull();
+                VtctldGrpcClient.readTablets(UnknownFieldSet.parseFrom(mutations.nextVariant(random)), tablets);
+                assertThat(tablets.toDiscoveredHosts().hosts()).doesNotContainNull();
             } catch (FetchException | InvalidProtocolBufferException refused) {
                 assertThat(refused).message().isNotBlank();
             }
@@ -146,22 +147,22 @@ class VitessFuzzTest {
 
     @Test
     void replicas_ofAnyBody_areHostsOrAFailure() throws Exception {
-        Mutations mutations = mutations();
-        Mutations.check(20_000, random -> assertHarmless(mutations.next(random)));
-        Mutations.check(20_000, random -> assertHarmless(generated(random)));
+        InputFuzzer mutations = mutations();
+        InputFuzzer.runWithSeeds(20_000, random -> assertHarmless(mutations.nextVariant(random)));
+        InputFuzzer.runWithSeeds(20_000, random -> assertHarmless(generated(random)));
     }
 
     /** Nothing is built of what is passed over: the parser's own garbage is what it takes. */
     @Test
     void replicas_ofAHugeBody_takeNoMoreThanTheBodyItself() {
-        long allowed = 2L * VitessHosts.MAX_BODY_BYTES;
+        long allowed = 2L * VitessDiscovery.MAX_BODY_BYTES;
         assertThat(allocated("[{\"x\":[", "[],")).isLessThan(allowed);
         assertThat(allocated("[{\"x\":[", "{\"a\":1},")).isLessThan(allowed);
         assertThat(allocated("[{", "\"x\":1,")).isLessThan(allowed);
     }
 
     private static long allocated(String start, String repeated) {
-        int times = (VitessHosts.MAX_BODY_BYTES - start.length()) / repeated.length();
+        int times = (VitessDiscovery.MAX_BODY_BYTES - start.length()) / repeated.length();
         byte[] body = (start + repeated.repeat(times)).getBytes(StandardCharsets.UTF_8);
         ThreadMXBean thread = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = thread.getCurrentThreadAllocatedBytes();
@@ -173,27 +174,28 @@ class VitessFuzzTest {
     @Test
     void fetch_whenVtctldSendsNonsense_disturbsNoOtherStore() throws Exception {
         int rounds = 60;
-        Mutations mutations = mutations();
+        InputFuzzer mutations = mutations();
         AtomicInteger sent = new AtomicInteger();
         AtomicInteger heard = new AtomicInteger();
         Vertx vertx = Vertx.vertx();
         HttpServer server = vertx.createHttpServer()
                 .requestHandler(request -> request.response()
-                        .end(Buffer.buffer(mutations.next(new SplittableRandom(sent.incrementAndGet())))));
+                        .end(Buffer.buffer(mutations.nextVariant(new SplittableRandom(sent.incrementAndGet())))));
         int port = server.listen(0, "127.0.0.1")
                 .toCompletionStage()
                 .toCompletableFuture()
                 .get(60, SECONDS)
                 .actualPort();
-        HostSource hostile = new VitessHosts(
-                new SourceSettings.Vitess(
+        HostDiscoverySource hostile = new VitessDiscovery(
+                new HostDiscoverySettings.Vitess(
                         URI.create("http://127.0.0.1:" + port + "/api"), "k", "", List.of(), Duration.ofSeconds(5)),
                 new HttpFetcher(vertx));
         StoreKey other = new StoreKey("mysql", "other");
         List<Event> events = new CopyOnWriteArrayList<>();
-        try (Inventory inventory = new Inventory(events::add, () -> new Moment(0, 0), new SplittableRandom(1))) {
-            inventory.watch(new StoreKey("mysql", "vitess"), hostile, host -> false, hosts -> {}, null);
-            inventory.watch(other, new RestlessSource(), host -> false, hosts -> heard.incrementAndGet(), null);
+        try (HostInventory inventory =
+                new HostInventory(events::add, () -> new Moment(0, 0), new SplittableRandom(1))) {
+            inventory.watchStore(new StoreKey("mysql", "vitess"), hostile, host -> false, hosts -> {}, null);
+            inventory.watchStore(other, new RestlessSource(), host -> false, hosts -> heard.incrementAndGet(), null);
             inventory.refreshNow();
             for (int round = 1; round <= rounds; round++) {
                 int atLeast = round;
@@ -209,12 +211,12 @@ class VitessFuzzTest {
     }
 
     /** Has another host each time. */
-    private static final class RestlessSource implements HostSource {
+    private static final class RestlessSource implements HostDiscoverySource {
         private final AtomicInteger fetches = new AtomicInteger();
 
         @Override
-        public HostList fetch(Duration deadline) {
-            return HostList.of(List.of(new InstanceKey("db" + fetches.incrementAndGet(), 3306)));
+        public DiscoveredHosts fetchHosts(Duration deadline) {
+            return DiscoveredHosts.of(List.of(new InstanceKey("db" + fetches.incrementAndGet(), 3306)));
         }
 
         @Override

@@ -2,7 +2,7 @@ package dev.freno.server.stores;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.check.Reason;
+import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.Verdict;
 import dev.freno.core.reading.HostStatus;
 import dev.freno.core.reading.Reading;
@@ -12,25 +12,25 @@ import dev.freno.core.rules.Rules;
 import dev.freno.core.rules.SkippedHost;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.core.store.Measure;
 import dev.freno.core.store.MetricSpec;
-import dev.freno.core.store.MetricSpec.Ask;
+import dev.freno.core.store.MetricSpec.ProbeTarget;
+import dev.freno.core.store.QuantityKind;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
+import dev.freno.server.config.HostDiscoverySettings;
+import dev.freno.server.config.HttpMetricSettings;
 import dev.freno.server.config.Secret;
-import dev.freno.server.config.SignalSettings;
-import dev.freno.server.config.SourceSettings;
 import dev.freno.server.config.StoreConfig;
 import dev.freno.server.config.StoreConfig.HttpCheck;
 import dev.freno.server.config.StoreConfig.ProbeSettings;
 import dev.freno.server.stores.check.Checker;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.probe.HostChecks;
-import dev.freno.server.stores.probe.ServerSession.Follower;
+import dev.freno.server.stores.probe.ServerSession.ConsumerReading;
 import dev.freno.server.stores.probe.ServerSettings;
-import dev.freno.server.stores.topology.Roles;
+import dev.freno.server.stores.topology.ReplicationRoles;
 import io.vertx.core.Future;
 import java.net.URI;
 import java.time.Duration;
@@ -52,19 +52,19 @@ class CountedHostsTest {
     private static final InstanceKey SERIES = new InstanceKey("r", 9104);
 
     /** Asked by nobody here. */
-    private static final SignalSettings SIGNAL =
-            new SignalSettings(URI.create("http://127.0.0.1/"), new Secret(""), null, 1);
+    private static final HttpMetricSettings SIGNAL =
+            new HttpMetricSettings(URI.create("http://127.0.0.1/"), new Secret(""), null, 1);
 
     /** The first metric goes by the position of servers. */
     private static final ServerSettings KIND = new ServerSettings() {
         @Override
-        public Connector connector(Duration deadline, Moments moments) {
+        public Connector newConnector(Duration deadline, TimeSource moments) {
             throw new UnsupportedOperationException();
         }
 
         @Override
-        public Lag lag(int metric) {
-            return metric == 0 ? Lag.BY_POSITION : Lag.OF_THE_SERVER;
+        public LagMethod lagMethod(int metric) {
+            return metric == 0 ? LagMethod.BY_POSITION : LagMethod.OF_THE_SERVER;
         }
     };
 
@@ -82,7 +82,7 @@ class CountedHostsTest {
         private final HostChecks checks;
         private final CountedHosts hosts;
         private final List<Runnable> answers = new ArrayList<>();
-        private Roles roles = Roles.NONE;
+        private ReplicationRoles roles = ReplicationRoles.NONE;
         private Moment now = new Moment(SECOND, 1000);
 
         Store(long graceNanos, MetricSpec... metrics) {
@@ -91,11 +91,11 @@ class CountedHostsTest {
                     spec,
                     KIND,
                     new ProbeSettings(Duration.ofMillis(50), Duration.ZERO, Duration.ofSeconds(1)),
-                    new SourceSettings.Static(List.of()),
+                    new HostDiscoverySettings.StaticList(List.of()),
                     ignored,
                     hasHttpCheck ? new HttpCheck(80, "health") : null,
                     Stream.of(metrics)
-                            .filter(metric -> metric.ask() == Ask.ELSEWHERE)
+                            .filter(metric -> metric.probeTarget() == ProbeTarget.ELSEWHERE)
                             .collect(Collectors.toMap(MetricSpec::name, metric -> SIGNAL)),
                     List.of());
             live = new LiveStore(spec);
@@ -108,52 +108,53 @@ class CountedHostsTest {
                             event -> {},
                             new SplittableRandom(1)),
                     this::ended);
-            hosts = new CountedHosts(config, checks, () -> roles, host -> roles.isPurePrimary(host), event -> {});
+            hosts = new CountedHosts(config, checks, () -> roles, host -> roles.isPrimaryWithoutLag(host), event -> {});
         }
 
         private void ended(InstanceKey host, Integer status, Throwable failure) {
-            answers.add(() -> checks.ended(host, status, failure));
+            answers.add(() -> checks.recordResult(host, status, failure));
         }
 
         /** Does in each second what a running store does. */
         Store pass(int seconds) {
-            hosts.listedChanged(listed);
-            checks.hostsChanged(listed);
-            roles = new Roles(
+            hosts.setListedHosts(listed);
+            checks.setHosts(listed);
+            roles = new ReplicationRoles(
                     listed.contains(REPLICA) ? Map.of(REPLICA, Set.of(PRIMARY)) : Map.of(),
                     Map.of(PRIMARY, "id"),
                     Set.of(PRIMARY),
                     Set.of(),
                     null,
                     Map.of());
-            hosts.rulesChanged(Rules.of(skipped.stream()
-                    .map(host -> new SkippedHost(host, Expiry.NEVER, RuleOrigin.at(0)))
+            hosts.setRules(Rules.of(skipped.stream()
+                    .map(host -> new SkippedHost(host, Expiry.NEVER, RuleOrigin.ofTime(0)))
                     .toList()));
             for (int i = 0; i < seconds; i++) {
                 now = new Moment(now.nanos() + SECOND, 1000);
-                checks.tick(now.nanos());
+                checks.startDueChecks(now.nanos());
                 answers.forEach(Runnable::run);
                 answers.clear();
-                live.statusesChanged((metric, host) -> hosts.status(metric, host, now), now);
-                live.hostsChanged(hosts::of, null, now);
+                live.updateHostStatuses((metric, host) -> hosts.hostStatus(metric, host, now), now);
+                live.setHosts(hosts::hostsOfMetric, null, now);
                 for (int metric = 0; metric < config.spec().metrics().size(); metric++) {
-                    for (InstanceKey host : hosts.of(config.spec().metrics().get(metric))) {
+                    for (InstanceKey host :
+                            hosts.hostsOfMetric(config.spec().metrics().get(metric))) {
                         if (values.containsKey(host)) {
-                            live.accept(host, metric, Reading.measured(values.get(host), now.nanos()), now);
+                            live.recordReading(host, metric, Reading.ofMeasurement(values.get(host), now.nanos()), now);
                         }
                     }
                 }
-                live.review(now);
+                live.reviewExpiredReadings(now);
             }
             return this;
         }
 
-        Verdict.Measured verdict() {
-            return Checker.verdict(live.state(), now);
+        Verdict.ByMetrics verdict() {
+            return Checker.evaluateStore(live.state(), now);
         }
 
         HostStatus status(int metric, InstanceKey host) {
-            return live.hosts(metric).stream()
+            return live.hostReadings(metric).stream()
                     .filter(known -> known.host().equals(host))
                     .findFirst()
                     .orElseThrow()
@@ -164,20 +165,20 @@ class CountedHostsTest {
     private Store load() {
         return new Store(
                 3600 * SECOND,
-                new MetricSpec("lag", 1, 5 * SECOND, Measure.AGE, false, Ask.REPLICAS),
-                new MetricSpec("load", 50, 5 * SECOND, Measure.NUMBER, false, Ask.PRIMARY));
+                new MetricSpec("lag", 1, 5 * SECOND, QuantityKind.AGE, false, ProbeTarget.REPLICAS),
+                new MetricSpec("load", 50, 5 * SECOND, QuantityKind.NUMBER, false, ProbeTarget.PRIMARY));
     }
 
     private Store lag(long graceNanos) {
-        return new Store(graceNanos, new MetricSpec("lag", 1, 5 * SECOND, Measure.AGE, false, Ask.ALL));
+        return new Store(graceNanos, new MetricSpec("lag", 1, 5 * SECOND, QuantityKind.AGE, false, ProbeTarget.ALL));
     }
 
     private void assertLoadDecides() {
         Store store = load();
         values.put(PRIMARY, 3.0);
-        assertThat(store.pass(10).verdict().reason()).isEqualTo(Reason.OK);
+        assertThat(store.pass(10).verdict().reason()).isEqualTo(CheckReason.OK);
         values.put(PRIMARY, 51.0);
-        assertThat(store.pass(10).verdict().reason()).isEqualTo(Reason.THRESHOLD_EXCEEDED);
+        assertThat(store.pass(10).verdict().reason()).isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
     }
 
     /** A primary that is not listed has no HTTP check, and was waited for without end: 404. */
@@ -212,18 +213,18 @@ class CountedHostsTest {
     void lag_whenTheOnlyStandbyIsTakenOut_isThatOfThePrimary() {
         Store store = lag(0);
         values.put(REPLICA, 7200.0);
-        assertThat(store.pass(2).verdict().reason()).isEqualTo(Reason.THRESHOLD_EXCEEDED);
+        assertThat(store.pass(2).verdict().reason()).isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
         assertThat(store.status(0, PRIMARY)).isEqualTo(HostStatus.PRIMARY);
         httpAnswers.put(REPLICA, 404);
-        assertThat(store.pass(10).verdict().reason()).isEqualTo(Reason.OK);
+        assertThat(store.pass(10).verdict().reason()).isEqualTo(CheckReason.OK);
         assertThat(store.status(0, PRIMARY)).isEqualTo(HostStatus.COUNTED);
         httpAnswers.put(REPLICA, 200);
-        assertThat(store.pass(10).verdict().reason()).isEqualTo(Reason.THRESHOLD_EXCEEDED);
+        assertThat(store.pass(10).verdict().reason()).isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
 
         skipped = List.of("r");
-        assertThat(store.pass(1).verdict().reason()).isEqualTo(Reason.OK);
+        assertThat(store.pass(1).verdict().reason()).isEqualTo(CheckReason.OK);
         skipped = List.of("r", "p");
-        assertThat(store.pass(1).verdict().reason()).isEqualTo(Reason.OK);
+        assertThat(store.pass(1).verdict().reason()).isEqualTo(CheckReason.OK);
     }
 
     /** The first standby of a lone primary had its grace, and meanwhile nobody counted: 404 until it had caught up. */
@@ -231,14 +232,16 @@ class CountedHostsTest {
     void lag_whenTheFirstStandbyJoinsWithAGrace_isThatOfThePrimary() {
         Store store = lag(3600 * SECOND);
         listed = List.of(PRIMARY);
-        assertThat(store.pass(2).verdict().reason()).isEqualTo(Reason.OK);
+        assertThat(store.pass(2).verdict().reason()).isEqualTo(CheckReason.OK);
         listed = List.of(PRIMARY, REPLICA);
         values.put(REPLICA, 7200.0);
-        assertThat(store.pass(60).verdict().reason()).isEqualTo(Reason.OK);
+        assertThat(store.pass(60).verdict().reason()).isEqualTo(CheckReason.OK);
         values.put(REPLICA, 0.5);
         store.pass(1);
         values.put(REPLICA, 2.0);
-        assertThat(store.pass(1).verdict().reason()).as("it has caught up once").isEqualTo(Reason.THRESHOLD_EXCEEDED);
+        assertThat(store.pass(1).verdict().reason())
+                .as("it has caught up once")
+                .isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
     }
 
     /** The 0 of the primary must not make up for a standby of which nothing is known yet. */
@@ -247,37 +250,38 @@ class CountedHostsTest {
         hasHttpCheck = false;
         values.remove(REPLICA);
         Store store = lag(0);
-        assertThat(store.pass(3).verdict().reason()).isEqualTo(Reason.NOT_COLLECTED_YET);
-        assertThat(store.pass(10).verdict().reason()).isEqualTo(Reason.PROBE_FAILED);
+        assertThat(store.pass(3).verdict().reason()).isEqualTo(CheckReason.NOT_COLLECTED_YET);
+        assertThat(store.pass(10).verdict().reason()).isEqualTo(CheckReason.PROBE_FAILED);
     }
 
     /** A metric that another program knows of one host only had none while an operator had that host skipped for its lag: 500. */
     @Test
     void metricOfAnotherProgram_whoseOnlySeriesIsOfASkippedHost_stillCounts() {
-        MetricSpec metric = new MetricSpec("disk", 1, 5 * SECOND, Measure.NUMBER, false, Ask.ELSEWHERE);
+        MetricSpec metric = new MetricSpec("disk", 1, 5 * SECOND, QuantityKind.NUMBER, false, ProbeTarget.ELSEWHERE);
         Store store = new Store(0, metric);
-        Map<InstanceKey, Follower> told = Map.of(SERIES, new Follower(new Reading.Value(0, SECOND), false));
+        Map<InstanceKey, ConsumerReading> told =
+                Map.of(SERIES, new ConsumerReading(new Reading.Value(0, SECOND), false));
         store.hosts.updateConsumers(metric, told);
         skipped = List.of("r");
         values.put(SERIES, 0.5);
-        assertThat(store.pass(3).verdict().reason()).isEqualTo(Reason.OK);
+        assertThat(store.pass(3).verdict().reason()).isEqualTo(CheckReason.OK);
         values.put(SERIES, 2.0);
-        assertThat(store.pass(3).verdict().reason()).isEqualTo(Reason.THRESHOLD_EXCEEDED);
+        assertThat(store.pass(3).verdict().reason()).isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
     }
 
     /** Prometheus names a series by the port of the exporter, so it held jobs although its host was skipped as r:3306. */
     @Test
     void metricOfAnotherProgram_whoseHostIsSkippedOrIgnoredWithItsPort_doesNotCount() {
-        MetricSpec metric = new MetricSpec("disk", 1, 5 * SECOND, Measure.NUMBER, false, Ask.ELSEWHERE);
+        MetricSpec metric = new MetricSpec("disk", 1, 5 * SECOND, QuantityKind.NUMBER, false, ProbeTarget.ELSEWHERE);
         InstanceKey other = new InstanceKey("p", 9104);
-        Follower follower = new Follower(new Reading.Value(0, SECOND), false);
+        ConsumerReading follower = new ConsumerReading(new Reading.Value(0, SECOND), false);
         values.putAll(Map.of(SERIES, 2.0, other, 0.5));
         for (List<String> left : List.of(List.of("r:3306"), List.of("=r:3306"))) {
             skipped = left;
             ignored = left;
             Store store = new Store(0, metric);
             store.hosts.updateConsumers(metric, Map.of(SERIES, follower, other, follower));
-            assertThat(store.pass(3).verdict().reason()).isEqualTo(Reason.OK);
+            assertThat(store.pass(3).verdict().reason()).isEqualTo(CheckReason.OK);
         }
 
         skipped = List.of("r:3306");
@@ -287,6 +291,6 @@ class CountedHostsTest {
         store.hosts.updateConsumers(metric, Map.of(SERIES, follower, other, follower));
         assertThat(store.pass(3).verdict().reason())
                 .as("it may be that of the other server there")
-                .isEqualTo(Reason.THRESHOLD_EXCEEDED);
+                .isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
     }
 }

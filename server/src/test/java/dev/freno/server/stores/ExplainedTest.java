@@ -17,9 +17,9 @@ import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
 import dev.freno.server.stores.check.Checker;
-import dev.freno.server.stores.check.Checker.Explained;
+import dev.freno.server.stores.check.Checker.CheckExplanation;
 import dev.freno.server.stores.check.LiveStore;
-import dev.freno.server.stores.check.Stores;
+import dev.freno.server.stores.check.StoreRegistry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,20 +41,20 @@ class ExplainedTest {
                 List.of(new MetricSpec("lag", 1, 1_000_000_000L), new MetricSpec("threads", 2, 1_000_000_000L)),
                 IgnoreRules.NONE));
         if (random.nextInt(8) > 0) {
-            store.hostsChanged(random.nextInt(8) > 0 ? List.of(HOST) : List.of(), now);
+            store.setHosts(random.nextInt(8) > 0 ? List.of(HOST) : List.of(), now);
             for (int metric = 0; metric < 2; metric++) {
                 long at = now.nanos() - random.nextLong(1_200_000_000L);
-                store.accept(
+                store.recordReading(
                         HOST,
                         metric,
                         random.nextInt(8) > 0
-                                ? Reading.measured(random.nextInt(3), at)
+                                ? Reading.ofMeasurement(random.nextInt(3), at)
                                 : new Reading.Failure(FailureKind.QUERY, "", at),
                         now);
             }
         }
         if (random.nextInt(3) == 0) {
-            store.markLowPriority(now.nanos() - random.nextLong(1_500_000_000L));
+            store.blockLowPriority(now.nanos() - random.nextLong(1_500_000_000L));
         }
         return store;
     }
@@ -68,7 +68,7 @@ class ExplainedTest {
                         random.nextBoolean() ? null : "main1",
                         random.nextInt(3) / 2.0,
                         new Expiry(now.epochMillis() + random.nextInt(-100, 1_000)),
-                        RuleOrigin.at(0)));
+                        RuleOrigin.ofTime(0)));
             }
         }
         return Rules.of(rules);
@@ -82,7 +82,8 @@ class ExplainedTest {
             LiveStore store = anyStore(random, now);
             group.leading = random.nextInt(8) > 0;
             group.rules = anyRules(random, now);
-            Checker checker = new Checker(new Stores(Set.of("mysql"), List.of(store)), group, () -> now, () -> drawn);
+            Checker checker =
+                    new Checker(new StoreRegistry(Set.of("mysql"), List.of(store)), group, () -> now, () -> drawn);
             CheckRequest request = new CheckRequest(
                     List.of("", "a", "a:b", "c").get(random.nextInt(4)),
                     random.nextInt(8) > 0 ? "mysql" : "redis",
@@ -92,9 +93,9 @@ class ExplainedTest {
                     random.nextBoolean(),
                     CheckRequest.Origin.CLIENT);
 
-            Explained explained = checker.explain(request, store.state(), Map.of(), now);
+            CheckExplanation explained = checker.explain(request, store.state(), Map.of(), now);
             drawn = -1;
-            assertThat(explained.verdict()).describedAs("seed " + seed).isEqualTo(checker.check(request, now));
+            assertThat(explained.evaluateStore()).describedAs("seed " + seed).isEqualTo(checker.check(request, now));
             drawn = 0;
             if (checker.check(request, now) instanceof Verdict.AppDenied denied) {
                 assertThat(explained.rule()).describedAs("seed " + seed).isEqualTo(denied.rule());

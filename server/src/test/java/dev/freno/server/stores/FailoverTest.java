@@ -2,30 +2,30 @@ package dev.freno.server.stores;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.check.Reason;
+import dev.freno.core.check.CheckReason;
 import dev.freno.core.position.Position;
-import dev.freno.core.reading.Aggregate;
-import dev.freno.core.reading.Cause;
 import dev.freno.core.reading.FailureKind;
 import dev.freno.core.reading.HostReading;
 import dev.freno.core.reading.HostStatus;
+import dev.freno.core.reading.KnownProblem;
+import dev.freno.core.reading.MetricAggregate;
 import dev.freno.core.reading.Reading;
 import dev.freno.core.reading.Reading.Value;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.core.store.Measure;
 import dev.freno.core.store.MetricSpec;
-import dev.freno.core.store.MetricSpec.Ask;
-import dev.freno.server.net.Retry;
-import dev.freno.server.sources.StoreInventory.InventoryState;
+import dev.freno.core.store.MetricSpec.ProbeTarget;
+import dev.freno.core.store.QuantityKind;
+import dev.freno.server.net.ReconnectPolicy;
+import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
 import dev.freno.server.stores.mysql.GtidSet;
 import dev.freno.server.stores.mysql.MariaDbPosition;
 import dev.freno.server.stores.postgresql.WalPosition;
 import dev.freno.server.stores.probe.ServerException;
-import dev.freno.server.stores.probe.ServerSession.Follower;
+import dev.freno.server.stores.probe.ServerSession.ConsumerReading;
 import dev.freno.server.stores.probe.ServerSettings;
 import dev.freno.server.stores.report.StoreReport;
-import dev.freno.server.stores.topology.ServerState.Source;
-import dev.freno.server.stores.topology.ServerState.Term;
+import dev.freno.server.stores.topology.ServerStatus.SourceChannel;
+import dev.freno.server.stores.topology.ServerStatus.Timeline;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
@@ -36,22 +36,24 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the lag is when another server takes the writes, or an address leads to another server. */
-class FailoverTest extends ThreeServers {
+class FailoverTest extends ThreeServerFixture {
     /** What was said until then: "not a replica", forever. */
     @Test
     void promotion_whenTheListStays_isUnderstoodWithinSeconds() {
-        store.lists(primary, one, two).pass(MOMENT);
-        primary.refuses = ScriptedServer.failure(FailureKind.CONNECT, Retry.SOON);
+        store.listHosts(primary, one, two).advanceTime(MOMENT);
+        primary.refuses = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
         primary.breaks = primary.refuses;
-        one.follows();
-        one.position = Applied.of("p", 0).and("one", 1);
-        two.follows(one);
+        one.replicatingFrom();
+        one.position = ScriptedPosition.of("p", 0).withTransactions("one", 1);
+        two.replicatingFrom(one);
         two.position = one.position;
-        store.pass(Duration.ofSeconds(2));
-        assertThat(failure()).as("the old primary is listed, and dead").isEqualTo(FailureKind.CONNECT);
-        store.lists(one, two).pass(MOMENT);
-        assertThat(store.allows()).isTrue();
-        assertThat(store.live.hosts(0)).extracting(host -> host.status().name()).containsExactly("PRIMARY", "COUNTED");
+        store.advanceTime(Duration.ofSeconds(2));
+        assertThat(failureKind()).as("the old primary is listed, and dead").isEqualTo(FailureKind.CONNECT);
+        store.listHosts(one, two).advanceTime(MOMENT);
+        assertThat(store.allowsWrites()).isTrue();
+        assertThat(store.live.hostReadings(0))
+                .extracting(host -> host.status().name())
+                .containsExactly("PRIMARY", "COUNTED");
     }
 
     /**
@@ -60,56 +62,56 @@ class FailoverTest extends ThreeServers {
      */
     @Test
     void failover_whenAReplicaHadAllOfTheOldPrimary_thatCountsNoMore() {
-        cache(Duration.ZERO);
-        store.lists(one, two).has(primary).pass(Duration.ofSeconds(5));
+        restartWithCache(Duration.ZERO);
+        store.listHosts(one, two).addUnlistedServer(primary).advanceTime(Duration.ofSeconds(5));
         primary.isReadOnly = true;
-        store.pass(MOMENT);
-        assertThat(store.check(null).reason()).isEqualTo(Reason.READ_ONLY);
-        one.follows();
-        one.position = Applied.of("p", 0).and("one", 1);
-        store.pass(Duration.ofSeconds(2));
-        two.follows(one);
-        refusesFor(Duration.ofMillis(3_000));
+        store.advanceTime(MOMENT);
+        assertThat(store.check(null).reason()).isEqualTo(CheckReason.READ_ONLY);
+        one.replicatingFrom();
+        one.position = ScriptedPosition.of("p", 0).withTransactions("one", 1);
+        store.advanceTime(Duration.ofSeconds(2));
+        two.replicatingFrom(one);
+        assertRefusesFor(Duration.ofMillis(3_000));
         two.position = one.position;
-        store.pass(MOMENT);
-        assertThat(store.allows()).isTrue();
+        store.advanceTime(MOMENT);
+        assertThat(store.allowsWrites()).isTrue();
     }
 
     /** The cache kept a lag that the failover had disproved, so that jobs were refused until it ended. */
     @Test
     void failover_whileTheLagIsCached_isOverWhenTheReplicasHaveAnswered() {
         setup.threshold = 60;
-        cache(Duration.ofSeconds(30));
-        store.lists(one, two).has(primary).pass(Duration.ofSeconds(3));
-        assertThat(store.allows()).isTrue();
-        one.follows();
-        two.follows(one);
-        one.position = two.position = Applied.of("p", 0).and("one", 1);
-        store.pass(Duration.ofSeconds(2));
-        assertThat(store.allows()).isTrue();
+        restartWithCache(Duration.ofSeconds(30));
+        store.listHosts(one, two).addUnlistedServer(primary).advanceTime(Duration.ofSeconds(3));
+        assertThat(store.allowsWrites()).isTrue();
+        one.replicatingFrom();
+        two.replicatingFrom(one);
+        one.position = two.position = ScriptedPosition.of("p", 0).withTransactions("one", 1);
+        store.advanceTime(Duration.ofSeconds(2));
+        assertThat(store.allowsWrites()).isTrue();
     }
 
     /** The first was never counted again once the second took writes, too: a yes while it was 16 s behind. */
     @Test
     void lag_ofAPairOfPrimaries_countsForEachFromWhenTheOtherWrites() {
-        primary.follows(one);
+        primary.replicatingFrom(one);
         one.isReadOnly = true;
         long[] written = {0, 0};
         boolean[] isStuck = {false};
         store.world = () -> {
             written[0]++;
             written[1] += one.isReadOnly ? 0 : 1;
-            one.position = Applied.of("p", written[0]).and("one", written[1]);
-            primary.position = isStuck[0] ? Applied.of("p", written[0]) : one.position;
+            one.position = ScriptedPosition.of("p", written[0]).withTransactions("one", written[1]);
+            primary.position = isStuck[0] ? ScriptedPosition.of("p", written[0]) : one.position;
         };
-        store.lists(primary, one).pass(Duration.ofSeconds(5));
-        assertThat(store.allows()).isTrue();
+        store.listHosts(primary, one).advanceTime(Duration.ofSeconds(5));
+        assertThat(store.allowsWrites()).isTrue();
         one.isReadOnly = false;
-        store.pass(Duration.ofSeconds(5));
-        assertThat(store.allows()).isTrue();
+        store.advanceTime(Duration.ofSeconds(5));
+        assertThat(store.allowsWrites()).isTrue();
         isStuck[0] = true;
-        store.pass(Duration.ofMillis(1_100));
-        assertThat(store.allows()).isFalse();
+        store.advanceTime(Duration.ofMillis(1_100));
+        assertThat(store.allowsWrites()).isFalse();
     }
 
     /**
@@ -118,21 +120,21 @@ class FailoverTest extends ThreeServers {
      */
     @Test
     void lag_ofAPairOfPrimaries_whenOneCatchesUpAfterTheLastWrite_isKnown() {
-        primary.follows(one);
-        primary.position = gtids("id1:1-100,id2:1-50");
-        store.lists(primary, one);
+        primary.replicatingFrom(one);
+        primary.position = parseGtids("id1:1-100,id2:1-50");
+        store.listHosts(primary, one);
         for (int applied = 10; applied <= 100; applied += 10) {
-            one.position = gtids("id1:1-" + applied + ",id2:1-50");
-            store.pass(MOMENT);
+            one.position = parseGtids("id1:1-" + applied + ",id2:1-50");
+            store.advanceTime(MOMENT);
         }
-        store.pass(Duration.ofSeconds(2));
-        assertThat(store.allows()).isTrue();
+        store.advanceTime(Duration.ofSeconds(2));
+        assertThat(store.allowsWrites()).isTrue();
 
         for (int written = 1; written <= 10; written++) {
-            one.position = gtids("id1:1-100,id2:1-" + written);
-            store.pass(MOMENT);
+            one.position = parseGtids("id1:1-100,id2:1-" + written);
+            store.advanceTime(MOMENT);
         }
-        assertThat(failure()).as("its log was reset").isEqualTo(FailureKind.REPLICATION_BROKEN);
+        assertThat(failureKind()).as("its log was reset").isEqualTo(FailureKind.REPLICATION_BROKEN);
     }
 
     /**
@@ -143,28 +145,31 @@ class FailoverTest extends ThreeServers {
     @ValueSource(booleans = {true, false})
     void failover_whenTheNewPrimaryStillNamesTheOldOne_countsWhatTheNewOneWrites(boolean isMariaDb) {
         Function<Long, Position> written = isMariaDb
-                ? number -> MariaDbPosition.of("0-id2-" + number + ";0-id1-18", false)
-                : number -> gtids("id1:1-18,id2:1-" + number);
-        Position old = isMariaDb ? MariaDbPosition.of("0-id1-18;", false) : gtids("id1:1-18");
+                ? number -> MariaDbPosition.parse("0-id2-" + number + ";0-id1-18", false)
+                : number -> parseGtids("id1:1-18,id2:1-" + number);
+        Position old = isMariaDb ? MariaDbPosition.parse("0-id1-18;", false) : parseGtids("id1:1-18");
         for (ScriptedServer listed : List.of(one, primary)) {
             restart();
             long[] transactions = {100};
             boolean[] isStuck = {false};
             primary.position = old;
-            one.sources = List.of(new Source(primary.address, primary.id, true, false));
-            two.follows(one);
+            one.sources = List.of(new SourceChannel(primary.address, primary.id, true, false));
+            two.replicatingFrom(one);
             store.world = () -> {
                 transactions[0]++;
                 one.position = written.apply(transactions[0]);
                 two.position = isStuck[0] ? two.position : one.position;
             };
-            store.has(primary).has(one).lists(listed, two).pass(Duration.ofSeconds(3));
-            assertThat(store.allows())
+            store.addUnlistedServer(primary)
+                    .addUnlistedServer(one)
+                    .listHosts(listed, two)
+                    .advanceTime(Duration.ofSeconds(3));
+            assertThat(store.allowsWrites())
                     .as("an old primary that is listed lacks what the new one writes")
                     .isEqualTo(listed == one);
             isStuck[0] = true;
-            store.pass(Duration.ofMillis(1_100));
-            refusesFor(Duration.ofSeconds(5));
+            store.advanceTime(Duration.ofMillis(1_100));
+            assertRefusesFor(Duration.ofSeconds(5));
         }
     }
 
@@ -175,36 +180,37 @@ class FailoverTest extends ThreeServers {
     @Test
     void failover_whenTheNewPrimaryConnectsToTheOldOneAgain_leavesThatBehind() {
         long[] written = {0};
-        primary.position = one.position = two.position = gtids("id1:1-18");
-        two.follows(one);
-        store.lists(primary, one, two).pass(Duration.ofSeconds(3));
-        assertThat(store.allows()).isTrue();
+        primary.position = one.position = two.position = parseGtids("id1:1-18");
+        two.replicatingFrom(one);
+        store.listHosts(primary, one, two).advanceTime(Duration.ofSeconds(3));
+        assertThat(store.allowsWrites()).isTrue();
 
-        primary.refuses = primary.breaks = ScriptedServer.failure(FailureKind.CONNECT, Retry.SOON);
-        one.sources = List.of(new Source(primary.address, primary.id, true, false));
-        store.world = () -> one.position = two.position = gtids("id1:1-18,id2:1-" + ++written[0]);
-        store.pass(Duration.ofSeconds(3));
+        primary.refuses = primary.breaks = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
+        one.sources = List.of(new SourceChannel(primary.address, primary.id, true, false));
+        store.world = () -> one.position = two.position = parseGtids("id1:1-18,id2:1-" + ++written[0]);
+        store.advanceTime(Duration.ofSeconds(3));
         primary.refuses = primary.breaks = null;
-        one.follows(primary);
-        store.pass(Duration.ofMillis(1_500));
-        refusesFor(Duration.ofSeconds(5));
-        assertThat(((Aggregate.Failed) lag()).failure().cause()).isEqualTo(Cause.TWO_POSSIBLE_PRIMARIES);
+        one.replicatingFrom(primary);
+        store.advanceTime(Duration.ofMillis(1_500));
+        assertRefusesFor(Duration.ofSeconds(5));
+        assertThat(((MetricAggregate.Failed) lagAggregate()).failure().cause())
+                .isEqualTo(KnownProblem.TWO_POSSIBLE_PRIMARIES);
         assertThat(report().hosts().getFirst().get(1).reading())
                 .as("what it said as a replica is of no interest")
                 .isNull();
 
         reload();
-        store.world = () -> one.position = two.position = gtids("id1:1-18,id2:1-" + ++written[0]);
-        store.lists(primary, one, two).pass(Duration.ofMillis(1_500));
-        refusesFor(Duration.ofSeconds(5));
+        store.world = () -> one.position = two.position = parseGtids("id1:1-18,id2:1-" + ++written[0]);
+        store.listHosts(primary, one, two).advanceTime(Duration.ofMillis(1_500));
+        assertRefusesFor(Duration.ofSeconds(5));
 
         store.world = () -> {
             written[0]++;
-            primary.position = gtids("id1:1-" + (18 + written[0]));
-            one.position = two.position = gtids("id1:1-" + (18 + written[0]) + ",id2:1-" + written[0]);
+            primary.position = parseGtids("id1:1-" + (18 + written[0]));
+            one.position = two.position = parseGtids("id1:1-" + (18 + written[0]) + ",id2:1-" + written[0]);
         };
-        store.pass(Duration.ofSeconds(3));
-        assertThat(store.allows())
+        store.advanceTime(Duration.ofSeconds(3));
+        assertThat(store.allowsWrites())
                 .as("it writes again, and all others have that")
                 .isTrue();
     }
@@ -216,18 +222,18 @@ class FailoverTest extends ThreeServers {
             restart();
             one.isReadOnly = false;
             long[] written = {0};
-            primary.position = one.position = two.position = gtids("id1:1-18");
-            store.lists(primary, one, two).pass(Duration.ofSeconds(3));
-            primary.refuses = primary.breaks = ScriptedServer.failure(FailureKind.CONNECT, Retry.SOON);
-            one.sources = List.of(new Source(primary.address, primary.id, true, false));
-            two.follows(one);
-            store.world = () -> one.position = two.position = gtids("id1:1-18,id2:1-" + ++written[0]);
-            store.pass(Duration.ofSeconds(3));
+            primary.position = one.position = two.position = parseGtids("id1:1-18");
+            store.listHosts(primary, one, two).advanceTime(Duration.ofSeconds(3));
+            primary.refuses = primary.breaks = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
+            one.sources = List.of(new SourceChannel(primary.address, primary.id, true, false));
+            two.replicatingFrom(one);
+            store.world = () -> one.position = two.position = parseGtids("id1:1-18,id2:1-" + ++written[0]);
+            store.advanceTime(Duration.ofSeconds(3));
             primary.refuses = primary.breaks = null;
-            store.pass(Duration.ofMillis(millis));
+            store.advanceTime(Duration.ofMillis(millis));
             one.isReadOnly = true;
             store.world = () -> {};
-            refusesFor(Duration.ofSeconds(3));
+            assertRefusesFor(Duration.ofSeconds(3));
         }
     }
 
@@ -238,50 +244,53 @@ class FailoverTest extends ThreeServers {
     @Test
     void failover_whenTheNewPrimaryIsDownAndNotListed_leavesTheOldOneBehindUntilItWrites() {
         long[] written = {0};
-        primary.position = one.position = two.position = gtids("id1:1-18");
-        store.lists(primary, one, two).pass(Duration.ofSeconds(3));
-        primary.refuses = primary.breaks = ScriptedServer.failure(FailureKind.CONNECT, Retry.SOON);
-        one.follows();
-        two.follows(one);
-        store.world = () -> one.position = two.position = gtids("id1:1-18,id2:1-" + ++written[0]);
-        store.pass(Duration.ofSeconds(3));
+        primary.position = one.position = two.position = parseGtids("id1:1-18");
+        store.listHosts(primary, one, two).advanceTime(Duration.ofSeconds(3));
+        primary.refuses = primary.breaks = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
+        one.replicatingFrom();
+        two.replicatingFrom(one);
+        store.world = () -> one.position = two.position = parseGtids("id1:1-18,id2:1-" + ++written[0]);
+        store.advanceTime(Duration.ofSeconds(3));
         store.world = () -> {};
         primary.refuses = primary.breaks = null;
-        two.follows(primary);
-        store.pass(Duration.ofSeconds(1));
-        one.refuses = one.breaks = ScriptedServer.failure(FailureKind.CONNECT, Retry.SOON);
-        store.pass(Duration.ofSeconds(1));
-        store.lists(primary, two);
-        refusesFor(Duration.ofSeconds(5));
+        two.replicatingFrom(primary);
+        store.advanceTime(Duration.ofSeconds(1));
+        one.refuses = one.breaks = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
+        store.advanceTime(Duration.ofSeconds(1));
+        store.listHosts(primary, two);
+        assertRefusesFor(Duration.ofSeconds(5));
 
-        primary.position = gtids("id1:1-19");
-        two.position = gtids("id1:1-19,id2:1-" + written[0]);
-        store.pass(Duration.ofSeconds(3));
-        assertThat(store.allows()).as("it is the primary again").isTrue();
+        primary.position = parseGtids("id1:1-19");
+        two.position = parseGtids("id1:1-19,id2:1-" + written[0]);
+        store.advanceTime(Duration.ofSeconds(3));
+        assertThat(store.allowsWrites()).as("it is the primary again").isTrue();
     }
 
     /** A replica was lost in a failover: a yes for as long as the old primary ran, as if both were shards. */
     @Test
     void lag_ofAReplicaThatStillFollowsTheOldPrimary_countsWhatTheNewOneWrites() {
         long[] written = {0};
-        primary.position = gtids("id1:1-18");
-        one.follows();
-        two.follows(primary);
+        primary.position = parseGtids("id1:1-18");
+        one.replicatingFrom();
+        two.replicatingFrom(primary);
         two.position = primary.position;
-        ScriptedServer three = new ScriptedServer(4).follows(one);
+        ScriptedServer three = new ScriptedServer(4).replicatingFrom(one);
         store.world = () -> {
             written[0]++;
-            one.position = three.position = gtids("id1:1-18,id2:1-" + written[0]);
+            one.position = three.position = parseGtids("id1:1-18,id2:1-" + written[0]);
         };
-        store.has(primary).has(one).lists(two, three).pass(Duration.ofMillis(1_500));
-        refusesFor(Duration.ofSeconds(5));
-        two.follows(one);
+        store.addUnlistedServer(primary)
+                .addUnlistedServer(one)
+                .listHosts(two, three)
+                .advanceTime(Duration.ofMillis(1_500));
+        assertRefusesFor(Duration.ofSeconds(5));
+        two.replicatingFrom(one);
         store.world = () -> {
             written[0]++;
-            one.position = two.position = three.position = gtids("id1:1-18,id2:1-" + written[0]);
+            one.position = two.position = three.position = parseGtids("id1:1-18,id2:1-" + written[0]);
         };
-        store.pass(MOMENT);
-        assertThat(store.allows()).isTrue();
+        store.advanceTime(MOMENT);
+        assertThat(store.allowsWrites()).isTrue();
     }
 
     /**
@@ -291,32 +300,35 @@ class FailoverTest extends ThreeServers {
     @Test
     void lag_ofAReplicaThatStillFollowsTheOldPrimary_countsAlsoIfTheNewOneNamesAnotherServer() {
         long[] written = {0};
-        primary.position = gtids("id1:1-18");
-        two.follows(primary);
+        primary.position = parseGtids("id1:1-18");
+        two.replicatingFrom(primary);
         two.position = primary.position;
-        ScriptedServer three = new ScriptedServer(4).follows(one);
-        one.sources = List.of(new Source(three.address, three.id, true, false));
+        ScriptedServer three = new ScriptedServer(4).replicatingFrom(one);
+        one.sources = List.of(new SourceChannel(three.address, three.id, true, false));
         store.world = () -> {
             written[0]++;
-            one.position = three.position = gtids("id1:1-18,id2:1-" + written[0]);
+            one.position = three.position = parseGtids("id1:1-18,id2:1-" + written[0]);
         };
-        store.has(primary).has(one).lists(two, three).pass(Duration.ofMillis(1_500));
-        refusesFor(Duration.ofSeconds(5));
+        store.addUnlistedServer(primary)
+                .addUnlistedServer(one)
+                .listHosts(two, three)
+                .advanceTime(Duration.ofMillis(1_500));
+        assertRefusesFor(Duration.ofSeconds(5));
     }
 
     /** Two shards write side by side, and share no history. */
     @Test
     void lag_ofTheReplicasOfTwoShards_countsForEachBehindItsOwnPrimary() {
         long[] written = {0};
-        one.follows();
-        ScriptedServer three = new ScriptedServer(4).follows(one);
+        one.replicatingFrom();
+        ScriptedServer three = new ScriptedServer(4).replicatingFrom(one);
         store.world = () -> {
             written[0]++;
-            primary.position = two.position = gtids("id1:1-" + 2 * written[0]);
-            one.position = three.position = gtids("id2:1-" + written[0]);
+            primary.position = two.position = parseGtids("id1:1-" + 2 * written[0]);
+            one.position = three.position = parseGtids("id2:1-" + written[0]);
         };
-        store.lists(primary, one, two, three).pass(Duration.ofSeconds(3));
-        assertThat(store.allows()).isTrue();
+        store.listHosts(primary, one, two, three).advanceTime(Duration.ofSeconds(3));
+        assertThat(store.allowsWrites()).isTrue();
     }
 
     /**
@@ -327,12 +339,13 @@ class FailoverTest extends ThreeServers {
     void lag_whenTheAddressOfThePrimaryLeadsToAnotherDatabase_isNotKnown() {
         long[] written = {4_000};
         primary.id = "1";
-        primary.position = MariaDbPosition.of("0-1-6;0-1-6", false);
-        one.follows(primary);
-        store.world = () -> one.position = MariaDbPosition.of("0-1-" + ++written[0] + ";", false);
-        store.lists(one).has(primary).pass(Duration.ofMillis(1_500));
-        refusesFor(Duration.ofSeconds(5));
-        assertThat(((Aggregate.Failed) lag()).failure().detail()).startsWith("freno reaches a server at db:1");
+        primary.position = MariaDbPosition.parse("0-1-6;0-1-6", false);
+        one.replicatingFrom(primary);
+        store.world = () -> one.position = MariaDbPosition.parse("0-1-" + ++written[0] + ";", false);
+        store.listHosts(one).addUnlistedServer(primary).advanceTime(Duration.ofMillis(1_500));
+        assertRefusesFor(Duration.ofSeconds(5));
+        assertThat(((MetricAggregate.Failed) lagAggregate()).failure().detail())
+                .startsWith("freno reaches a server at db:1");
     }
 
     /** A replica that was written to by mistake is no primary: its own replicas may lack what the primary writes. */
@@ -340,47 +353,47 @@ class FailoverTest extends ThreeServers {
     void lag_behindAReplicaThatWasWrittenTo_countsFromThePrimaryOn() {
         long[] written = {100};
         boolean[] isCutOff = {false};
-        two.follows(one);
+        two.replicatingFrom(one);
         store.world = () -> {
             written[0]++;
-            primary.position = gtids("id1:1-" + written[0]);
-            one.position = two.position = isCutOff[0] ? one.position : gtids("id1:1-" + written[0] + ",id2:1-3");
+            primary.position = parseGtids("id1:1-" + written[0]);
+            one.position = two.position = isCutOff[0] ? one.position : parseGtids("id1:1-" + written[0] + ",id2:1-3");
         };
-        store.lists(primary, one, two).pass(Duration.ofSeconds(3));
-        assertThat(store.allows()).isTrue();
-        one.sources = List.of(new Source(primary.address, primary.id, true, false));
+        store.listHosts(primary, one, two).advanceTime(Duration.ofSeconds(3));
+        assertThat(store.allowsWrites()).isTrue();
+        one.sources = List.of(new SourceChannel(primary.address, primary.id, true, false));
         isCutOff[0] = true;
-        store.pass(Duration.ofMillis(1_100));
-        refusesFor(Duration.ofSeconds(5));
+        store.advanceTime(Duration.ofMillis(1_100));
+        assertRefusesFor(Duration.ofSeconds(5));
         isCutOff[0] = false;
-        one.follows(primary);
-        store.pass(MOMENT);
-        assertThat(store.allows()).isTrue();
+        one.replicatingFrom(primary);
+        store.advanceTime(MOMENT);
+        assertThat(store.allowsWrites()).isTrue();
     }
 
     /** It was written to by mistake long ago, and has lost its connection: the idle primary was called replaced. */
     @Test
     void lag_ofAReadOnlyReplicaWithWritesOfItsOwn_isKnownWhileItHasNoConnection() {
-        primary.position = two.position = gtids("id1:1-18");
-        one.position = gtids("id1:1-18,id2:1-3");
+        primary.position = two.position = parseGtids("id1:1-18");
+        one.position = parseGtids("id1:1-18,id2:1-3");
         one.isReadOnly = true;
-        store.lists(primary, one, two).pass(Duration.ofSeconds(3));
-        one.sources = List.of(new Source(primary.address, primary.id, true, false));
-        store.pass(Duration.ofSeconds(3));
-        assertThat(store.allows()).isTrue();
+        store.listHosts(primary, one, two).advanceTime(Duration.ofSeconds(3));
+        one.sources = List.of(new SourceChannel(primary.address, primary.id, true, false));
+        store.advanceTime(Duration.ofSeconds(3));
+        assertThat(store.allowsWrites()).isTrue();
     }
 
     /** It led while freno stood still, and takes no writes now: a yes by what the old primary has. */
     @Test
     void lag_behindTheOldPrimary_whenTheNewOneHasWrittenUnseen_isNotKnown() {
-        primary.position = one.position = two.position = gtids("id1:1-18");
-        store.lists(primary, one, two).pass(Duration.ofSeconds(3));
+        primary.position = one.position = two.position = parseGtids("id1:1-18");
+        store.listHosts(primary, one, two).advanceTime(Duration.ofSeconds(3));
         store.now += Duration.ofSeconds(5).toNanos();
-        one.position = gtids("id1:1-18,id2:1-3");
+        one.position = parseGtids("id1:1-18,id2:1-3");
         one.isReadOnly = true;
-        one.sources = List.of(new Source(primary.address, primary.id, true, false));
-        store.pass(Duration.ofSeconds(3));
-        refusesFor(Duration.ofSeconds(1));
+        one.sources = List.of(new SourceChannel(primary.address, primary.id, true, false));
+        store.advanceTime(Duration.ofSeconds(3));
+        assertRefusesFor(Duration.ofSeconds(1));
     }
 
     /**
@@ -389,37 +402,37 @@ class FailoverTest extends ThreeServers {
      */
     @Test
     void failover_behindAnAddressThatMoves_isFollowedThere() {
-        store.lists(two);
-        serviceLeadsTo(primary);
-        store.pass(Duration.ofSeconds(3));
-        assertThat(store.allows()).isTrue();
+        store.listHosts(two);
+        pointServiceAddressTo(primary);
+        store.advanceTime(Duration.ofSeconds(3));
+        assertThat(store.allowsWrites()).isTrue();
 
-        one.follows();
-        one.position = Applied.of("p", 0).and("one", 1);
-        serviceLeadsTo(one);
-        store.pass(Duration.ofSeconds(1).plus(MOMENT));
+        one.replicatingFrom();
+        one.position = ScriptedPosition.of("p", 0).withTransactions("one", 1);
+        pointServiceAddressTo(one);
+        store.advanceTime(Duration.ofSeconds(1).plus(MOMENT));
         for (int i = 0; i < 3_000; i++) {
-            store.tick();
-            assertThat(store.allows())
+            store.advanceOneMillisecond();
+            assertThat(store.allowsWrites())
                     .as("it lacks what was written %s ms ago", 1_300 + i)
                     .isFalse();
         }
         two.position = one.position;
-        store.pass(MOMENT);
-        assertThat(store.allows()).isTrue();
+        store.advanceTime(MOMENT);
+        assertThat(store.allowsWrites()).isTrue();
         assertThat(primary.open).isZero();
     }
 
     /** Where the old connection stays, it is tried again every few seconds, and never believed. */
     @Test
     void failover_whileFrenoReachesTheOldPrimaryOnly_isRefusedAndNamesTheAddress() {
-        two.sources = List.of(new Source(SERVICE, one.id, true));
-        store.lists(two);
+        two.sources = List.of(new SourceChannel(SERVICE, one.id, true));
+        store.listHosts(two);
         store.servers.put(SERVICE, primary);
-        store.pass(Duration.ofSeconds(60));
-        assertThat(store.allows()).isFalse();
-        assertThat(((Aggregate.Failed) lag()).failure().detail()).contains("db:9", "another server");
-        assertThat(primary.count("connect")).isBetween(5L, 15L);
+        store.advanceTime(Duration.ofSeconds(60));
+        assertThat(store.allowsWrites()).isFalse();
+        assertThat(((MetricAggregate.Failed) lagAggregate()).failure().detail()).contains("db:9", "another server");
+        assertThat(primary.countRequests("connect")).isBetween(5L, 15L);
     }
 
     /**
@@ -428,20 +441,23 @@ class FailoverTest extends ThreeServers {
      */
     @Test
     void lag_ofAnotherDatabaseAtAKnownAddress_countsOnlyOnceTheSourceNamesItAgain() {
-        ScriptedServer foreign = new ScriptedServer(2).follows(new ScriptedServer(7));
+        ScriptedServer foreign = new ScriptedServer(2).replicatingFrom(new ScriptedServer(7));
         foreign.id = "foreign";
-        store.lists(one, two).has(primary).has(new ScriptedServer(7)).pass(MOMENT);
+        store.listHosts(one, two)
+                .addUnlistedServer(primary)
+                .addUnlistedServer(new ScriptedServer(7))
+                .advanceTime(MOMENT);
         store.store.setDiscoveryDown(true);
-        one.breaks = ScriptedServer.failure(FailureKind.CONNECT, Retry.SOON);
+        one.breaks = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
         store.servers.put(one.address, foreign);
-        store.pass(Duration.ofSeconds(20));
-        assertThat(store.allows()).isFalse();
-        assertThat(((Aggregate.Failed) lag()).failure().detail()).contains("another database");
-        assertThat(foreign.count("connect")).isLessThan(10);
+        store.advanceTime(Duration.ofSeconds(20));
+        assertThat(store.allowsWrites()).isFalse();
+        assertThat(((MetricAggregate.Failed) lagAggregate()).failure().detail()).contains("another database");
+        assertThat(foreign.countRequests("connect")).isLessThan(10);
 
         store.store.setDiscoveryDown(false);
-        store.pass(MOMENT);
-        assertThat(store.allows()).as("it belongs to the store").isTrue();
+        store.advanceTime(MOMENT);
+        assertThat(store.allowsWrites()).as("it belongs to the store").isTrue();
     }
 
     /** After a reload, the other team's database would have passed for the replica that had the address. */
@@ -449,23 +465,30 @@ class FailoverTest extends ThreeServers {
     void lag_ofAnotherDatabaseAtAKnownAddress_doesNotCountAfterAReload() {
         for (Duration known : List.of(Duration.ZERO, Duration.ofSeconds(20))) {
             restart();
-            ScriptedServer foreign = new ScriptedServer(2).follows(new ScriptedServer(7));
+            ScriptedServer foreign = new ScriptedServer(2).replicatingFrom(new ScriptedServer(7));
             foreign.id = "foreign";
-            store.lists(one, two).has(primary).has(new ScriptedServer(7)).pass(MOMENT);
+            store.listHosts(one, two)
+                    .addUnlistedServer(primary)
+                    .addUnlistedServer(new ScriptedServer(7))
+                    .advanceTime(MOMENT);
             store.store.setDiscoveryDown(true);
-            one.breaks = ScriptedServer.failure(FailureKind.CONNECT, Retry.SOON);
+            one.breaks = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
             store.servers.put(one.address, foreign);
-            store.pass(known);
+            store.advanceTime(known);
 
             SteppedStore before = store;
-            store = setup.store();
-            store.store.begin(before.store);
+            store = setup.buildStore();
+            store.store.prepareToReplace(before.store);
             before.close();
-            store.lists(foreign, two).has(primary).has(new ScriptedServer(7)).pass(Duration.ofSeconds(20));
-            assertThat(((Aggregate.Failed) lag()).failure().detail()).contains("another database");
+            store.listHosts(foreign, two)
+                    .addUnlistedServer(primary)
+                    .addUnlistedServer(new ScriptedServer(7))
+                    .advanceTime(Duration.ofSeconds(20));
+            assertThat(((MetricAggregate.Failed) lagAggregate()).failure().detail())
+                    .contains("another database");
             store.store.setDiscoveryDown(false);
-            store.pass(MOMENT);
-            assertThat(store.allows()).isTrue();
+            store.advanceTime(MOMENT);
+            assertThat(store.allowsWrites()).isTrue();
             one.breaks = null;
         }
     }
@@ -473,14 +496,14 @@ class FailoverTest extends ThreeServers {
     /** A replica that was set up again, or another one of the same primary. */
     @Test
     void lag_ofAnotherReplicaAtAKnownAddress_countsWhileTheSourceIsSilent() {
-        ScriptedServer rebuilt = new ScriptedServer(2).follows(primary);
+        ScriptedServer rebuilt = new ScriptedServer(2).replicatingFrom(primary);
         rebuilt.id = "rebuilt";
-        store.lists(one, two).has(primary).pass(MOMENT);
+        store.listHosts(one, two).addUnlistedServer(primary).advanceTime(MOMENT);
         store.store.setDiscoveryDown(true);
-        one.breaks = ScriptedServer.failure(FailureKind.CONNECT, Retry.SOON);
+        one.breaks = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
         store.servers.put(one.address, rebuilt);
-        store.pass(Duration.ofSeconds(5));
-        assertThat(store.allows()).isTrue();
+        store.advanceTime(Duration.ofSeconds(5));
+        assertThat(store.allowsWrites()).isTrue();
     }
 
     /**
@@ -491,29 +514,30 @@ class FailoverTest extends ThreeServers {
     void switchover_ofAReplicaThatJoinedLater_disprovesItsLastReading() {
         for (int offset = 0; offset < 1_000; offset += 83) {
             restart();
-            primary.follows();
-            one.follows(primary);
-            two.follows(primary);
+            primary.replicatingFrom();
+            one.replicatingFrom(primary);
+            two.replicatingFrom(primary);
             long[] written = {0, 0};
             store.world = () -> {
                 written[0]++;
-                primary.position = one.position = two.position = Applied.of("p", written[0]);
+                primary.position = one.position = two.position = ScriptedPosition.of("p", written[0]);
             };
-            store.lists(primary, one).pass(Duration.ofSeconds(3));
-            store.lists(primary, one, two).pass(Duration.ofSeconds(3).plusMillis(offset));
-            assertThat(store.allows()).isTrue();
-            one.follows();
-            primary.follows(one);
-            two.follows(one);
+            store.listHosts(primary, one).advanceTime(Duration.ofSeconds(3));
+            store.listHosts(primary, one, two).advanceTime(Duration.ofSeconds(3).plusMillis(offset));
+            assertThat(store.allowsWrites()).isTrue();
+            one.replicatingFrom();
+            primary.replicatingFrom(one);
+            two.replicatingFrom(one);
             store.world = () -> {
                 written[1]++;
-                primary.position = one.position = Applied.of("p", written[0]).and("one", written[1]);
+                primary.position =
+                        one.position = ScriptedPosition.of("p", written[0]).withTransactions("one", written[1]);
             };
             long since = store.now;
             long lastYes = 0;
             for (int i = 0; i < 2_000; i++) {
-                store.tick();
-                lastYes = store.allows() ? store.now - since : lastYes;
+                store.advanceOneMillisecond();
+                lastYes = store.allowsWrites() ? store.now - since : lastYes;
             }
             assertThat(Duration.ofNanos(lastYes)).as("offset %s", offset).isLessThan(Duration.ofMillis(600));
         }
@@ -527,21 +551,21 @@ class FailoverTest extends ThreeServers {
     void switchover_ofAPrimaryWithTwoAddresses_countsByItsLatestWord() {
         ScriptedServer service = new ScriptedServer(9);
         service.id = primary.id;
-        one.sources = two.sources = List.of(new Source(service.address, primary.id, true));
-        store.has(service).lists(primary, one, two).pass(Duration.ofSeconds(3));
-        assertThat(store.allows()).isTrue();
+        one.sources = two.sources = List.of(new SourceChannel(service.address, primary.id, true));
+        store.addUnlistedServer(service).listHosts(primary, one, two).advanceTime(Duration.ofSeconds(3));
+        assertThat(store.allowsWrites()).isTrue();
 
-        primary.breaks = primary.refuses = ScriptedServer.failure(FailureKind.TIMEOUT, Retry.SOON);
-        one.follows();
+        primary.breaks = primary.refuses = ScriptedServer.failure(FailureKind.TIMEOUT, ReconnectPolicy.SOON);
+        one.replicatingFrom();
         long[] written = {0};
-        store.world = () -> one.position = Applied.of("p", 0).and("one", ++written[0]);
+        store.world = () -> one.position = ScriptedPosition.of("p", 0).withTransactions("one", ++written[0]);
         service.isReadOnly = true;
-        store.pass(MOMENT);
-        service.sources = List.of(new Source(service.address, one.id, true));
+        store.advanceTime(MOMENT);
+        service.sources = List.of(new SourceChannel(service.address, one.id, true));
         long lastYes = 0;
         for (int i = 0; i < 5_000; i++) {
-            store.tick();
-            lastYes = store.allows() ? i : lastYes;
+            store.advanceOneMillisecond();
+            lastYes = store.allowsWrites() ? i : lastYes;
         }
         assertThat(lastYes).isLessThan(700);
     }
@@ -554,18 +578,18 @@ class FailoverTest extends ThreeServers {
     void lag_whenThePrimaryTakesWritesAgain_countsWhatItDidNotHaveBefore() {
         setup.threshold = 0.3;
         restart();
-        wrote(1);
+        setPrimaryPosition(1);
         one.position = primary.position;
-        store.lists(primary, one).pass(Duration.ofSeconds(3));
-        assertThat(store.allows()).isTrue();
+        store.listHosts(primary, one).advanceTime(Duration.ofSeconds(3));
+        assertThat(store.allowsWrites()).isTrue();
         primary.isReadOnly = true;
-        store.pass(Duration.ofMillis(400));
-        primary.position = Applied.of("p", 1).and("other", 1);
+        store.advanceTime(Duration.ofMillis(400));
+        primary.position = ScriptedPosition.of("p", 1).withTransactions("other", 1);
         primary.isReadOnly = false;
-        refusesFor(Duration.ofMillis(1_000));
+        assertRefusesFor(Duration.ofMillis(1_000));
         one.position = primary.position;
-        store.pass(MOMENT);
-        assertThat(store.allows()).isTrue();
+        store.advanceTime(MOMENT);
+        assertThat(store.allowsWrites()).isTrue();
     }
 
     /**
@@ -574,14 +598,14 @@ class FailoverTest extends ThreeServers {
      */
     @Test
     void failover_behindAnAddressThatMoves_isFollowedWhileTheSourceIsSilent() {
-        store.lists(two);
-        serviceLeadsTo(primary);
-        store.pass(Duration.ofSeconds(3));
+        store.listHosts(two);
+        pointServiceAddressTo(primary);
+        store.advanceTime(Duration.ofSeconds(3));
         store.store.setDiscoveryDown(true);
-        one.follows();
-        serviceLeadsTo(one);
-        store.pass(Duration.ofSeconds(5));
-        assertThat(store.allows()).isTrue();
+        one.replicatingFrom();
+        pointServiceAddressTo(one);
+        store.advanceTime(Duration.ofSeconds(5));
+        assertThat(store.allowsWrites()).isTrue();
     }
 
     /**
@@ -590,23 +614,23 @@ class FailoverTest extends ThreeServers {
      */
     @Test
     void failover_toAReplicaThatHasMoved_leavesTheOldPrimaryBehind() {
-        ScriptedServer moved = new ScriptedServer(12).follows(primary);
+        ScriptedServer moved = new ScriptedServer(12).replicatingFrom(primary);
         moved.id = one.id;
-        store.lists(primary, one, two).pass(MOMENT);
-        one.refuses = ScriptedServer.failure(FailureKind.TIMEOUT, Retry.SOON);
+        store.listHosts(primary, one, two).advanceTime(MOMENT);
+        one.refuses = ScriptedServer.failure(FailureKind.TIMEOUT, ReconnectPolicy.SOON);
         one.breaks = one.refuses;
-        skip(one);
-        store.lists(primary, one, moved, two).pass(MOMENT);
-        assertThat(store.allows()).isTrue();
+        skipHost(one);
+        store.listHosts(primary, one, moved, two).advanceTime(MOMENT);
+        assertThat(store.allowsWrites()).isTrue();
 
         primary.refuses = one.refuses;
         primary.breaks = one.refuses;
-        moved.follows();
-        moved.position = Applied.of("p", 0).and("moved", 1);
-        two.follows(moved);
+        moved.replicatingFrom();
+        moved.position = ScriptedPosition.of("p", 0).withTransactions("moved", 1);
+        two.replicatingFrom(moved);
         two.position = moved.position;
-        store.pass(Duration.ofSeconds(3));
-        assertThat(store.allows()).isFalse();
+        store.advanceTime(Duration.ofSeconds(3));
+        assertThat(store.allowsWrites()).isFalse();
     }
 
     /**
@@ -617,17 +641,17 @@ class FailoverTest extends ThreeServers {
     void lag_ofAnOldPrimary_countsFromTheInstantWhenAReplicaOfItJoins() {
         ScriptedServer old = new ScriptedServer(4);
         old.isReadOnly = true;
-        one.follows(old);
-        wrote(1);
+        one.replicatingFrom(old);
+        setPrimaryPosition(1);
         two.position = primary.position;
-        store.lists(primary, two, old).pass(MOMENT);
+        store.listHosts(primary, two, old).advanceTime(MOMENT);
         for (int i = 0; i < 3; i++) {
-            store.lists(primary, two, old, one);
+            store.listHosts(primary, two, old, one);
             for (int tick = 0; tick < 300; tick++) {
-                store.tick();
-                assertThat(store.allows()).as("%s ms later", tick).isFalse();
+                store.advanceOneMillisecond();
+                assertThat(store.allowsWrites()).as("%s ms later", tick).isFalse();
             }
-            store.lists(primary, two, old).pass(MOMENT);
+            store.listHosts(primary, two, old).advanceTime(MOMENT);
         }
     }
 
@@ -639,29 +663,29 @@ class FailoverTest extends ThreeServers {
     void lag_behindALeader_isKnownExactlyFromTheFirstReplicaOn() {
         setup.threshold = 0.3;
         restart();
-        primary.term = new Term(true, 1, "c");
-        one.term = new Term(false, 1, "c");
-        store.lists(primary, one).pass(Duration.ofMillis(100));
+        primary.term = new Timeline(true, 1, "c");
+        one.term = new Timeline(false, 1, "c");
+        store.listHosts(primary, one).advanceTime(Duration.ofMillis(100));
         for (int i = 0; i < 1_000; i++) {
-            store.tick();
-            assertThat(store.allows()).as("%s ms later", i).isTrue();
+            store.advanceOneMillisecond();
+            assertThat(store.allowsWrites()).as("%s ms later", i).isTrue();
         }
     }
 
     /** Its successor may be back under another address. Once that one has not answered either, nobody else leads. */
     @Test
     void lag_behindALeaderWhoseSuccessorIsGone_isKnownAgain() {
-        primary.term = new Term(true, 1, "c");
-        two.term = new Term(false, 1, "c");
-        one.term = new Term(true, 2, "c");
-        store.lists(primary, one.follows(), two).pass(Duration.ofSeconds(3));
-        assertThat(store.allows()).isFalse();
+        primary.term = new Timeline(true, 1, "c");
+        two.term = new Timeline(false, 1, "c");
+        one.term = new Timeline(true, 2, "c");
+        store.listHosts(primary, one.replicatingFrom(), two).advanceTime(Duration.ofSeconds(3));
+        assertThat(store.allowsWrites()).isFalse();
 
         ScriptedServer moved = new ScriptedServer(9);
         moved.refuses = ServerException.unreachable(new SocketTimeoutException("Connect timed out"));
-        skip(moved);
-        store.lists(primary, moved, two).pass(Duration.ofSeconds(10));
-        assertThat(store.allows()).isTrue();
+        skipHost(moved);
+        store.listHosts(primary, moved, two).advanceTime(Duration.ofSeconds(10));
+        assertThat(store.allowsWrites()).isTrue();
     }
 
     /**
@@ -670,51 +694,52 @@ class FailoverTest extends ThreeServers {
      */
     @Test
     void slots_ofAStoreWithTwoClusters_countForEachOfThem() {
-        setup.ask = Ask.ALL;
-        setup.others = List.of(new MetricSpec("slots", 0.5, 5_000_000_000L, Measure.SHARE, false, Ask.FOLLOWERS));
+        setup.ask = ProbeTarget.ALL;
+        setup.others =
+                List.of(new MetricSpec("slots", 0.5, 5_000_000_000L, QuantityKind.SHARE, false, ProbeTarget.FOLLOWERS));
         restart();
         InstanceKey slot = new InstanceKey("slot.s", InstanceKey.NO_PORT);
-        primary.term = new Term(true, 1, "a");
-        one.follows().term = new Term(true, 1, "b");
-        one.followers = Map.of(slot, new Follower(new Value(0.1, store.now), false));
-        store.world = () -> primary.followers = Map.of(slot, new Follower(new Value(1.19, store.now), false));
-        store.lists(primary, one).pass(Duration.ofSeconds(1));
-        refusesFor(Duration.ofSeconds(5));
-        store.world =
-                () -> primary.followers = one.followers = Map.of(slot, new Follower(new Value(0.1, store.now), false));
-        store.pass(Duration.ofSeconds(2));
-        assertThat(store.allows()).isTrue();
+        primary.term = new Timeline(true, 1, "a");
+        one.replicatingFrom().term = new Timeline(true, 1, "b");
+        one.followers = Map.of(slot, new ConsumerReading(new Value(0.1, store.now), false));
+        store.world = () -> primary.followers = Map.of(slot, new ConsumerReading(new Value(1.19, store.now), false));
+        store.listHosts(primary, one).advanceTime(Duration.ofSeconds(1));
+        assertRefusesFor(Duration.ofSeconds(5));
+        store.world = () ->
+                primary.followers = one.followers = Map.of(slot, new ConsumerReading(new Value(0.1, store.now), false));
+        store.advanceTime(Duration.ofSeconds(2));
+        assertThat(store.allowsWrites()).isTrue();
     }
 
     /** A logical subscriber leads a cluster of its own. It counted with 0 s while it had been stuck for a minute. */
     @Test
     void lag_ofALogicalSubscriber_isNotMeasuredAndDoesNotCount() {
-        setup.ask = Ask.ALL;
+        setup.ask = ProbeTarget.ALL;
         restart();
-        primary.term = new Term(true, 1, "a");
-        one.term = new Term(false, 1, "a");
-        two.follows().term = new Term(true, 1, "b");
-        store.lists(primary, one, two).pass(Duration.ofSeconds(1));
-        assertThat(store.allows()).isTrue();
-        assertThat(store.live.hosts(0))
+        primary.term = new Timeline(true, 1, "a");
+        one.term = new Timeline(false, 1, "a");
+        two.replicatingFrom().term = new Timeline(true, 1, "b");
+        store.listHosts(primary, one, two).advanceTime(Duration.ofSeconds(1));
+        assertThat(store.allowsWrites()).isTrue();
+        assertThat(store.live.hostReadings(0))
                 .extracting(HostReading::status)
                 .containsExactly(HostStatus.PRIMARY, HostStatus.COUNTED, HostStatus.PRIMARY);
-        assertThat(store.live.hosts(0).getLast().reading()).asString().contains("another is not measured");
+        assertThat(store.live.hostReadings(0).getLast().reading()).asString().contains("another is not measured");
     }
 
     /** The defect: after an upgrade of the primary, freno said of an old standby only that it follows no server. */
     @Test
     void lag_ofAStandbyOfAClusterThatIsGone_saysSo() {
-        setup.ask = Ask.ALL;
+        setup.ask = ProbeTarget.ALL;
         restart();
-        primary.term = new Term(true, 1, "new");
-        one.follows().term = new Term(false, 1, "old");
-        store.lists(primary, one).pass(Duration.ofSeconds(3));
-        assertThat(store.allows()).isFalse();
-        assertThat(store.live.hosts(0).getLast().reading())
+        primary.term = new Timeline(true, 1, "new");
+        one.replicatingFrom().term = new Timeline(false, 1, "old");
+        store.listHosts(primary, one).advanceTime(Duration.ofSeconds(3));
+        assertThat(store.allowsWrites()).isFalse();
+        assertThat(store.live.hostReadings(0).getLast().reading())
                 .isNotNull()
                 .extracting(Reading::cause)
-                .isEqualTo(Cause.OTHER_CLUSTER);
+                .isEqualTo(KnownProblem.OTHER_CLUSTER);
     }
 
     /**
@@ -723,30 +748,30 @@ class FailoverTest extends ThreeServers {
      */
     @Test
     void lag_ofAPrimaryWithStandbysThatNobodyLists_saysSo() {
-        setup.ask = Ask.ALL;
+        setup.ask = ProbeTarget.ALL;
         restart();
-        primary.term = new Term(true, 1, "c");
+        primary.term = new Timeline(true, 1, "c");
         primary.standbys = 2;
-        one.term = new Term(false, 1, "c");
-        store.lists(primary, one).pass(MOMENT);
-        assertThat(store.allows()).isTrue();
-        assertThat(store.live.hosts(0).getFirst().reading())
+        one.term = new Timeline(false, 1, "c");
+        store.listHosts(primary, one).advanceTime(MOMENT);
+        assertThat(store.allowsWrites()).isTrue();
+        assertThat(store.live.hostReadings(0).getFirst().reading())
                 .isInstanceOfSatisfying(
                         Value.class,
                         lag -> assertThat(lag.note())
                                 .asString()
                                 .startsWith("it feeds 2 standbys, and the store lists 1"));
-        assertThat(report().unwatched()).startsWith("db:1 feeds 2 standbys, and the store lists 1");
+        assertThat(report().unlistedStandbysWarning()).startsWith("db:1 feeds 2 standbys, and the store lists 1");
         setup.ignored = List.of("db:3");
         restart();
-        store.lists(primary, one, two).pass(MOMENT);
-        assertThat(report().unwatched())
+        store.listHosts(primary, one, two).advanceTime(MOMENT);
+        assertThat(report().unlistedStandbysWarning())
                 .as("a standby that is ignored is known")
                 .isNull();
     }
 
     private StoreReport report() {
-        return store.store.report(new InventoryState("static", 2, 0L, null, null));
+        return store.store.report(new DiscoveryStatus("static", 2, 0L, null, null));
     }
 
     /**
@@ -754,52 +779,52 @@ class FailoverTest extends ThreeServers {
      */
     @Test
     void lag_whenAnOperatorSkipsAServerThatLeadsByMistake_isThatBehindTheOtherOne() {
-        primary.term = new Term(true, 1, "c");
-        one.term = new Term(false, 1, "c");
-        two.follows().term = new Term(true, 2, "c");
-        store.lists(primary, one, two).pass(Duration.ofSeconds(3));
-        assertThat(store.allows()).as("any of them may be right").isFalse();
-        skip(two);
-        store.pass(MOMENT);
-        assertThat(store.allows()).isTrue();
-        two.refuses = two.breaks = ScriptedServer.failure(FailureKind.CONNECT, Retry.SOON);
-        store.pass(Duration.ofSeconds(3));
-        assertThat(store.allows()).isTrue();
+        primary.term = new Timeline(true, 1, "c");
+        one.term = new Timeline(false, 1, "c");
+        two.replicatingFrom().term = new Timeline(true, 2, "c");
+        store.listHosts(primary, one, two).advanceTime(Duration.ofSeconds(3));
+        assertThat(store.allowsWrites()).as("any of them may be right").isFalse();
+        skipHost(two);
+        store.advanceTime(MOMENT);
+        assertThat(store.allowsWrites()).isTrue();
+        two.refuses = two.breaks = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
+        store.advanceTime(Duration.ofSeconds(3));
+        assertThat(store.allowsWrites()).isTrue();
     }
 
     /** After a restart of freno, a standby that was skipped and promoted for a drill counted as the primary. */
     @Test
     void lag_whenASkippedStandbyIsPromotedAndThePrimaryIsNotListed_isThatBehindThePrimary() {
-        setup.ask = Ask.ALL;
+        setup.ask = ProbeTarget.ALL;
         restart();
-        primary.term = new Term(true, 1, "c");
-        one.term = new Term(false, 1, "c");
-        two.follows().term = new Term(true, 2, "c");
-        two.position = Applied.of("p", 0).and("two", 1);
-        skip(two);
-        store.has(primary).lists(one, two).pass(Duration.ofSeconds(3));
-        assertThat(store.allows()).isTrue();
-        wrote(1);
-        store.pass(Duration.ofMillis(1_100));
-        refusesFor(Duration.ofSeconds(1));
+        primary.term = new Timeline(true, 1, "c");
+        one.term = new Timeline(false, 1, "c");
+        two.replicatingFrom().term = new Timeline(true, 2, "c");
+        two.position = ScriptedPosition.of("p", 0).withTransactions("two", 1);
+        skipHost(two);
+        store.addUnlistedServer(primary).listHosts(one, two).advanceTime(Duration.ofSeconds(3));
+        assertThat(store.allowsWrites()).isTrue();
+        setPrimaryPosition(1);
+        store.advanceTime(Duration.ofMillis(1_100));
+        assertRefusesFor(Duration.ofSeconds(1));
     }
 
     /** Without GTIDs, Seconds_Behind_Source is 0 just after START REPLICA: one check was allowed. */
     @Test
     void lag_justAfterAChannelWithoutGtidsHasStarted_isNotWhatTheReplicaReports() {
-        setup.lag = ServerSettings.Lag.BY_POSITION_IF_POSSIBLE;
+        setup.lag = ServerSettings.LagMethod.BY_POSITION_IF_POSSIBLE;
         restart();
-        primary.position = gtids("id1:1-18");
-        one.position = GtidSet.ofMySql("", true);
-        one.sources = List.of(new Source(primary.address, primary.id, true, false));
+        primary.position = parseGtids("id1:1-18");
+        one.position = GtidSet.parse("", true);
+        one.sources = List.of(new SourceChannel(primary.address, primary.id, true, false));
         one.hasNoNumber = FailureKind.REPLICATION_BROKEN;
-        store.has(primary).lists(one).pass(Duration.ofSeconds(3));
+        store.addUnlistedServer(primary).listHosts(one).advanceTime(Duration.ofSeconds(3));
         one.hasNoNumber = null;
-        refusesFor(MOMENT);
-        one.follows(primary);
-        refusesFor(Duration.ofSeconds(2));
-        store.pass(Duration.ofSeconds(2));
-        assertThat(store.allows())
+        assertRefusesFor(MOMENT);
+        one.replicatingFrom(primary);
+        assertRefusesFor(Duration.ofSeconds(2));
+        store.advanceTime(Duration.ofSeconds(2));
+        assertThat(store.allowsWrites())
                 .as("the positions stay incomparable, so the replica's value counts")
                 .isTrue();
     }
@@ -807,24 +832,24 @@ class FailoverTest extends ThreeServers {
     /** The new primary applied its relay log, and seemed to have been reset: checks were refused until a write. */
     @Test
     void lag_whenThePrimaryHasCaughtUpWithItsReplica_isKnown() {
-        primary.position = gtids("id9:1-10");
-        one.position = gtids("id9:1-100");
-        store.has(primary).lists(one);
+        primary.position = parseGtids("id9:1-10");
+        one.position = parseGtids("id9:1-100");
+        store.addUnlistedServer(primary).listHosts(one);
         for (int applied = 10; applied <= 100; applied += 10) {
-            primary.position = gtids("id9:1-" + applied);
-            store.pass(MOMENT);
+            primary.position = parseGtids("id9:1-" + applied);
+            store.advanceTime(MOMENT);
         }
-        store.pass(Duration.ofSeconds(1));
-        assertThat(store.allows()).isTrue();
+        store.advanceTime(Duration.ofSeconds(1));
+        assertThat(store.allowsWrites()).isTrue();
     }
 
     /** The binary log of the primary alone had been reset: checks were allowed for a moment after freno started. */
     @Test
     void lag_ofAReplicaThatIsAheadOfItsPrimaryFromTheStart_isNotKnown() {
-        primary.position = gtids("id1:1-2");
-        one.position = gtids("id1:1-18");
-        store.has(primary).lists(one);
-        refusesFor(Duration.ofSeconds(2));
+        primary.position = parseGtids("id1:1-2");
+        one.position = parseGtids("id1:1-18");
+        store.addUnlistedServer(primary).listHosts(one);
+        assertRefusesFor(Duration.ofSeconds(2));
     }
 
     /**
@@ -833,17 +858,17 @@ class FailoverTest extends ThreeServers {
      */
     @Test
     void lag_whenAnOperatorSkipsTheOnlyLeaderThatAnswers_isThatBehindIt() {
-        primary.term = new Term(true, 1, "c");
-        one.follows().term = new Term(true, 2, "c");
+        primary.term = new Timeline(true, 1, "c");
+        one.replicatingFrom().term = new Timeline(true, 2, "c");
         ScriptedServer other = new ScriptedServer(4);
-        other.term = new Term(true, 1, "other");
-        two.follows(other).term = new Term(false, 1, "other");
-        store.lists(primary, one, two, other).pass(Duration.ofSeconds(3));
-        assertThat(store.allows()).as("the old primary follows nobody").isFalse();
-        primary.refuses = primary.breaks = ScriptedServer.failure(FailureKind.CONNECT, Retry.SOON);
-        store.pass(Duration.ofSeconds(1));
-        skip(one);
-        refusesFor(Duration.ofSeconds(3));
+        other.term = new Timeline(true, 1, "other");
+        two.replicatingFrom(other).term = new Timeline(false, 1, "other");
+        store.listHosts(primary, one, two, other).advanceTime(Duration.ofSeconds(3));
+        assertThat(store.allowsWrites()).as("the old primary follows nobody").isFalse();
+        primary.refuses = primary.breaks = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
+        store.advanceTime(Duration.ofSeconds(1));
+        skipHost(one);
+        assertRefusesFor(Duration.ofSeconds(3));
     }
 
     /** An operator skipped the new primary while the old one was down, which counted again: a yes. */
@@ -851,28 +876,28 @@ class FailoverTest extends ThreeServers {
     void lag_whenAnOperatorSkipsTheNewPrimaryWhileTheOldOneIsDown_isNotKnown() {
         long[] written = {0};
         ScriptedServer other = new ScriptedServer(4);
-        primary.position = one.position = gtids("id1:1-18");
-        two.follows(other).position = other.position = gtids("id4:1-7");
-        store.lists(primary, one, two, other).pass(Duration.ofSeconds(3));
-        primary.refuses = primary.breaks = ScriptedServer.failure(FailureKind.CONNECT, Retry.SOON);
-        one.sources = List.of(new Source(primary.address, primary.id, true, false));
-        store.world = () -> one.position = gtids("id1:1-18,id2:1-" + ++written[0]);
-        store.pass(Duration.ofSeconds(3));
-        skip(one);
-        refusesFor(Duration.ofSeconds(3));
+        primary.position = one.position = parseGtids("id1:1-18");
+        two.replicatingFrom(other).position = other.position = parseGtids("id4:1-7");
+        store.listHosts(primary, one, two, other).advanceTime(Duration.ofSeconds(3));
+        primary.refuses = primary.breaks = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
+        one.sources = List.of(new SourceChannel(primary.address, primary.id, true, false));
+        store.world = () -> one.position = parseGtids("id1:1-18,id2:1-" + ++written[0]);
+        store.advanceTime(Duration.ofSeconds(3));
+        skipHost(one);
+        assertRefusesFor(Duration.ofSeconds(3));
     }
 
     /** An old primary was kept, and took no writes: jobs were refused for as long as the new one named it. */
     @Test
     void failover_whenTheOldPrimaryIsKeptReadOnly_isOver() {
         long[] written = {0};
-        primary.position = gtids("id1:1-18");
+        primary.position = parseGtids("id1:1-18");
         primary.isReadOnly = true;
-        one.sources = List.of(new Source(primary.address, primary.id, true, false));
-        two.follows(one);
-        store.world = () -> one.position = two.position = gtids("id1:1-18,id2:1-" + ++written[0]);
-        store.has(primary).lists(one, two).pass(Duration.ofSeconds(3));
-        assertThat(store.allows()).isTrue();
+        one.sources = List.of(new SourceChannel(primary.address, primary.id, true, false));
+        two.replicatingFrom(one);
+        store.world = () -> one.position = two.position = parseGtids("id1:1-18,id2:1-" + ++written[0]);
+        store.addUnlistedServer(primary).listHosts(one, two).advanceTime(Duration.ofSeconds(3));
+        assertThat(store.allowsWrites()).isTrue();
     }
 
     /**
@@ -881,33 +906,34 @@ class FailoverTest extends ThreeServers {
      */
     @Test
     void lag_ofSeveralLeadersOfOneTerm_isMissingAndSaysWhy() {
-        setup.lag = ServerSettings.Lag.BY_POSITION_IF_POSSIBLE;
-        setup.ask = Ask.ALL;
+        setup.lag = ServerSettings.LagMethod.BY_POSITION_IF_POSSIBLE;
+        setup.ask = ProbeTarget.ALL;
         restart();
-        primary.term = new Term(true, 2, "c");
+        primary.term = new Timeline(true, 2, "c");
         primary.hasNoNumber = FailureKind.PARSE;
-        one.term = new Term(true, 2, "c");
+        one.term = new Timeline(true, 2, "c");
         one.hasNoNumber = FailureKind.PARSE;
-        store.lists(primary, one.follows()).pass(Duration.ofSeconds(3));
-        assertThat(store.allows()).isFalse();
-        assertThat(((Aggregate.Failed) lag()).failure().detail()).startsWith("several servers say that they lead");
+        store.listHosts(primary, one.replicatingFrom()).advanceTime(Duration.ofSeconds(3));
+        assertThat(store.allowsWrites()).isFalse();
+        assertThat(((MetricAggregate.Failed) lagAggregate()).failure().detail())
+                .startsWith("several servers say that they lead");
     }
 
     /** The reason was said to be a primary that does not count bytes, with the advice to create an account there. */
     @Test
     void unreplayed_ofAStandbyThatDoesNotFollowTheNewPrimaryYet_isMissingAndSaysWhy() {
-        setup.lag = ServerSettings.Lag.TO_COME;
+        setup.lag = ServerSettings.LagMethod.TO_COME;
         restart();
-        primary.term = new Term(true, 2, "c");
+        primary.term = new Timeline(true, 2, "c");
         primary.position = new WalPosition("c", 2, 200);
-        one.term = new Term(false, 1, "c");
+        one.term = new Timeline(false, 1, "c");
         one.position = new WalPosition("c", 1, 100);
-        store.lists(primary, one).pass(Duration.ofSeconds(3));
-        assertThat(failure()).isEqualTo(FailureKind.REPLICATION_BROKEN);
-        assertThat(((Aggregate.Failed) lag()).failure().detail())
+        store.listHosts(primary, one).advanceTime(Duration.ofSeconds(3));
+        assertThat(failureKind()).isEqualTo(FailureKind.REPLICATION_BROKEN);
+        assertThat(((MetricAggregate.Failed) lagAggregate()).failure().detail())
                 .isEqualTo("it is still on timeline 1, and its primary on 2");
-        assertThat(((Aggregate.Failed) lag()).failure().cause())
+        assertThat(((MetricAggregate.Failed) lagAggregate()).failure().cause())
                 .as("the advice was for MySQL")
-                .isEqualTo(Cause.OLD_TIMELINE);
+                .isEqualTo(KnownProblem.OLD_TIMELINE);
     }
 }

@@ -2,8 +2,8 @@ package dev.freno.server.stores;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.CheckRequest;
-import dev.freno.core.check.Reason;
 import dev.freno.core.check.Verdict;
 import dev.freno.core.reading.Reading;
 import dev.freno.core.rules.Alert;
@@ -21,7 +21,7 @@ import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
 import dev.freno.server.stores.check.Checker;
 import dev.freno.server.stores.check.LiveStore;
-import dev.freno.server.stores.check.Stores;
+import dev.freno.server.stores.check.StoreRegistry;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,68 +40,68 @@ class FallbackRulesTest {
                 List.of(new MetricSpec("default", 5, 100_000_000_000L)),
                 IgnoreRules.NONE,
                 0,
-                new StoreSpec.Policy(List.of(), null, true)));
-        store.hostsChanged(List.of(HOST), NOW);
-        store.accept(HOST, 0, Reading.measured(lag, NOW.nanos()), NOW);
+                new StoreSpec.CheckPolicy(List.of(), null, true)));
+        store.setHosts(List.of(HOST), NOW);
+        store.recordReading(HOST, 0, Reading.ofMeasurement(lag, NOW.nanos()), NOW);
         ScriptedGroup group = new ScriptedGroup();
         group.leading = true;
         group.rules = Rules.of(List.of(rules));
-        return new Checker(new Stores(Set.of("mysql"), List.of(store)), group, () -> NOW, () -> 0);
+        return new Checker(new StoreRegistry(Set.of("mysql"), List.of(store)), group, () -> NOW, () -> 0);
     }
 
-    private static Reason check(String app, String store, double lag, Rule... rules) {
+    private static CheckReason check(String app, String store, double lag, Rule... rules) {
         Checker checker = checker(lag, rules);
-        CheckRequest check = checker.resolved(CheckRequest.write(app, "mysql", store));
+        CheckRequest check = checker.resolveFallbackStore(CheckRequest.writeCheck(app, "mysql", store));
         Verdict verdict = checker.check(check);
         assertThat(checker.explain(check, store(checker, check).state(), Map.of(), NOW)
-                        .verdict())
+                        .evaluateStore())
                 .isEqualTo(verdict);
         return verdict.reason();
     }
 
     private static LiveStore store(Checker checker, CheckRequest check) {
-        return Objects.requireNonNull(checker.store(check));
+        return Objects.requireNonNull(checker.findStore(check));
     }
 
     private static Throttle throttle(String app, String store, double ratio) {
-        return new Throttle(app, store, ratio, Expiry.NEVER, RuleOrigin.at(0));
+        return new Throttle(app, store, ratio, Expiry.NEVER, RuleOrigin.ofTime(0));
     }
 
     /** Rules for a name that the fallback answers for were kept and listed, but held no app. */
     @Test
     void check_whenARuleIsForTheNameThatWasAskedFor_appliesIt() {
         assertThat(check("job", "orders-0017", 0, throttle("job", "orders-0017", 1)))
-                .isEqualTo(Reason.APP_DENIED);
+                .isEqualTo(CheckReason.APP_DENIED);
         assertThat(check("job", "orders-0017", 0, throttle("all", "orders-0017", 1)))
-                .isEqualTo(Reason.APP_DENIED);
-        assertThat(check("job", "orders-0017", 60, new Exemption("job", "orders-0017", SOON, RuleOrigin.at(0))))
-                .isEqualTo(Reason.EXEMPT);
-        Throttle ofAlert = new Throttle("job", "orders-0017", new Alert("a1", 1), 1, SOON, RuleOrigin.at(0));
-        assertThat(check("job", "orders-0017", 0, ofAlert)).isEqualTo(Reason.APP_DENIED);
+                .isEqualTo(CheckReason.APP_DENIED);
+        assertThat(check("job", "orders-0017", 60, new Exemption("job", "orders-0017", SOON, RuleOrigin.ofTime(0))))
+                .isEqualTo(CheckReason.EXEMPT);
+        Throttle ofAlert = new Throttle("job", "orders-0017", new Alert("a1", 1), 1, SOON, RuleOrigin.ofTime(0));
+        assertThat(check("job", "orders-0017", 0, ofAlert)).isEqualTo(CheckReason.APP_DENIED);
     }
 
     @Test
     void check_whenARuleIsForTheFallbackItself_appliesItToEachNameThatItAnswersFor() {
-        assertThat(check("job", "orders-0017", 0, throttle("job", "orders", 1))).isEqualTo(Reason.APP_DENIED);
-        assertThat(check("job", "orders-0017", 60, new Exemption("job", "orders", SOON, RuleOrigin.at(0))))
-                .isEqualTo(Reason.EXEMPT);
+        assertThat(check("job", "orders-0017", 0, throttle("job", "orders", 1))).isEqualTo(CheckReason.APP_DENIED);
+        assertThat(check("job", "orders-0017", 60, new Exemption("job", "orders", SOON, RuleOrigin.ofTime(0))))
+                .isEqualTo(CheckReason.EXEMPT);
     }
 
     @Test
     void check_whenARuleIsForAnotherName_doesNotApplyIt() {
         assertThat(check("job", "orders-0018", 0, throttle("job", "orders-0017", 1)))
-                .isEqualTo(Reason.OK);
-        assertThat(check("job", "orders", 0, throttle("job", "orders-0017", 1))).isEqualTo(Reason.OK);
+                .isEqualTo(CheckReason.OK);
+        assertThat(check("job", "orders", 0, throttle("job", "orders-0017", 1))).isEqualTo(CheckReason.OK);
     }
 
     /** As with all other rules: the more special name first, and of its rules the strictest. */
     @Test
     void check_whenBothNamesHaveRules_goesByTheStrictestOfTheMostSpecialApp() {
         assertThat(check("job:a", "orders-0017", 0, throttle("job", "orders", 1), throttle("job:a", "orders-0017", 0)))
-                .isEqualTo(Reason.OK);
+                .isEqualTo(CheckReason.OK);
         assertThat(check("job:a", "orders-0017", 0, throttle("job:a", "orders", 1), throttle("job", "orders-0017", 0)))
-                .isEqualTo(Reason.APP_DENIED);
+                .isEqualTo(CheckReason.APP_DENIED);
         assertThat(check("job", "orders-0017", 0, throttle("job", "orders", 0), throttle("job", "orders-0017", 1)))
-                .isEqualTo(Reason.APP_DENIED);
+                .isEqualTo(CheckReason.APP_DENIED);
     }
 }

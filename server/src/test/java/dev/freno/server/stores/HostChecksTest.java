@@ -34,7 +34,7 @@ class HostChecksTest {
 
     private HostChecks checks(StoreConfig.@org.jspecify.annotations.Nullable HttpCheck settings) {
         return new HostChecks(
-                CheckedStores.of(settings),
+                HttpCheckStoreConfigs.of(settings),
                 new HostChecks.Services(
                         (host, port, target, deadline) -> {
                             assertThat(port + target).isEqualTo("80/up");
@@ -52,7 +52,7 @@ class HostChecksTest {
             InstanceKey host,
             @org.jspecify.annotations.Nullable Integer status,
             @org.jspecify.annotations.Nullable Throwable failure) {
-        changes += checks.ended(host, status, failure) ? 1 : 0;
+        changes += checks.recordResult(host, status, failure) ? 1 : 0;
     }
 
     private void answer(int status) {
@@ -63,7 +63,7 @@ class HostChecksTest {
     private long nextAsked(long fromMillis) {
         int before = questions.size();
         for (long millis = fromMillis; millis <= fromMillis + 2 * INTERVAL; millis += 10) {
-            checks.tick(millis * MILLI);
+            checks.startDueChecks(millis * MILLI);
             if (questions.size() > before) {
                 return millis;
             }
@@ -74,57 +74,58 @@ class HostChecksTest {
     /** A new host is not known to be in before its first check has ended. */
     @Test
     void result_beforeTheFirstAnswer_isAwaited() {
-        checks.hostsChanged(List.of(ONE));
-        checks.tick(0);
+        checks.setHosts(List.of(ONE));
+        checks.startDueChecks(0);
         assertThat(questions).extracting(ProbeRequest::host).containsExactly("db1");
-        assertThat(checks.result(ONE)).isEqualTo(HostCheckResult.AWAITED);
-        assertThat(checks.result(TWO)).isEqualTo(HostCheckResult.AWAITED);
+        assertThat(checks.latestResult(ONE)).isEqualTo(HostCheckResult.AWAITED);
+        assertThat(checks.latestResult(TWO)).isEqualTo(HostCheckResult.AWAITED);
         answer(404);
-        assertThat(checks.result(ONE)).isEqualTo(HostCheckResult.NOT_FOUND);
+        assertThat(checks.latestResult(ONE)).isEqualTo(HostCheckResult.NOT_FOUND);
         assertThat(changes).isEqualTo(1);
     }
 
     @Test
     void result_ofAnyAnswerBut404_isPassed() {
-        checks.hostsChanged(List.of(ONE));
+        checks.setHosts(List.of(ONE));
         long asked = nextAsked(0);
         for (int status : List.of(404, 200, 404, 500, 404, 302, 404, 403, 404, 410)) {
             answer(status);
-            assertThat(checks.result(ONE))
+            assertThat(checks.latestResult(ONE))
                     .as("status %d", status)
                     .isEqualTo(status == 404 ? HostCheckResult.NOT_FOUND : HostCheckResult.PASSED);
             asked = nextAsked(asked + 10);
         }
-        assertThat(observer.told).containsExactly("404", "200", "404", "500", "404", "302", "404", "403", "404", "410");
+        assertThat(observer.recorded)
+                .containsExactly("404", "200", "404", "500", "404", "302", "404", "403", "404", "410");
         assertThat(changes).isEqualTo(10);
     }
 
     @Test
     void result_whenThereIsNoAnswer_isFailedAndNotNotFound() {
-        checks.hostsChanged(List.of(ONE));
-        checks.tick(0);
+        checks.setHosts(List.of(ONE));
+        checks.startDueChecks(0);
         answer(404);
         nextAsked(10);
         questions.getLast().answer().fail("refused");
-        assertThat(checks.result(ONE)).isEqualTo(HostCheckResult.FAILED);
-        assertThat(observer.told).containsExactly("404", "failed");
+        assertThat(checks.latestResult(ONE)).isEqualTo(HostCheckResult.FAILED);
+        assertThat(observer.recorded).containsExactly("404", "failed");
     }
 
     @Test
     void result_withoutACheck_isPassedAndCounted() {
         HostChecks none = checks(null);
-        none.hostsChanged(List.of(ONE, TWO, IGNORED));
-        none.tick(0);
-        none.tick(MILLI);
-        assertThat(none.result(ONE)).isEqualTo(HostCheckResult.PASSED);
+        none.setHosts(List.of(ONE, TWO, IGNORED));
+        none.startDueChecks(0);
+        none.startDueChecks(MILLI);
+        assertThat(none.latestResult(ONE)).isEqualTo(HostCheckResult.PASSED);
         assertThat(questions).isEmpty();
-        assertThat(observer.told).containsExactly("skipped 2");
+        assertThat(observer.recorded).containsExactly("skipped 2");
     }
 
     @Test
     void tick_whenAnswered_asksAgainAtTheInterval() {
-        checks.hostsChanged(List.of(ONE));
-        checks.tick(0);
+        checks.setHosts(List.of(ONE));
+        checks.startDueChecks(0);
         answer(200);
         long second = nextAsked(10);
         assertThat(second).isBetween(10L, INTERVAL + 10);
@@ -134,7 +135,7 @@ class HostChecksTest {
 
     @Test
     void tick_whenAThousandHostsJoinTogether_spreadsTheirLaterChecks() {
-        checks.hostsChanged(hosts(1_000));
+        checks.setHosts(hosts(1_000));
         tickAndAnswer(0, INTERVAL);
         questions.clear();
         int most = 0;
@@ -149,7 +150,7 @@ class HostChecksTest {
 
     private void tickAndAnswer(long from, long to) {
         for (long millis = from; millis < to; millis += 10) {
-            checks.tick(millis * MILLI);
+            checks.startDueChecks(millis * MILLI);
             questions.forEach(question -> question.answer().tryComplete(200));
         }
     }
@@ -164,10 +165,10 @@ class HostChecksTest {
     @Test
     void tick_whenAllOfThousandsOfHostsTimeOut_asksEachOfThem() {
         int count = 5_000;
-        checks.hostsChanged(hosts(count));
+        checks.setHosts(hosts(count));
         int answered = 0;
-        for (long second = 0; second <= count / HostChecks.MAX_ASKING; second++) {
-            checks.tick(second * 1_000 * MILLI);
+        for (long second = 0; second <= count / HostChecks.MAX_CONCURRENT; second++) {
+            checks.startDueChecks(second * 1_000 * MILLI);
             while (answered < questions.size()) {
                 questions.get(answered++).answer().fail("no complete answer within 1000 ms");
             }
@@ -178,13 +179,13 @@ class HostChecksTest {
     /** A host that was being asked when it left and joined again was asked twice as often from then on. */
     @Test
     void ended_ofAHostThatHasJoinedAgain_asksItOnceAtATime() {
-        checks.hostsChanged(List.of(ONE));
-        checks.tick(0);
-        checks.hostsChanged(List.of());
-        checks.hostsChanged(List.of(ONE));
+        checks.setHosts(List.of(ONE));
+        checks.startDueChecks(0);
+        checks.setHosts(List.of());
+        checks.setHosts(List.of(ONE));
         answer(200);
-        assertThat(checks.result(ONE)).isEqualTo(HostCheckResult.PASSED);
-        checks.tick(MILLI);
+        assertThat(checks.latestResult(ONE)).isEqualTo(HostCheckResult.PASSED);
+        checks.startDueChecks(MILLI);
         assertThat(questions).hasSize(2);
         answer(200);
         nextAsked(10);
@@ -194,41 +195,41 @@ class HostChecksTest {
     /** After a reload no host counted before it was asked again, which takes a while where there are many. */
     @Test
     void succeed_goesOnWithTheResultsOfHostsThatStay() {
-        checks.hostsChanged(List.of(ONE, TWO));
-        checks.tick(0);
+        checks.setHosts(List.of(ONE, TWO));
+        checks.startDueChecks(0);
         questions.getFirst().answer().complete(404);
         questions.getLast().answer().complete(200);
         String out = questions.getFirst().host();
         HostChecks next = checks(new StoreConfig.HttpCheck(80, "up"));
         next.inheritFrom(checks);
         InstanceKey three = new InstanceKey("db3", 3306);
-        next.hostsChanged(List.of(ONE, TWO, three));
+        next.setHosts(List.of(ONE, TWO, three));
         for (InstanceKey host : List.of(ONE, TWO)) {
-            assertThat(next.result(host))
+            assertThat(next.latestResult(host))
                     .isEqualTo(host.host().equals(out) ? HostCheckResult.NOT_FOUND : HostCheckResult.PASSED);
         }
-        assertThat(next.result(three)).isEqualTo(HostCheckResult.AWAITED);
+        assertThat(next.latestResult(three)).isEqualTo(HostCheckResult.AWAITED);
         questions.clear();
-        next.tick(0);
+        next.startDueChecks(0);
         assertThat(questions).as("all are asked at once").hasSize(3);
 
         HostChecks none = checks(null);
-        none.hostsChanged(List.of(ONE));
+        none.setHosts(List.of(ONE));
         HostChecks first = checks(new StoreConfig.HttpCheck(80, "up"));
         first.inheritFrom(none);
-        first.hostsChanged(List.of(ONE));
-        assertThat(first.result(ONE)).as("it counted without a check").isEqualTo(HostCheckResult.PASSED);
+        first.setHosts(List.of(ONE));
+        assertThat(first.latestResult(ONE)).as("it counted without a check").isEqualTo(HostCheckResult.PASSED);
     }
 
     @Test
     void tick_whenHostsHang_asksNoMoreThanTheBoundAtOnceAndEachInTurn() {
-        int count = 3 * HostChecks.MAX_ASKING;
-        checks.hostsChanged(hosts(count));
+        int count = 3 * HostChecks.MAX_CONCURRENT;
+        checks.setHosts(hosts(count));
         for (int round = 0; round < 4; round++) {
             int before = questions.size();
-            checks.tick(round * MILLI);
-            checks.tick(round * MILLI);
-            assertThat(questions.size() - before).isLessThanOrEqualTo(HostChecks.MAX_ASKING);
+            checks.startDueChecks(round * MILLI);
+            checks.startDueChecks(round * MILLI);
+            assertThat(questions.size() - before).isLessThanOrEqualTo(HostChecks.MAX_CONCURRENT);
             List.copyOf(questions).forEach(question -> question.answer().tryFail("timeout"));
         }
         Map<String, Long> asked =
@@ -238,27 +239,27 @@ class HostChecksTest {
 
     @Test
     void hostsChanged_whenAHostIsIgnored_itIsNotAsked() {
-        checks.hostsChanged(List.of(ONE, IGNORED));
-        checks.tick(0);
+        checks.setHosts(List.of(ONE, IGNORED));
+        checks.startDueChecks(0);
         assertThat(questions).extracting(ProbeRequest::host).containsExactly("db1");
     }
 
     @Test
     void hostsChanged_whenAHostLeftAndCameBack_isAskedAtOnceAndKnowsNothing() {
-        checks.hostsChanged(List.of(ONE));
-        checks.tick(0);
-        checks.hostsChanged(List.of());
+        checks.setHosts(List.of(ONE));
+        checks.startDueChecks(0);
+        checks.setHosts(List.of());
         answer(404);
-        assertThat(checks.result(ONE)).isEqualTo(HostCheckResult.AWAITED);
-        checks.hostsChanged(List.of(ONE));
-        checks.tick(MILLI);
+        assertThat(checks.latestResult(ONE)).isEqualTo(HostCheckResult.AWAITED);
+        checks.setHosts(List.of(ONE));
+        checks.startDueChecks(MILLI);
         assertThat(questions).hasSize(2);
-        assertThat(checks.result(ONE)).isEqualTo(HostCheckResult.AWAITED);
+        assertThat(checks.latestResult(ONE)).isEqualTo(HostCheckResult.AWAITED);
     }
 
     @Test
     void events_tellEachChangeOnce() {
-        checks.hostsChanged(List.of(ONE));
+        checks.setHosts(List.of(ONE));
         long asked = nextAsked(0);
         for (int status : List.of(200, 404, 404, 503, 503)) {
             answer(status);
@@ -278,6 +279,6 @@ class HostChecksTest {
     @ParameterizedTest
     @CsvSource({"up, /up", "ä?b=ü#c, /%C3%A4?b=%C3%BC", "'', /"})
     void target_isSentInAsciiAndWithoutAFragment(String path, String sent) {
-        assertThat(HostChecks.target(path)).isEqualTo(sent);
+        assertThat(HostChecks.toRequestTarget(path)).isEqualTo(sent);
     }
 }

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.reading.FailureKind;
 import dev.freno.server.CapturedLog;
-import dev.freno.server.net.Retry;
+import dev.freno.server.net.ReconnectPolicy;
 import dev.freno.server.stores.probe.ServerSettings;
-import dev.freno.server.stores.report.HostWatch;
-import dev.freno.server.stores.topology.ServerState.Term;
+import dev.freno.server.stores.report.HostFailureTracker;
+import dev.freno.server.stores.topology.ServerStatus.Timeline;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -20,29 +20,29 @@ class HostWatchLogTest {
 
     private final SteppedStore.Setup setup = new SteppedStore.Setup();
     private final ScriptedServer primary = new ScriptedServer(1);
-    private final ScriptedServer one = new ScriptedServer(2).follows(primary);
+    private final ScriptedServer one = new ScriptedServer(2).replicatingFrom(primary);
 
     @BeforeEach
     void askReplicasIfNeeded() {
-        setup.lag = ServerSettings.Lag.BY_POSITION_IF_POSSIBLE;
+        setup.lag = ServerSettings.LagMethod.BY_POSITION_IF_POSSIBLE;
     }
 
     /** The documentation said so, and nothing was logged. */
     @Test
     void accept_whenAStoreGoesByItsReplicasOwnWord_logsTheBeginningAndTheEndOnce() {
-        ScriptedServer two = new ScriptedServer(3).follows(primary);
-        primary.refuses = ScriptedServer.failure(FailureKind.AUTH, Retry.SOON);
-        try (CapturedLog log = new CapturedLog(HostWatch.class);
-                SteppedStore store = setup.store()) {
-            store.lists(one, two).has(primary).pass(MOMENT);
-            assertThat(store.allows()).isTrue();
+        ScriptedServer two = new ScriptedServer(3).replicatingFrom(primary);
+        primary.refuses = ScriptedServer.failure(FailureKind.AUTH, ReconnectPolicy.SOON);
+        try (CapturedLog log = new CapturedLog(HostFailureTracker.class);
+                SteppedStore store = setup.buildStore()) {
+            store.listHosts(one, two).addUnlistedServer(primary).advanceTime(MOMENT);
+            assertThat(store.allowsWrites()).isTrue();
             assertThat(log.lines())
                     .singleElement()
                     .asString()
                     .startsWith("WARN the lag of mysql/main is what the replica itself says: its primary db:1 cannot be"
                             + " asked: access denied");
             primary.refuses = null;
-            store.pass(Duration.ofSeconds(3));
+            store.advanceTime(Duration.ofSeconds(3));
             assertThat(log.lines())
                     .hasSize(2)
                     .last()
@@ -53,13 +53,13 @@ class HostWatchLogTest {
     /** PostgreSQL's was said to have no binary log, when it had just become a standby. */
     @Test
     void accept_whenThePrimaryIsAStandbySinceAMoment_logsNothing() {
-        primary.term = new Term(true, 1, "c");
-        one.term = new Term(false, 1, "c");
-        try (CapturedLog log = new CapturedLog(HostWatch.class);
-                SteppedStore store = setup.store()) {
+        primary.term = new Timeline(true, 1, "c");
+        one.term = new Timeline(false, 1, "c");
+        try (CapturedLog log = new CapturedLog(HostFailureTracker.class);
+                SteppedStore store = setup.buildStore()) {
             primary.position = null;
             primary.isReadOnly = true;
-            store.lists(primary, one).pass(Duration.ofMillis(900));
+            store.listHosts(primary, one).advanceTime(Duration.ofMillis(900));
             assertThat(log.lines()).isEmpty();
         }
     }

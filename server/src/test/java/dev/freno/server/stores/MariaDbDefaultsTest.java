@@ -1,7 +1,7 @@
 package dev.freno.server.stores;
 
-import dev.freno.server.stores.ScriptedCluster.Db;
 import dev.freno.server.stores.ScriptedCluster.Flavor;
+import dev.freno.server.stores.ScriptedCluster.ScriptedDatabase;
 import dev.freno.server.stores.ScriptedCluster.Variant;
 import java.util.List;
 import java.util.function.Consumer;
@@ -20,7 +20,7 @@ class MariaDbDefaultsTest {
     @ParameterizedTest
     @MethodSource("variants")
     void promotion_whenTheOldPrimaryIsDown_allows(Variant variant) {
-        promote(variant, Db::shutDown);
+        promote(variant, ScriptedDatabase::shutDown);
     }
 
     @ParameterizedTest
@@ -35,15 +35,16 @@ class MariaDbDefaultsTest {
         promote(variant, old -> old.setReadOnly(true).setReadOnly(false));
     }
 
-    private static void promote(Variant variant, Consumer<Db> endWrites) {
+    private static void promote(Variant variant, Consumer<ScriptedDatabase> endWrites) {
         try (ScriptedCluster cluster = new ScriptedCluster(variant)) {
-            Db primary = cluster.addServer().takeWrites().write();
-            Db first = cluster.addServer().changeSource(primary);
-            Db second = cluster.addServer().changeSource(primary);
-            cluster.watch(first, second);
+            ScriptedDatabase primary =
+                    cluster.addServer().becomeWritablePrimary().write();
+            ScriptedDatabase first = cluster.addServer().changeSource(primary);
+            ScriptedDatabase second = cluster.addServer().changeSource(primary);
+            cluster.startWatching(first, second);
             endWrites.accept(primary);
-            cluster.pass(1_500);
-            first.resetReplicaAll().takeWrites();
+            cluster.advanceMillis(1_500);
+            first.resetReplicaAll().becomeWritablePrimary();
             cluster.interruptFreno();
             second.changeSource(first);
             cluster.expectAllowed();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.reading.FailureKind;
 import dev.freno.server.config.StoreConfig.ProbeSettings;
-import dev.freno.server.net.Retry;
+import dev.freno.server.net.ReconnectPolicy;
 import dev.freno.server.stores.probe.ServerException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,16 +48,17 @@ class ProvenVerdictTest {
         }
 
         @Override
-        void answer(String question) throws ServerException {
+        void beforeAnswer(String question) throws ServerException {
             world.takeTime();
             if (!world.isHealthy && world.random.nextInt(300) == 0) {
-                throw failure(world.random.nextBoolean() ? FailureKind.QUERY : FailureKind.TIMEOUT, Retry.SOON);
+                throw failure(
+                        world.random.nextBoolean() ? FailureKind.QUERY : FailureKind.TIMEOUT, ReconnectPolicy.SOON);
             }
             position = world.position(applied);
         }
 
         @Override
-        void answered() {
+        void afterAnswer() {
             world.takeTime();
         }
 
@@ -112,16 +113,16 @@ class ProvenVerdictTest {
                     Duration.ZERO,
                     Duration.ofSeconds(1),
                     Duration.ZERO);
-            this.store = setup.store();
+            this.store = setup.buildStore();
             for (int port = 1; port <= 2 + random.nextInt(4); port++) {
                 members.add(new Member(port, this));
             }
             this.primary = members.getFirst();
             reigns.add(new Reign(primary, 0));
             members.stream().filter(member -> member != primary).forEach(this::follow);
-            store.lists(members.toArray(Member[]::new));
+            store.listHosts(members.toArray(Member[]::new));
             store.world = this::live;
-            store.live.watch(this::judge);
+            store.live.addStateListener(this::judge);
             if (!isHealthy) {
                 in(random.nextInt(8_000), this::failOver);
             }
@@ -136,7 +137,7 @@ class ProvenVerdictTest {
                 boolean hasFollowers = members.stream().anyMatch(any -> sourceOf(any) == member);
                 source = isAbove && !hasFollowers ? other : primary;
             }
-            member.follows(source);
+            member.replicatingFrom(source);
         }
 
         private @org.jspecify.annotations.Nullable Member sourceOf(Member member) {
@@ -149,7 +150,7 @@ class ProvenVerdictTest {
             plans.add(new Plan(store.now + millis * MILLI, what));
         }
 
-        Applied position(int transactions) {
+        ScriptedPosition position(int transactions) {
             Map<String, Long> counts = new HashMap<>();
             int to = transactions;
             for (Reign reign : reigns.reversed()) {
@@ -158,13 +159,13 @@ class ProvenVerdictTest {
                     to = reign.from;
                 }
             }
-            return new Applied(counts);
+            return new ScriptedPosition(counts);
         }
 
         /** Some answers of a store in trouble are late. */
         void takeTime() {
             int millis = !isHealthy && random.nextInt(40) == 0 ? random.nextInt(600) : random.nextInt(2);
-            store.pass(Duration.ofMillis(millis));
+            store.advanceTime(Duration.ofMillis(millis));
         }
 
         private void live() {
@@ -192,7 +193,7 @@ class ProvenVerdictTest {
             isWritten = false;
             old.isReadOnly = true;
             if (random.nextBoolean()) {
-                old.refuses = ScriptedServer.failure(FailureKind.CONNECT, Retry.SOON);
+                old.refuses = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
                 old.breaks = old.refuses;
             }
             in(random.nextInt(1_500), () -> {
@@ -205,7 +206,7 @@ class ProvenVerdictTest {
                 reigns.removeIf(reign -> reign.from >= next.applied);
                 reigns.add(new Reign(next, next.applied));
                 old.applied = Math.min(old.applied, next.applied);
-                next.follows();
+                next.replicatingFrom();
                 next.isReadOnly = false;
                 primary = next;
                 isWritten = true;
@@ -234,7 +235,7 @@ class ProvenVerdictTest {
 
         private void judge() {
             double lag = lag();
-            if (store.allows()) {
+            if (store.allowsWrites()) {
                 expectAtMost(threshold, lag);
                 allowed++;
             }
@@ -270,7 +271,7 @@ class ProvenVerdictTest {
                         world.live();
                     }
                 }
-                world.store.tick();
+                world.store.advanceOneMillisecond();
             }
             assertThat(world.wrong).isNull();
             allowed += world.allowed;
@@ -290,9 +291,9 @@ class ProvenVerdictTest {
         for (long seed = 0; seed < HEALTHY_RUNS; seed++) {
             World world = new World(seed, true);
             world.lowestAsked = share * world.threshold;
-            world.store.pass(Duration.ofMillis(600));
+            world.store.advanceTime(Duration.ofMillis(600));
             for (int i = 0; i < RUN_MILLIS; i++) {
-                world.store.tick();
+                world.store.advanceOneMillisecond();
                 assertThat(world.store.check(world.lowestAsked).allows())
                         .as("seed %s after %s ms", seed, i)
                         .isTrue();

@@ -6,20 +6,20 @@ import java.util.List;
 
 /** Remembers what it is told, as text. */
 final class RecordingObserver implements HostCheckObserver {
-    final List<String> told = new ArrayList<>();
+    final List<String> recorded = new ArrayList<>();
 
     @Override
-    public void answered(int status) {
-        told.add("" + status);
+    public void countAnswered(int status) {
+        recorded.add("" + status);
     }
 
     @Override
-    public void failed() {
-        told.add("failed");
+    public void countFailed() {
+        recorded.add("failed");
     }
 
     @Override
-    public void skipped(int hosts) {
-        told.add("skipped " + hosts);
+    public void countSkipped(int hosts) {
+        recorded.add("skipped " + hosts);
     }
 }

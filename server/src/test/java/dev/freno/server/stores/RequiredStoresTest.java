@@ -2,8 +2,8 @@ package dev.freno.server.stores;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.CheckRequest;
-import dev.freno.core.check.Reason;
 import dev.freno.core.check.StoreState;
 import dev.freno.core.check.Verdict;
 import dev.freno.core.reading.Reading;
@@ -13,12 +13,12 @@ import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
-import dev.freno.server.sources.StoreInventory.InventoryState;
+import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
 import dev.freno.server.stores.check.Checker;
 import dev.freno.server.stores.check.FreshReadings;
 import dev.freno.server.stores.check.LiveStore;
-import dev.freno.server.stores.check.Refusal;
-import dev.freno.server.stores.check.Stores;
+import dev.freno.server.stores.check.RefusalPeriod;
+import dev.freno.server.stores.check.StoreRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -37,12 +37,12 @@ class RequiredStoresTest {
     private final LiveStore orders = store("orders", new FreshReadings(), "middle");
     private final LiveStore middle = store("middle", new FreshReadings(), "primary");
     private final LiveStore primary = store("primary", dormancy);
-    private final Stores stores = new Stores(Set.of("mysql"), List.of(orders, middle, primary));
+    private final StoreRegistry stores = new StoreRegistry(Set.of("mysql"), List.of(orders, middle, primary));
     private Moment now = new Moment(SECOND, 0);
     private final Checker checker = new Checker(stores, group, () -> now, () -> 0);
 
     private static LiveStore store(String name, FreshReadings dormancy, String... required) {
-        StoreSpec.Policy policy = new StoreSpec.Policy(
+        StoreSpec.CheckPolicy policy = new StoreSpec.CheckPolicy(
                 Stream.of(required).map(other -> new StoreKey("mysql", other)).toList(), null, false);
         return new LiveStore(
                 new StoreSpec(
@@ -55,8 +55,8 @@ class RequiredStoresTest {
     }
 
     private void read(LiveStore store, double value) {
-        store.hostsChanged(List.of(HOST), now);
-        store.accept(HOST, 0, Reading.measured(value, now.nanos()), now);
+        store.setHosts(List.of(HOST), now);
+        store.recordReading(HOST, 0, Reading.ofMeasurement(value, now.nanos()), now);
     }
 
     private void readAll() {
@@ -64,7 +64,7 @@ class RequiredStoresTest {
     }
 
     private static CheckRequest asks(String store) {
-        return CheckRequest.write("job", "mysql", store);
+        return CheckRequest.writeCheck("job", "mysql", store);
     }
 
     /** {@code freno explain} said that nothing is known of a required store, only because nobody had asked about it. */
@@ -75,16 +75,16 @@ class RequiredStoresTest {
         now = new Moment(200 * SECOND, 0);
         read(orders, 1);
         read(middle, 1);
-        assertThat(dormancy.fallAsleep(now.nanos())).isTrue();
-        assertThat(checker.check(asks("orders")).reason()).isEqualTo(Reason.STALE);
+        assertThat(dormancy.becomeDormantIfIdle(now.nanos())).isTrue();
+        assertThat(checker.check(asks("orders")).reason()).isEqualTo(CheckReason.STALE);
 
-        StoreState lastKnown = primary.report(new InventoryState("static list", 1, 0L, null, null))
-                .lastKnown(now)
+        StoreState lastKnown = primary.report(new DiscoveryStatus("static list", 1, 0L, null, null))
+                .withLastKnownValues(now)
                 .state();
         assertThat(checker.explain(asks("orders"), orders.state(), Map.of(primary.key(), lastKnown), now)
-                        .verdict()
+                        .evaluateStore()
                         .reason())
-                .isEqualTo(Reason.OK);
+                .isEqualTo(CheckReason.OK);
     }
 
     @Test
@@ -93,17 +93,20 @@ class RequiredStoresTest {
         readAll();
         now = new Moment(10 * SECOND, 0);
         assertThat(checker.needsNewReadings(asks("orders"))).as("awake").isFalse();
-        assertThat(dormancy.fallAsleep(now.nanos())).as("asked about just now").isFalse();
+        assertThat(dormancy.becomeDormantIfIdle(now.nanos()))
+                .as("asked about just now")
+                .isFalse();
         now = new Moment(20 * SECOND, 0);
-        assertThat(dormancy.fallAsleep(now.nanos())).isTrue();
+        assertThat(dormancy.becomeDormantIfIdle(now.nanos())).isTrue();
 
         assertThat(checker.needsNewReadings(asks("orders"))).isTrue();
-        CompletableFuture<Void> renewed = checker.newReadings(asks("orders")).toCompletableFuture();
+        CompletableFuture<Void> renewed =
+                checker.awaitNewReadings(asks("orders")).toCompletableFuture();
         assertThat(renewed).isNotDone();
         now = new Moment(20 * SECOND + 1, 0);
         read(primary, 6);
         assertThat(renewed).isDone();
-        assertThat(checker.check(asks("orders")).reason()).isEqualTo(Reason.THRESHOLD_EXCEEDED);
+        assertThat(checker.check(asks("orders")).reason()).isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
     }
 
     @Test
@@ -113,7 +116,7 @@ class RequiredStoresTest {
         read(primary, 6);
         checker.check(asks("orders"));
         assertThat(List.of(orders, middle, primary))
-                .extracting(store -> store.isLowPriorityMarked(now.nanos()))
+                .extracting(store -> store.isLowPriorityBlocked(now.nanos()))
                 .containsExactly(false, false, true);
     }
 
@@ -123,29 +126,29 @@ class RequiredStoresTest {
         group.leading = true;
         readAll();
         read(primary, 6);
-        primary.refuses(new Refusal(now.nanos(), now.nanos()));
+        primary.setRefusal(new RefusalPeriod(now.nanos(), now.nanos()));
         now = new Moment(now.nanos() + 7 * SECOND, 0);
         Verdict refused = checker.check(asks("orders"));
-        assertThat(checker.retryAfter(asks("orders"), refused, now)).isEqualTo(7);
+        assertThat(checker.retryAfterSeconds(asks("orders"), refused, now)).isEqualTo(7);
     }
 
     @Test
     void isFine_onAFollower_looksAtRequiredStoresToo() {
         group.leading = false;
         readAll();
-        assertThat(checker.isFine(orders, now)).isTrue();
+        assertThat(checker.isHealthy(orders, now)).isTrue();
         read(primary, 6);
-        assertThat(checker.isFine(orders, now)).isFalse();
+        assertThat(checker.isHealthy(orders, now)).isFalse();
     }
 
     /** A store that requires others was judged without them, as if it had refused since the start: its first refusal said to wait for a minute. */
     @Test
     void verdict_ofAStoreThatRequiresOthers_isThatOfItsOwnMetricsOrOfAll() {
         readAll();
-        assertThat(Checker.verdict(orders.state(), now).reason()).isEqualTo(Reason.OK);
-        assertThat(stores.verdict(orders, now).reason()).isEqualTo(Reason.OK);
+        assertThat(Checker.evaluateStore(orders.state(), now).reason()).isEqualTo(CheckReason.OK);
+        assertThat(stores.evaluateStore(orders, now).reason()).isEqualTo(CheckReason.OK);
         read(primary, 6);
-        assertThat(Checker.verdict(orders.state(), now).reason()).isEqualTo(Reason.OK);
-        assertThat(stores.verdict(orders, now).reason()).isEqualTo(Reason.THRESHOLD_EXCEEDED);
+        assertThat(Checker.evaluateStore(orders.state(), now).reason()).isEqualTo(CheckReason.OK);
+        assertThat(stores.evaluateStore(orders, now).reason()).isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
     }
 }

@@ -2,26 +2,26 @@ package dev.freno.server.stores;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.Aggregate;
 import dev.freno.core.reading.FailureKind;
 import dev.freno.core.reading.HostStatus;
+import dev.freno.core.reading.MetricAggregate;
 import dev.freno.core.reading.Reading;
 import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.Rules;
 import dev.freno.core.rules.SkippedHost;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.core.store.Measure;
 import dev.freno.core.store.MetricSpec;
-import dev.freno.core.store.MetricSpec.Ask;
+import dev.freno.core.store.MetricSpec.ProbeTarget;
+import dev.freno.core.store.QuantityKind;
 import dev.freno.core.store.StoreSpec;
+import dev.freno.server.config.HttpMetricSettings;
 import dev.freno.server.config.Secret;
-import dev.freno.server.config.SignalSettings;
 import dev.freno.server.events.Event;
-import dev.freno.server.net.Retry;
-import dev.freno.server.sources.StoreInventory.InventoryState;
-import dev.freno.server.stores.check.Dormancy;
-import dev.freno.server.stores.check.Refusal;
+import dev.freno.server.net.ReconnectPolicy;
+import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
+import dev.freno.server.stores.check.DormancySettings;
+import dev.freno.server.stores.check.RefusalPeriod;
 import dev.freno.server.stores.probe.ServerException;
 import dev.freno.server.stores.probe.ServerSettings;
 import dev.freno.server.stores.report.StoreReport;
@@ -43,9 +43,9 @@ class RunningStoreTest {
     private SteppedStore store = setup(false);
 
     private SteppedStore setup(boolean sleeps) {
-        setup.lag = ServerSettings.Lag.OF_THE_SERVER;
+        setup.lag = ServerSettings.LagMethod.OF_THE_SERVER;
         setup.sleeps = sleeps;
-        return setup.store();
+        return setup.buildStore();
     }
 
     @AfterEach
@@ -54,16 +54,16 @@ class RunningStoreTest {
     }
 
     private void hang() {
-        server.breaks = ScriptedServer.failure(FailureKind.TIMEOUT, Retry.SOON);
+        server.breaks = ScriptedServer.failure(FailureKind.TIMEOUT, ReconnectPolicy.SOON);
         server.refuses = server.breaks;
     }
 
-    private Aggregate found() {
+    private MetricAggregate found() {
         return store.live.state().aggregates().getFirst();
     }
 
     private HostStatus status() {
-        return store.live.hosts(0).getFirst().status();
+        return store.live.hostReadings(0).getFirst().status();
     }
 
     /** It would be judged by those that are well, and the one that is behind may be the last to answer. */
@@ -71,98 +71,99 @@ class RunningStoreTest {
     void hostsChanged_atFirst_waitsForAllOfThemAndLaterForNone() {
         ScriptedServer silent = new ScriptedServer(2) {
             @Override
-            void answer(String question) throws ServerException {
-                super.answer(question);
-                if (asked.size() == 1) {
-                    store.pass(Duration.ofMillis(500));
+            void beforeAnswer(String question) throws ServerException {
+                super.beforeAnswer(question);
+                if (requests.size() == 1) {
+                    store.advanceTime(Duration.ofMillis(500));
                 }
             }
         };
-        CompletableFuture<Void> read = store.store.read(Duration.ofMinutes(1));
-        store.lists(server, silent);
-        List<Aggregate> meanwhile = new ArrayList<>();
+        CompletableFuture<Void> read = store.store.awaitFirstReadings(Duration.ofMinutes(1));
+        store.listHosts(server, silent);
+        List<MetricAggregate> meanwhile = new ArrayList<>();
         store.world = () -> meanwhile.add(found());
-        store.pass(Duration.ofMillis(2));
+        store.advanceTime(Duration.ofMillis(2));
         store.world = () -> {};
-        assertThat(meanwhile).hasSizeGreaterThan(499).containsOnly(Aggregate.NOT_COLLECTED);
-        store.pass(Duration.ofMillis(100));
-        assertThat(store.allows()).isTrue();
+        assertThat(meanwhile).hasSizeGreaterThan(499).containsOnly(MetricAggregate.NOT_COLLECTED);
+        store.advanceTime(Duration.ofMillis(100));
+        assertThat(store.allowsWrites()).isTrue();
         assertThat(read).isCompleted();
 
         ScriptedServer late = new ScriptedServer(3) {
             @Override
-            void answer(String question) throws ServerException {
-                super.answer(question);
-                if (asked.size() == 1) {
-                    store.pass(Duration.ofMillis(500));
-                    assertThat(store.allows()).as("while a host joins").isTrue();
+            void beforeAnswer(String question) throws ServerException {
+                super.beforeAnswer(question);
+                if (requests.size() == 1) {
+                    store.advanceTime(Duration.ofMillis(500));
+                    assertThat(store.allowsWrites()).as("while a host joins").isTrue();
                 }
             }
         };
-        store.lists(server, silent, late).pass(SECOND);
-        assertThat(late.asked).hasSizeGreaterThan(1);
+        store.listHosts(server, silent, late).advanceTime(SECOND);
+        assertThat(late.requests).hasSizeGreaterThan(1);
     }
 
     @Test
     void tick_whenRefusedForLong_countsFromTheFirstRefusal() {
-        store.lists(server).pass(SECOND);
-        assertThat(store.live.refusedNanos(store.now)).isZero();
+        store.listHosts(server).advanceTime(SECOND);
+        assertThat(store.live.refusalDurationNanos(store.now)).isZero();
         server.number = 7;
-        store.pass(SECOND);
+        store.advanceTime(SECOND);
         hang();
-        store.pass(Duration.ofSeconds(30));
-        assertThat(found()).isInstanceOf(Aggregate.Failed.class);
-        assertThat(Duration.ofNanos(store.live.refusedNanos(store.now)))
+        store.advanceTime(Duration.ofSeconds(30));
+        assertThat(found()).isInstanceOf(MetricAggregate.Failed.class);
+        assertThat(Duration.ofNanos(store.live.refusalDurationNanos(store.now)))
                 .isBetween(Duration.ofMillis(30_400), Duration.ofSeconds(31));
         server.breaks = null;
         server.refuses = null;
         server.number = 0;
-        store.pass(SECOND);
-        assertThat(store.live.refusedNanos(store.now)).isZero();
+        store.advanceTime(SECOND);
+        assertThat(store.live.refusalDurationNanos(store.now)).isZero();
     }
 
     @Test
     void tick_whenNobodyAsks_fallsAsleepUntilTheFirstCheck() {
         store.close();
         store = setup(true);
-        store.lists(server).pass(Dormancy.AFTER.plusSeconds(5));
+        store.listHosts(server).advanceTime(DormancySettings.DEFAULT_IDLE_TIMEOUT.plusSeconds(5));
         assertThat(store.live.isDormant()).isTrue();
-        long before = server.count("ask 0");
-        store.pass(Duration.ofSeconds(30));
-        assertThat(server.count("ask 0") - before).isLessThan(5);
+        long before = server.countRequests("ask 0");
+        store.advanceTime(Duration.ofSeconds(30));
+        assertThat(server.countRequests("ask 0") - before).isLessThan(5);
         assertThat(store.live.needsNewReadings(null, store.now))
                 .as("the first check waits")
                 .isTrue();
-        store.tick();
-        store.tick();
+        store.advanceOneMillisecond();
+        store.advanceOneMillisecond();
         assertThat(store.live.needsNewReadings(null, store.now))
                 .as("for a reading")
                 .isFalse();
-        assertThat(store.allows()).isTrue();
-        assertThat(store.events).hasAtLeastOneElementOfType(Event.StoreAwake.class);
+        assertThat(store.allowsWrites()).isTrue();
+        assertThat(store.events).hasAtLeastOneElementOfType(Event.StoreBecameActive.class);
     }
 
     @Test
     void tick_whenAWakeBringsNothing_endsItAtItsLimit() {
         store.close();
         store = setup(true);
-        store.lists(server).pass(Dormancy.AFTER.plusSeconds(5));
+        store.listHosts(server).advanceTime(DormancySettings.DEFAULT_IDLE_TIMEOUT.plusSeconds(5));
         ScriptedServer gone = new ScriptedServer(1) {
             @Override
-            void answer(String question) throws ServerException {
-                store.pass(Duration.ofSeconds(1));
-                throw failure(FailureKind.TIMEOUT, Retry.SOON);
+            void beforeAnswer(String question) throws ServerException {
+                store.advanceTime(Duration.ofSeconds(1));
+                throw failure(FailureKind.TIMEOUT, ReconnectPolicy.SOON);
             }
         };
-        store.has(gone);
-        server.breaks = ScriptedServer.failure(FailureKind.QUERY, Retry.SOON);
+        store.addUnlistedServer(gone);
+        server.breaks = ScriptedServer.failure(FailureKind.QUERY, ReconnectPolicy.SOON);
         long began = store.now;
         assertThat(store.live.needsNewReadings(null, began)).isTrue();
         long[] ended = {0};
-        store.world = () -> ended[0] = ended[0] == 0 && !store.live.readings().isUnderWay() ? store.now : ended[0];
-        store.pass(SECOND);
+        store.world = () ->
+                ended[0] = ended[0] == 0 && !store.live.freshReadings().isProbeRoundRunning() ? store.now : ended[0];
+        store.advanceTime(SECOND);
         assertThat(Duration.ofNanos(ended[0] - began))
-                .isBetween(Dormancy.WAKE_LIMIT, Dormancy.WAKE_LIMIT.plusMillis(5));
+                .isBetween(DormancySettings.WAKE_LIMIT, DormancySettings.WAKE_LIMIT.plusMillis(5));
     }
 
     /** It began with what had been read of it before it left. */
@@ -170,34 +171,35 @@ class RunningStoreTest {
     void hostsChanged_whenAHostComesBack_doesNotCountAsItWas() {
         ScriptedServer away = new ScriptedServer(2);
         away.number = 600;
-        store.lists(server, away).pass(SECOND);
-        assertThat(store.allows()).isFalse();
-        store.lists(server).pass(SECOND);
-        assertThat(store.allows()).isTrue();
+        store.listHosts(server, away).advanceTime(SECOND);
+        assertThat(store.allowsWrites()).isFalse();
+        store.listHosts(server).advanceTime(SECOND);
+        assertThat(store.allowsWrites()).isTrue();
         away.number = 0;
-        store.lists(server, away);
+        store.listHosts(server, away);
         for (int i = 0; i < 1_000; i++) {
-            assertThat(store.allows()).as("%s ms later", i).isTrue();
-            store.tick();
+            assertThat(store.allowsWrites()).as("%s ms later", i).isTrue();
+            store.advanceOneMillisecond();
         }
-        assertThat(store.live.hosts(0))
+        assertThat(store.live.hostReadings(0))
                 .allSatisfy(host -> assertThat(host.reading()).isInstanceOf(Reading.Value.class));
     }
 
     @Test
     void rulesChanged_whenAHostIsSkippedForAWhile_countsItAfterwards() {
-        store.lists(server).pass(SECOND);
-        Expiry soon = new Expiry(store.moment().epochMillis() + 1_000);
-        store.store.rulesChanged(Rules.of(List.of(new SkippedHost(server.address.toString(), soon, RuleOrigin.at(0)))));
+        store.listHosts(server).advanceTime(SECOND);
+        Expiry soon = new Expiry(store.currentMoment().epochMillis() + 1_000);
+        store.store.rulesChanged(
+                Rules.of(List.of(new SkippedHost(server.address.toString(), soon, RuleOrigin.ofTime(0)))));
         assertThat(status()).isEqualTo(HostStatus.SKIPPED);
-        store.pass(Duration.ofMillis(1_300));
+        store.advanceTime(Duration.ofMillis(1_300));
         assertThat(status()).isEqualTo(HostStatus.COUNTED);
     }
 
     /** A slot of this name was left out of all stores, although only one of them was meant. */
     @Test
     void rulesChanged_whenAHostOfAnotherStoreIsSkipped_countsIt() {
-        store.lists(server).pass(SECOND);
+        store.listHosts(server).advanceTime(SECOND);
         for (String name : List.of(server.address.host(), server.address.toString())) {
             skip(name + "@other");
             assertThat(status()).isEqualTo(HostStatus.COUNTED);
@@ -207,7 +209,7 @@ class RunningStoreTest {
     }
 
     private void skip(String host) {
-        store.store.rulesChanged(Rules.of(List.of(new SkippedHost(host, Expiry.NEVER, RuleOrigin.at(0)))));
+        store.store.rulesChanged(Rules.of(List.of(new SkippedHost(host, Expiry.NEVER, RuleOrigin.ofTime(0)))));
     }
 
     /** What was asked when a host left may be answered later. */
@@ -215,26 +217,26 @@ class RunningStoreTest {
     void hostsChanged_whenAServerIsAskedJustThen_itsAnswerChangesNothing() {
         ScriptedServer leaving = new ScriptedServer(2) {
             @Override
-            void answered() {
-                if (count("ask 0") == 3) {
-                    store.lists(server);
+            void afterAnswer() {
+                if (countRequests("ask 0") == 3) {
+                    store.listHosts(server);
                     number = 100;
                 }
             }
         };
-        store.lists(server, leaving).pass(SECOND);
-        assertThat(store.live.hosts(0)).hasSize(1);
+        store.listHosts(server, leaving).advanceTime(SECOND);
+        assertThat(store.live.hostReadings(0)).hasSize(1);
         assertThat(leaving.open).isZero();
-        assertThat(store.loops()).isEqualTo(1);
+        assertThat(store.loopCount()).isEqualTo(1);
     }
 
     @Test
     void stop_endsAllConnectionsAndSaysNothing() {
-        store.lists(server).pass(SECOND);
+        store.listHosts(server).advanceTime(SECOND);
         store.events.clear();
         hang();
         store.store.stop();
-        store.pass(Duration.ofMillis(100));
+        store.advanceTime(Duration.ofMillis(100));
         assertThat(server.open).isZero();
         assertThat(store.events).isEmpty();
     }
@@ -246,13 +248,13 @@ class RunningStoreTest {
             store.close();
             store = setup(true);
             server.number = asleep;
-            store.lists(server).pass(Duration.ofMinutes(5));
+            store.listHosts(server).advanceTime(Duration.ofMinutes(5));
             assertThat(store.live.isDormant()).isTrue();
             server.number = 5;
             assertThat(store.live.needsNewReadings(null, store.now)).isTrue();
-            store.pass(Duration.ofMillis(100));
-            assertThat(store.allows()).isFalse();
-            assertThat(Duration.ofNanos(store.live.refusedNanos(store.now)))
+            store.advanceTime(Duration.ofMillis(100));
+            assertThat(store.allowsWrites()).isFalse();
+            assertThat(Duration.ofNanos(store.live.refusalDurationNanos(store.now)))
                     .isBetween(Duration.ofMillis(1), Duration.ofMillis(100));
         }
     }
@@ -260,20 +262,20 @@ class RunningStoreTest {
     /** After nearly each failover, an event and a webhook said that stores refused writes. They only had readings of a node that stood by. */
     @Test
     void leadershipChanged_whenANodeTakesOverAHealthyStore_publishesNoRefusal() {
-        setup.lag = ServerSettings.Lag.BY_POSITION;
+        setup.lag = ServerSettings.LagMethod.BY_POSITION;
         ScriptedServer primary = new ScriptedServer(2);
         for (int offset = 0; offset < 1_000; offset += 97) {
             setup.threshold = offset % 2 == 0 ? 1 : 0.2;
             store.close();
-            store = setup.store();
-            store.lists(primary, server.follows(primary)).pass(SECOND);
+            store = setup.buildStore();
+            store.listHosts(primary, server.replicatingFrom(primary)).advanceTime(SECOND);
             store.store.leadershipChanged(false);
-            store.pass(Duration.ofSeconds(5).plusMillis(offset));
+            store.advanceTime(Duration.ofSeconds(5).plusMillis(offset));
             store.events.clear();
             store.store.leadershipChanged(true);
-            store.pass(Duration.ofMillis(100));
-            assertThat(store.live.refusedNanos(store.now)).isZero();
-            store.pass(SECOND);
+            store.advanceTime(Duration.ofMillis(100));
+            assertThat(store.live.refusalDurationNanos(store.now)).isZero();
+            store.advanceTime(SECOND);
             assertThat(store.events).as("offset %s", offset).isEmpty();
         }
     }
@@ -281,114 +283,119 @@ class RunningStoreTest {
     /** After a failover, or the first check for a while, clients of healthy stores were told to wait until these had recovered. */
     @Test
     void recovering_whenHostsWereAskedRarely_isNoHealthyStore() {
-        setup.lag = ServerSettings.Lag.BY_POSITION;
-        setup.recovery = new StoreSpec.Recovery(0.2, Duration.ofMinutes(1).toNanos());
+        setup.lag = ServerSettings.LagMethod.BY_POSITION;
+        setup.recovery = new StoreSpec.RecoveryPeriod(0.2, Duration.ofMinutes(1).toNanos());
         setup.threshold = 0.2;
         setup.sleeps = true;
         ScriptedServer primary = new ScriptedServer(2);
         for (int offset = 0; offset < 1_000; offset += 97) {
             store.close();
-            store = setup.store();
-            store.lists(primary, server.follows(primary)).pass(SECOND);
+            store = setup.buildStore();
+            store.listHosts(primary, server.replicatingFrom(primary)).advanceTime(SECOND);
             store.store.leadershipChanged(false);
-            store.pass(Duration.ofSeconds(5).plusMillis(offset));
+            store.advanceTime(Duration.ofSeconds(5).plusMillis(offset));
             store.store.leadershipChanged(true);
-            store.pass(SECOND);
-            assertThat(store.allows()).as("after a failover, offset %s", offset).isTrue();
+            store.advanceTime(SECOND);
+            assertThat(store.allowsWrites())
+                    .as("after a failover, offset %s", offset)
+                    .isTrue();
 
-            store.pass(Duration.ofMinutes(2).plusMillis(offset));
+            store.advanceTime(Duration.ofMinutes(2).plusMillis(offset));
             assertThat(store.live.isDormant()).isTrue();
             assertThat(store.live.needsNewReadings(null, store.now)).isTrue();
-            store.pass(SECOND);
-            assertThat(store.allows()).as("after a rest, offset %s", offset).isTrue();
+            store.advanceTime(SECOND);
+            assertThat(store.allowsWrites())
+                    .as("after a rest, offset %s", offset)
+                    .isTrue();
         }
     }
 
     /** Replicas without any lag kept a store closed, since their lag was only known to within half a second. */
     @Test
     void recovering_whenItsThresholdIsLow_ends() {
-        setup.lag = ServerSettings.Lag.BY_POSITION;
-        setup.recovery = new StoreSpec.Recovery(0.1, Duration.ofSeconds(5).toNanos());
+        setup.lag = ServerSettings.LagMethod.BY_POSITION;
+        setup.recovery = new StoreSpec.RecoveryPeriod(0.1, Duration.ofSeconds(5).toNanos());
         setup.threshold = 10;
-        store = setup.store();
+        store = setup.buildStore();
         ScriptedServer primary = new ScriptedServer(2);
-        store.lists(primary, server.follows(primary)).pass(SECOND);
+        store.listHosts(primary, server.replicatingFrom(primary)).advanceTime(SECOND);
         hang();
-        store.pass(Duration.ofSeconds(5));
-        assertThat(store.allows()).isFalse();
+        store.advanceTime(Duration.ofSeconds(5));
+        assertThat(store.allowsWrites()).isFalse();
         server.breaks = null;
         server.refuses = null;
-        store.pass(Duration.ofSeconds(10));
-        assertThat(store.allows()).isTrue();
+        store.advanceTime(Duration.ofSeconds(10));
+        assertThat(store.allowsWrites()).isTrue();
     }
 
     /** A series of Prometheus that got another label closed its store for as long as a recovery takes. */
     @Test
     void recovering_whenTheOnlySeriesChangesItsName_doesNotBegin() {
         URI url = URI.create("http://prometheus");
-        setup.others = List.of(new MetricSpec("queue", 5, SECOND.toNanos(), Measure.NUMBER, false, Ask.ELSEWHERE));
-        setup.signals = Map.of("queue", new SignalSettings(url, Secret.NONE, null, 1));
-        setup.recovery = new StoreSpec.Recovery(1, Duration.ofMinutes(1).toNanos());
-        store = setup.store();
-        store.lists(server);
+        setup.others = List.of(
+                new MetricSpec("queue", 5, SECOND.toNanos(), QuantityKind.NUMBER, false, ProbeTarget.ELSEWHERE));
+        setup.signals = Map.of("queue", new HttpMetricSettings(url, Secret.NONE, null, 1));
+        setup.recovery = new StoreSpec.RecoveryPeriod(1, Duration.ofMinutes(1).toNanos());
+        store = setup.buildStore();
+        store.listHosts(server);
         for (String series : List.of("a", "a", "b")) {
-            store.store.acceptSignal(1, Map.of(new InstanceKey(series, 1), new Reading.Value(0, store.now)));
-            store.pass(Duration.ofMillis(500));
-            assertThat(store.allows()).as(series).isTrue();
+            store.store.acceptExternalMetric(1, Map.of(new InstanceKey(series, 1), new Reading.Value(0, store.now)));
+            store.advanceTime(Duration.ofMillis(500));
+            assertThat(store.allowsWrites()).as(series).isTrue();
         }
     }
 
     /** An overloaded replica that had left its pool no longer held jobs once it had no connection left for freno. */
     @Test
     void answers_whenTheLoginIsRefused_isTrue() {
-        store.lists(server).pass(SECOND);
-        assertThat(store.store.answers(server.address)).isTrue();
-        server.breaks = ScriptedServer.failure(FailureKind.AUTH, Retry.SLOWLY);
+        store.listHosts(server).advanceTime(SECOND);
+        assertThat(store.store.isReachable(server.address)).isTrue();
+        server.breaks = ScriptedServer.failure(FailureKind.AUTH, ReconnectPolicy.SLOWLY);
         server.refuses = server.breaks;
-        store.pass(SECOND);
-        assertThat(store.store.answers(server.address)).isTrue();
+        store.advanceTime(SECOND);
+        assertThat(store.store.isReachable(server.address)).isTrue();
         assertThat(store.store.isConnected(server.address)).isFalse();
         hang();
-        store.pass(Duration.ofSeconds(10));
-        assertThat(store.store.answers(server.address)).isFalse();
+        store.advanceTime(Duration.ofSeconds(10));
+        assertThat(store.store.isReachable(server.address)).isFalse();
     }
 
     /** It was published by the node that led before. */
     @Test
     void leadershipChanged_whileAStoreRefuses_publishesItAgainAndItsEnd() {
         server.number = 5;
-        store.lists(server).pass(SECOND);
+        store.listHosts(server).advanceTime(SECOND);
         store.store.leadershipChanged(false);
-        store.pass(Duration.ofSeconds(5));
+        store.advanceTime(Duration.ofSeconds(5));
         store.events.clear();
         store.store.leadershipChanged(true);
-        store.pass(SECOND);
+        store.advanceTime(SECOND);
         server.number = 0;
-        store.pass(Duration.ofSeconds(2));
+        store.advanceTime(Duration.ofSeconds(2));
         assertThat(store.events).hasSize(2);
-        assertThat(store.events.getFirst()).isInstanceOf(Event.StoreRefuses.class);
-        assertThat(((Event.StoreTakes) store.events.getLast()).refusedFor())
+        assertThat(store.events.getFirst()).isInstanceOf(Event.StoreRefusesWrites.class);
+        assertThat(((Event.StoreAllowsWrites) store.events.getLast()).refusedFor())
                 .as("since before it led")
                 .isGreaterThan(Duration.ofSeconds(5));
     }
 
     @Test
     void report_tellsSinceWhenAHostFailsAndTheStoreRefuses() {
-        store.lists(server).pass(Duration.ofSeconds(2));
+        store.listHosts(server).advanceTime(Duration.ofSeconds(2));
         long fails = store.now;
         hang();
-        store.pass(Duration.ofSeconds(7));
-        StoreReport report = store.store.report(new InventoryState("static list", 1, 0L, null, null));
-        assertThat(report.failsSinceNanos(report.state().spec().metrics().getFirst(), server.address))
+        store.advanceTime(Duration.ofSeconds(7));
+        StoreReport report = store.store.report(new DiscoveryStatus("static list", 1, 0L, null, null));
+        assertThat(report.failureStartNanos(report.state().spec().metrics().getFirst(), server.address))
                 .isBetween(fails, fails + SECOND.toNanos());
         assertThat(report.refusal().sinceNanos()).isBetween(fails, fails + SECOND.toNanos());
 
         server.breaks = null;
         server.refuses = null;
-        store.pass(Duration.ofSeconds(10));
-        report = store.store.report(new InventoryState("static list", 1, 0L, null, null));
-        assertThat(report.failsSinceNanos(report.state().spec().metrics().getFirst(), server.address))
+        store.advanceTime(Duration.ofSeconds(10));
+        report = store.store.report(new DiscoveryStatus("static list", 1, 0L, null, null));
+        assertThat(report.failureStartNanos(report.state().spec().metrics().getFirst(), server.address))
                 .isNull();
-        assertThat(report.refusal()).isEqualTo(Refusal.NONE);
+        assertThat(report.refusal()).isEqualTo(RefusalPeriod.NONE);
     }
 }

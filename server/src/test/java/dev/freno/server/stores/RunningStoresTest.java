@@ -2,8 +2,8 @@ package dev.freno.server.stores;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.CheckRequest;
-import dev.freno.core.check.Reason;
 import dev.freno.core.check.Verdict;
 import dev.freno.core.reading.Reading;
 import dev.freno.core.store.IgnoreRules;
@@ -11,24 +11,24 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
-import dev.freno.core.store.StoreSpec.Policy;
+import dev.freno.core.store.StoreSpec.CheckPolicy;
 import dev.freno.core.time.Moment;
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import dev.freno.lab.Eventually;
-import dev.freno.server.config.SourceSettings;
+import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.config.StoreConfig;
 import dev.freno.server.config.StoreConfig.ProbeSettings;
 import dev.freno.server.events.Event;
 import dev.freno.server.net.HttpFetcher;
-import dev.freno.server.sources.HostSources;
-import dev.freno.server.sources.Inventory;
+import dev.freno.server.sources.HostDiscoveryFactory;
+import dev.freno.server.sources.HostInventory;
 import dev.freno.server.stores.check.Checker;
-import dev.freno.server.stores.check.Dormancy;
-import dev.freno.server.stores.check.Stores;
+import dev.freno.server.stores.check.DormancySettings;
+import dev.freno.server.stores.check.StoreRegistry;
 import dev.freno.server.stores.probe.ProbeObserver;
+import dev.freno.server.stores.probe.ProbeThreads;
 import dev.freno.server.stores.probe.ServerSession;
 import dev.freno.server.stores.probe.ServerSettings;
-import dev.freno.server.stores.probe.ServerThreads;
 import dev.freno.server.stores.report.StoreListener;
 import io.vertx.core.Vertx;
 import java.time.Duration;
@@ -50,7 +50,7 @@ import org.junit.jupiter.api.Test;
 class RunningStoresTest {
     private static final long SECOND = 1_000_000_000;
     private static final long HOUR = 3600 * SECOND;
-    private static final Moments MOMENTS = () -> new Moment(System.nanoTime(), System.currentTimeMillis());
+    private static final TimeSource MOMENTS = () -> new Moment(System.nanoTime(), System.currentTimeMillis());
     private static final MetricSpec LAG = new MetricSpec("lag", 1, 5 * SECOND);
 
     private final Map<String, Double> lags = new ConcurrentHashMap<>();
@@ -66,18 +66,18 @@ class RunningStoresTest {
     private final ServerSettings kind = new Kind();
     private final Vertx vertx = Vertx.vertx();
     private final HttpFetcher fetcher = new HttpFetcher(vertx);
-    private final HostSources sources = new HostSources(vertx, MOMENTS);
-    private final ServerThreads threads = new ServerThreads(MOMENTS);
-    private final Inventory inventory = new Inventory(events::add, MOMENTS, new SplittableRandom(1));
-    private final ScheduledExecutorService time = RunningStores.newThread();
-    private final GroupToStores group = new GroupToStores(events::add, MOMENTS);
-    private final Stores stores = new Stores(Set.of("mysql"), List.of());
+    private final HostDiscoveryFactory sources = new HostDiscoveryFactory(vertx, MOMENTS);
+    private final ProbeThreads threads = new ProbeThreads(MOMENTS);
+    private final HostInventory inventory = new HostInventory(events::add, MOMENTS, new SplittableRandom(1));
+    private final ScheduledExecutorService time = RunningStores.newTimerThread();
+    private final GroupChangeDispatcher group = new GroupChangeDispatcher(events::add, MOMENTS);
+    private final StoreRegistry stores = new StoreRegistry(Set.of("mysql"), List.of());
     private final Checker checker = new Checker(stores, new ScriptedGroup(), MOMENTS, () -> 0);
     private final RunningStores running = new RunningStores(new RunningStores.Services(
             stores,
-            Dormancy.DEFAULT,
+            DormancySettings.DEFAULT,
             inventory,
-            sources::of,
+            sources::create,
             group,
             new RunningStore.Services(
                     threads,
@@ -88,7 +88,7 @@ class RunningStoresTest {
                     MOMENTS,
                     new SplittableRandom(1),
                     Duration.ofSeconds(1),
-                    store -> StoreListener.all(List.of()),
+                    store -> StoreListener.combine(List.of()),
                     events::add),
             time,
             () -> {}));
@@ -96,15 +96,15 @@ class RunningStoresTest {
     /** Each server returns the number that the test has for its name. */
     private final class Kind implements ServerSettings {
         @Override
-        public Connector connector(Duration deadline, Moments moments) {
+        public Connector newConnector(Duration deadline, TimeSource moments) {
             return server -> new ServerSession() {
                 @Override
-                public void tryAgain() {
+                public void retryRejectedQueries() {
                     triedAgain.add(server.host());
                 }
 
                 @Override
-                public Reading ask(int metric, long askedNanos) {
+                public Reading readMetric(int metric, long askedNanos) {
                     asked.add(server.host());
                     CountDownLatch hangs = hang.get(server.host());
                     try {
@@ -124,19 +124,20 @@ class RunningStoresTest {
     }
 
     /** A cluster of the configuration, with a grace of an hour. */
-    private record Cluster(String name, long graceNanos, Policy policy, List<MetricSpec> metrics, List<String> hosts) {
+    private record Cluster(
+            String name, long graceNanos, CheckPolicy policy, List<MetricSpec> metrics, List<String> hosts) {
         Cluster(String name, String... hosts) {
-            this(name, HOUR, Policy.NONE, List.of(LAG), List.of(hosts));
+            this(name, HOUR, CheckPolicy.NONE, List.of(LAG), List.of(hosts));
         }
 
         Cluster requires(String... others) {
             List<StoreKey> required =
                     Stream.of(others).map(other -> new StoreKey("mysql", other)).toList();
-            return new Cluster(name, graceNanos, new Policy(required, null, false), metrics, hosts);
+            return new Cluster(name, graceNanos, new CheckPolicy(required, null, false), metrics, hosts);
         }
 
         Cluster isFallback() {
-            return new Cluster(name, graceNanos, new Policy(List.of(), null, true), metrics, hosts);
+            return new Cluster(name, graceNanos, new CheckPolicy(List.of(), null, true), metrics, hosts);
         }
 
         Cluster metrics(MetricSpec... latest) {
@@ -155,7 +156,7 @@ class RunningStoresTest {
                                 cluster.policy),
                         kind,
                         new ProbeSettings(Duration.ofMillis(20), Duration.ZERO, Duration.ofSeconds(1)),
-                        new SourceSettings.Static(cluster.hosts.stream()
+                        new HostDiscoverySettings.StaticList(cluster.hosts.stream()
                                 .map(host -> new InstanceKey(host, 3306))
                                 .toList()),
                         List.of(),
@@ -173,17 +174,17 @@ class RunningStoresTest {
     }
 
     private Verdict check(String store) {
-        CheckRequest request = checker.resolved(CheckRequest.write("job", "mysql", store));
+        CheckRequest request = checker.resolveFallbackStore(CheckRequest.writeCheck("job", "mysql", store));
         return checker.check(request);
     }
 
     /** Serves these from now on; returns when they are, and asks all the time whether jobs may write to a store. */
     private void reload(@Nullable String asked, Cluster... clusters) {
         List<StoreConfig> latest = configuration(clusters);
-        running.replace(latest);
+        running.reloadStores(latest);
         Eventually.eventually("the new configuration", () -> {
             if (asked != null) {
-                assertThat(check(asked).reason()).isEqualTo(Reason.OK);
+                assertThat(check(asked).reason()).isEqualTo(CheckReason.OK);
             }
             return isServed(latest);
         });
@@ -191,7 +192,9 @@ class RunningStoresTest {
 
     private boolean isServed(List<StoreConfig> latest) {
         synchronized (running) { // or checks may not see them yet
-            return Set.copyOf(running.all().stream().map(RunningStore::config).toList())
+            return Set.copyOf(running.servedStores().stream()
+                            .map(RunningStore::config)
+                            .toList())
                     .equals(Set.copyOf(latest));
         }
     }
@@ -219,17 +222,17 @@ class RunningStoresTest {
         reload("main", new Cluster("main", "a", "b").metrics(higher, new MetricSpec("other", 3, 5 * SECOND)));
         for (int threshold = 3; threshold < 6; threshold++) {
             // None of these is served before the next one comes.
-            running.replace(
+            running.reloadStores(
                     configuration(new Cluster("main", "a", "b").metrics(new MetricSpec("lag", threshold, 5 * SECOND))));
         }
         reload("main", new Cluster("main", "c", "b"));
         reload(null, new Cluster("renamed", "c", "b"));
-        assertThat(check("renamed").reason()).isEqualTo(Reason.OK);
+        assertThat(check("renamed").reason()).isEqualTo(CheckReason.OK);
 
-        reload(null, new Cluster("main", 0, Policy.NONE, List.of(LAG), List.of("a", "b")));
-        assertThat(check("main").reason()).as("without a grace").isEqualTo(Reason.THRESHOLD_EXCEEDED);
+        reload(null, new Cluster("main", 0, CheckPolicy.NONE, List.of(LAG), List.of("a", "b")));
+        assertThat(check("main").reason()).as("without a grace").isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
         reload(null, new Cluster("main", "a", "b"));
-        assertThat(check("main").reason()).as("it is no new host").isEqualTo(Reason.THRESHOLD_EXCEEDED);
+        assertThat(check("main").reason()).as("it is no new host").isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
     }
 
     /** A cluster that left the configuration was gone before those that had required it were replaced: 404 for up to 10 s. */
@@ -240,16 +243,16 @@ class RunningStoresTest {
         hang.put("c", late);
         List<StoreConfig> latest =
                 configuration(new Cluster("renamed", "a"), new Cluster("orders", "c").requires("renamed"));
-        running.replace(latest);
+        running.reloadStores(latest);
         Eventually.eventually("the hosts of orders", () -> events.toString().contains("c:3306"));
-        assertThat(check("orders").reason()).isEqualTo(Reason.OK);
+        assertThat(check("orders").reason()).isEqualTo(CheckReason.OK);
         assertThat(isServed(latest)).isFalse();
         late.countDown();
         Eventually.eventually("the new configuration", () -> {
-            assertThat(check("orders").reason()).isEqualTo(Reason.OK);
+            assertThat(check("orders").reason()).isEqualTo(CheckReason.OK);
             return isServed(latest);
         });
-        assertThat(check("pair").reason()).isEqualTo(Reason.NO_SUCH_STORE);
+        assertThat(check("pair").reason()).isEqualTo(CheckReason.NO_SUCH_STORE);
     }
 
     /** After a right was granted, a reload tried servers again, but not those of a configuration that still had to replace the old one. */
@@ -258,9 +261,9 @@ class RunningStoresTest {
         start(new Cluster("main", "a"));
         hang.put("b", new CountDownLatch(1));
         List<StoreConfig> latest = configuration(new Cluster("main", "b", "c"));
-        running.replace(latest);
+        running.reloadStores(latest);
         Eventually.eventually("the new server", () -> asked.contains("c"));
-        running.replace(latest);
+        running.reloadStores(latest);
         Eventually.eventually("another try", () -> triedAgain.contains("c"));
     }
 
@@ -271,10 +274,10 @@ class RunningStoresTest {
         CountDownLatch late = new CountDownLatch(1);
         hang.put("b", late);
         List<StoreConfig> latest = configuration(new Cluster("one", "a"), new Cluster("two", "b").isFallback());
-        running.replace(latest);
+        running.reloadStores(latest);
         late.countDown();
         Eventually.eventually("the new configuration", () -> {
-            assertThat(check("unknown").reason()).isEqualTo(Reason.OK);
+            assertThat(check("unknown").reason()).isEqualTo(CheckReason.OK);
             return isServed(latest);
         });
         reload("unknown", new Cluster("three", "a").isFallback());
@@ -285,13 +288,14 @@ class RunningStoresTest {
     void replace_whileAStoreRefuses_tellsItsEndAndNoOtherBeginning() {
         start(new Cluster("main", "a"));
         lags.put("a", 5.0);
-        Eventually.eventually("refusal", () -> told(Event.StoreRefuses.class) == 1);
+        Eventually.eventually("refusal", () -> told(Event.StoreRefusesWrites.class) == 1);
         reload(null, new Cluster("main", "a").metrics(new MetricSpec("lag", 2, 5 * SECOND)));
-        assertThat(checker.retryAfter(CheckRequest.write("job", "mysql", "main"), check("main"), MOMENTS.now()))
+        assertThat(checker.retryAfterSeconds(
+                        CheckRequest.writeCheck("job", "mysql", "main"), check("main"), MOMENTS.now()))
                 .isPositive();
         reload(null, new Cluster("main", "a").metrics(new MetricSpec("lag", 6, 5 * SECOND)));
-        Eventually.eventually("end", () -> told(Event.StoreTakes.class) == 1);
-        assertThat(told(Event.StoreRefuses.class)).isEqualTo(1);
+        Eventually.eventually("end", () -> told(Event.StoreAllowsWrites.class) == 1);
+        assertThat(told(Event.StoreRefusesWrites.class)).isEqualTo(1);
     }
 
     private long told(Class<? extends Event> kind) {
@@ -304,11 +308,11 @@ class RunningStoresTest {
         start(new Cluster("main", "a"));
         CountDownLatch late = new CountDownLatch(1);
         hang.put("b", late);
-        running.replace(configuration(new Cluster("main", "a"), new Cluster("new", "b")));
-        assertThat(ifExists("new").reason()).isEqualTo(Reason.NOT_COLLECTED_YET);
+        running.reloadStores(configuration(new Cluster("main", "a"), new Cluster("new", "b")));
+        assertThat(ifExists("new").reason()).isEqualTo(CheckReason.NOT_COLLECTED_YET);
         assertThat(ifExists("other").allows()).isTrue();
         late.countDown();
-        Eventually.eventually("its hosts", () -> ifExists("new").reason() == Reason.OK);
+        Eventually.eventually("its hosts", () -> ifExists("new").reason() == CheckReason.OK);
     }
 
     private Verdict ifExists(String store) {

@@ -5,22 +5,22 @@ import static org.assertj.core.api.Assertions.fail;
 
 import dev.freno.core.check.Verdict;
 import dev.freno.core.position.Position;
-import dev.freno.core.reading.Cause;
 import dev.freno.core.reading.FailureKind;
+import dev.freno.core.reading.KnownProblem;
 import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.Rules;
-import dev.freno.server.net.Retry;
-import dev.freno.server.sources.StoreInventory.InventoryState;
+import dev.freno.server.net.ReconnectPolicy;
+import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
 import dev.freno.server.stores.mysql.GtidSet;
 import dev.freno.server.stores.mysql.MariaDbPosition;
 import dev.freno.server.stores.probe.ServerException;
 import dev.freno.server.stores.probe.ServerSettings;
 import dev.freno.server.stores.report.StoreReport;
-import dev.freno.server.stores.topology.Diagnosis;
-import dev.freno.server.stores.topology.ServerState.Source;
-import dev.freno.server.stores.topology.Situation;
+import dev.freno.server.stores.topology.ReplicationSituation;
+import dev.freno.server.stores.topology.ServerStatus.SourceChannel;
+import dev.freno.server.stores.topology.TopologyDiagnosis;
 import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -66,22 +66,22 @@ final class ScriptedCluster implements AutoCloseable {
 
     private final Variant variant;
     private final SteppedStore.Setup setup = new SteppedStore.Setup();
-    private final List<Db> servers = new ArrayList<>();
-    private List<Db> listed = List.of();
+    private final List<ScriptedDatabase> servers = new ArrayList<>();
+    private List<ScriptedDatabase> listed = List.of();
     private Rules rules = Rules.NONE;
     private @Nullable SteppedStore freno;
     private boolean isLeader;
     private long millis;
 
     /** The server to which the applications write; null during a switchover. */
-    private @Nullable Db written;
+    private @Nullable ScriptedDatabase written;
 
     /** One server, with the statements that operators run on it. */
-    final class Db extends ScriptedServer {
+    final class ScriptedDatabase extends ScriptedServer {
         private final List<Transaction> binlog = new ArrayList<>();
         private final Map<String, Long> executed = new LinkedHashMap<>();
         private @Nullable Transaction lastReplicated;
-        private @Nullable Db source;
+        private @Nullable ScriptedDatabase source;
         private int readOffset;
         private boolean isChannelRunning;
         private boolean isChannelReset;
@@ -91,42 +91,42 @@ final class ScriptedCluster implements AutoCloseable {
         private boolean isUp = true;
         private boolean hasChanged = true;
 
-        private Db(int number) {
+        private ScriptedDatabase(int number) {
             super(number);
             id = variant.flavor() == Flavor.MYSQL ? "uuid-" + number : String.valueOf(number);
             machine = "machine" + number;
             isReadOnly = true;
         }
 
-        Db changeSource(Db newSource) {
+        ScriptedDatabase changeSource(ScriptedDatabase newSource) {
             source = newSource;
             readOffset = 0;
             isChannelReset = false;
             return startReplica();
         }
 
-        Db startReplica() {
+        ScriptedDatabase startReplica() {
             isChannelRunning = true;
             return this;
         }
 
-        Db stopReplica() {
+        ScriptedDatabase stopReplica() {
             isChannelRunning = false;
             return this;
         }
 
         /** {@code RESET REPLICA} without {@code ALL} keeps the address of the source. */
-        Db resetReplica() {
+        ScriptedDatabase resetReplica() {
             isChannelReset = true;
             return stopReplica();
         }
 
-        Db resetReplicaAll() {
+        ScriptedDatabase resetReplicaAll() {
             source = null;
             return this;
         }
 
-        Db resetBinaryLogsAndGtids() {
+        ScriptedDatabase resetBinaryLogsAndGtids() {
             binlog.clear();
             executed.clear();
             hasChanged = true;
@@ -134,29 +134,29 @@ final class ScriptedCluster implements AutoCloseable {
             return this;
         }
 
-        Db setReadOnly(boolean on) {
+        ScriptedDatabase setReadOnly(boolean on) {
             isReadOnly = on;
             written = (on && this == written) ? null : written;
             return this;
         }
 
         /** Switches {@code read_only} off, and directs the applications here. */
-        Db takeWrites() {
+        ScriptedDatabase becomeWritablePrimary() {
             written = setReadOnly(false);
             return this;
         }
 
         /** Writes one transaction, even with {@code read_only} on, as an administrator can. */
-        Db write() {
+        ScriptedDatabase write() {
             return write(false);
         }
 
         /** Writes to a database that a relay with {@link #filterTables} leaves out. */
-        Db writeToFilteredDatabase() {
+        ScriptedDatabase writeToFilteredDatabase() {
             return write(true);
         }
 
-        private Db write(boolean isFiltered) {
+        private ScriptedDatabase write(boolean isFiltered) {
             long previous = variant.flavor() == Flavor.MYSQL
                     ? executed.getOrDefault(id, 0L)
                     : executed.values().stream().max(Long::compare).orElse(0L);
@@ -167,37 +167,37 @@ final class ScriptedCluster implements AutoCloseable {
         }
 
         /** Runs pt-heartbeat on the server, which writes once a second. */
-        Db startHeartbeat() {
+        ScriptedDatabase startHeartbeat() {
             hasHeartbeat = true;
             return this;
         }
 
-        Db filterTables() {
+        ScriptedDatabase filterTables() {
             filtersTables = true;
             return this;
         }
 
-        Db stallApplier(boolean on) {
+        ScriptedDatabase stallApplier(boolean on) {
             isApplierStalled = on;
             return this;
         }
 
-        Db shutDown() {
-            return goDown(failure(FailureKind.CONNECT, Retry.SOON));
+        ScriptedDatabase shutDown() {
+            return goDown(failure(FailureKind.CONNECT, ReconnectPolicy.SOON));
         }
 
-        Db switchOffMachine() {
+        ScriptedDatabase switchOffMachine() {
             return goDown(ServerException.unreachable(new SocketTimeoutException("Connect timed out")));
         }
 
-        private Db goDown(ServerException how) {
+        private ScriptedDatabase goDown(ServerException how) {
             isUp = false;
             refuses = breaks = how;
             written = this == written ? null : written;
             return this;
         }
 
-        Db start() {
+        ScriptedDatabase start() {
             isUp = true;
             refuses = breaks = null;
             answersWithErrors = false;
@@ -214,8 +214,8 @@ final class ScriptedCluster implements AutoCloseable {
             }
             sources = source == null
                     ? List.of()
-                    : List.of(
-                            new Source(source.address, isChannelReset ? "" : source.id, !isChannelReset, isReceiving));
+                    : List.of(new SourceChannel(
+                            source.address, isChannelReset ? "" : source.id, !isChannelReset, isReceiving));
             hasNoNumber =
                     source == null ? FailureKind.NOT_A_REPLICA : isReceiving ? null : FailureKind.REPLICATION_BROKEN;
             if (hasChanged) {
@@ -243,7 +243,7 @@ final class ScriptedCluster implements AutoCloseable {
         }
 
         private Position gtidExecuted() {
-            return GtidSet.ofMySql(
+            return GtidSet.parse(
                     executed.entrySet().stream()
                             .map(server -> server.getKey() + ":1-" + server.getValue())
                             .collect(Collectors.joining(",")),
@@ -251,18 +251,20 @@ final class ScriptedCluster implements AutoCloseable {
         }
 
         private Position mariaDbApplied() {
-            MariaDbPosition applied = MariaDbPosition.of(gtid(lastReplicated) + ";" + binlogState(), false);
-            return filtersTables ? applied.relaying(binlogState()) : applied;
+            MariaDbPosition applied = MariaDbPosition.parse(gtid(lastReplicated) + ";" + binlogState(), false);
+            return filtersTables ? applied.withBinlogState(binlogState()) : applied;
         }
 
         private Position mariaDbLogged() {
-            return MariaDbPosition.of(gtid(binlog.isEmpty() ? null : binlog.getLast()) + ";" + binlogState(), false);
+            return MariaDbPosition.parse(gtid(binlog.isEmpty() ? null : binlog.getLast()) + ";" + binlogState(), false);
         }
 
         private String binlogState() {
             LinkedHashMap<String, Transaction> lastOfEachServer = new LinkedHashMap<>();
             binlog.forEach(transaction -> lastOfEachServer.putLast(transaction.serverId(), transaction));
-            return lastOfEachServer.values().stream().map(Db::gtid).collect(Collectors.joining(","));
+            return lastOfEachServer.values().stream()
+                    .map(ScriptedDatabase::gtid)
+                    .collect(Collectors.joining(","));
         }
 
         private static String gtid(@Nullable Transaction transaction) {
@@ -273,22 +275,22 @@ final class ScriptedCluster implements AutoCloseable {
     ScriptedCluster(Variant variant) {
         this.variant = variant;
         this.isLeader = variant.interruption() != Interruption.NEW_LEADER;
-        setup.lag = ServerSettings.Lag.BY_POSITION_IF_POSSIBLE;
+        setup.lag = ServerSettings.LagMethod.BY_POSITION_IF_POSSIBLE;
     }
 
     /** Adds a read-only server without data. */
-    Db addServer() {
-        Db server = new Db(servers.size() + 1);
+    ScriptedDatabase addServer() {
+        ScriptedDatabase server = new ScriptedDatabase(servers.size() + 1);
         servers.add(server);
         return server;
     }
 
-    Db[] allServers() {
-        return servers.toArray(Db[]::new);
+    ScriptedDatabase[] allServers() {
+        return servers.toArray(ScriptedDatabase[]::new);
     }
 
     /** Starts freno with these hosts, and expects that it allows writes. */
-    void watch(Db... hosts) {
+    void startWatching(ScriptedDatabase... hosts) {
         listed = List.of(hosts);
         startFreno();
         expectAllowed();
@@ -297,13 +299,13 @@ final class ScriptedCluster implements AutoCloseable {
     private void startFreno() {
         close();
         // Twice, so that a transaction passes through a relay.
-        servers.forEach(Db::step);
-        servers.forEach(Db::step);
-        SteppedStore started = setup.store();
-        servers.forEach(started::has);
+        servers.forEach(ScriptedDatabase::step);
+        servers.forEach(ScriptedDatabase::step);
+        SteppedStore started = setup.buildStore();
+        servers.forEach(started::addUnlistedServer);
         started.store.leadershipChanged(isLeader);
         started.store.rulesChanged(rules);
-        started.lists(listed.toArray(Db[]::new));
+        started.listHosts(listed.toArray(ScriptedDatabase[]::new));
         freno = started;
     }
 
@@ -316,7 +318,7 @@ final class ScriptedCluster implements AutoCloseable {
             case RESTART -> startFreno();
             case NEW_LEADER -> {
                 isLeader = true;
-                freno().store.leadershipChanged(true);
+                runningStore().store.leadershipChanged(true);
             }
         }
     }
@@ -326,44 +328,44 @@ final class ScriptedCluster implements AutoCloseable {
     }
 
     /** Sets {@code Primary}, and reloads the configuration. */
-    void configurePrimary(Db primary) {
+    void configurePrimary(ScriptedDatabase primary) {
         setup.primary = primary.address;
         SteppedStore before = freno;
         if (before != null) {
-            SteppedStore reloaded = setup.store();
+            SteppedStore reloaded = setup.buildStore();
             reloaded.now = before.now;
-            reloaded.store.begin(before.store);
+            reloaded.store.prepareToReplace(before.store);
             before.close();
-            servers.forEach(reloaded::has);
+            servers.forEach(reloaded::addUnlistedServer);
             reloaded.store.leadershipChanged(isLeader);
             reloaded.store.rulesChanged(rules);
-            freno = reloaded.lists(listed.toArray(Db[]::new));
+            freno = reloaded.listHosts(listed.toArray(ScriptedDatabase[]::new));
         }
     }
 
-    void skipHost(Db server) {
-        apply(new RuleCommand.SkipHost(server.address.toString(), Expiry.NEVER, RuleOrigin.at(0)));
+    void skipHost(ScriptedDatabase server) {
+        apply(new RuleCommand.SkipHost(server.address.toString(), Expiry.NEVER, RuleOrigin.ofTime(0)));
     }
 
-    void recoverHost(Db server) {
-        apply(new RuleCommand.RecoverHost(server.address.toString(), RuleOrigin.at(0)));
+    void recoverHost(ScriptedDatabase server) {
+        apply(new RuleCommand.RecoverHost(server.address.toString(), RuleOrigin.ofTime(0)));
     }
 
     private void apply(RuleCommand command) {
         rules = rules.apply(command).rules();
-        freno().store.rulesChanged(rules);
+        runningStore().store.rulesChanged(rules);
     }
 
-    void pass(int duration) {
-        pass(duration, () -> {});
+    void advanceMillis(int duration) {
+        advanceMillis(duration, () -> {});
     }
 
-    private void pass(int duration, Runnable afterEachStep) {
+    private void advanceMillis(int duration, Runnable afterEachStep) {
         for (long until = millis + duration; millis < until; ) {
             millis += STEP_MILLIS;
-            servers.forEach(Db::step);
-            freno().now += (STEP_MILLIS - 1) * SteppedStore.MILLI;
-            freno().tick();
+            servers.forEach(ScriptedDatabase::step);
+            runningStore().now += (STEP_MILLIS - 1) * SteppedStore.MILLI;
+            runningStore().advanceOneMillisecond();
             if (isLeader) {
                 afterEachStep.run();
             }
@@ -372,44 +374,44 @@ final class ScriptedCluster implements AutoCloseable {
 
     /** Expects that freno soon allows writes, and then goes on allowing them. */
     void expectAllowed() {
-        pass(SETTLE_MILLIS);
-        pass(OBSERVE_MILLIS, () -> {
-            if (!freno().allows()) {
+        advanceMillis(SETTLE_MILLIS);
+        advanceMillis(OBSERVE_MILLIS, () -> {
+            if (!runningStore().allowsWrites()) {
                 fail("a write is refused: " + describe());
             }
         });
     }
 
-    void expectAllowed(Situation situation) {
+    void expectAllowed(ReplicationSituation situation) {
         expectAllowed();
         expectSituation(situation);
     }
 
     /** Expects that freno refuses each check once the threshold has passed. */
     void expectRefused() {
-        pass(1_300);
+        advanceMillis(1_300);
         expectStillRefused();
     }
 
-    void expectRefused(Situation situation) {
+    void expectRefused(ReplicationSituation situation) {
         expectRefused();
         expectSituation(situation);
     }
 
     /** Expects that freno refuses each check from this instant on. */
     void expectStillRefused() {
-        pass(OBSERVE_MILLIS, () -> {
-            if (freno().allows()) {
+        advanceMillis(OBSERVE_MILLIS, () -> {
+            if (runningStore().allowsWrites()) {
                 fail("a write is allowed: " + describe());
             }
         });
     }
 
     /** Expects that each check is refused with the same text, which names both servers and gives no other advice. */
-    void expectTwoPossiblePrimaries(Situation situation, Db one, Db other) {
+    void expectTwoPossiblePrimaries(ReplicationSituation situation, ScriptedDatabase one, ScriptedDatabase other) {
         expectRefused(situation);
-        pass(OBSERVE_MILLIS, () -> {
-            if (cause() != Cause.TWO_POSSIBLE_PRIMARIES) {
+        advanceMillis(OBSERVE_MILLIS, () -> {
+            if (refusalCause() != KnownProblem.TWO_POSSIBLE_PRIMARIES) {
                 fail("freno does not offer the choice: " + describe());
             }
         });
@@ -419,47 +421,47 @@ final class ScriptedCluster implements AutoCloseable {
     }
 
     /** Expects that each check is refused because of this server, and that no other server is called a primary. */
-    void expectRefusedBecauseOf(Db server, Db primary) {
+    void expectRefusedBecauseOf(ScriptedDatabase server, ScriptedDatabase primary) {
         expectRefused();
-        pass(OBSERVE_MILLIS, () -> {
-            boolean isBlamed = freno().check(null) instanceof Verdict.Measured measured
+        advanceMillis(OBSERVE_MILLIS, () -> {
+            boolean isBlamed = runningStore().check(null) instanceof Verdict.ByMetrics measured
                     && !measured.allows()
                     && server.address.equals(measured.decisive().host());
-            if (!isBlamed || !freno().store.roles().primaries().keySet().equals(Set.of(primary.address))) {
+            if (!isBlamed || !runningStore().store.roles().primaries().keySet().equals(Set.of(primary.address))) {
                 fail("freno does not blame " + server.address + ": " + describe());
             }
         });
     }
 
-    void expectSituation(Situation situation) {
+    void expectSituation(ReplicationSituation situation) {
         if (isLeader) {
             assertThat(diagnosis().situation()).as(this::describe).isEqualTo(situation);
         }
     }
 
-    private @Nullable Cause cause() {
-        return freno().check(null) instanceof Verdict.Measured measured && !measured.allows()
-                ? report().cause(measured.decisive())
+    private @Nullable KnownProblem refusalCause() {
+        return runningStore().check(null) instanceof Verdict.ByMetrics measured && !measured.allows()
+                ? report().causeOf(measured.decisive())
                 : null;
     }
 
-    private Diagnosis diagnosis() {
+    private TopologyDiagnosis diagnosis() {
         return Objects.requireNonNull(report().diagnosis());
     }
 
     private StoreReport report() {
-        return freno().store.report(new InventoryState("static", listed.size(), 0L, null, null));
+        return runningStore().store.report(new DiscoveryStatus("static", listed.size(), 0L, null, null));
     }
 
     private String describe() {
-        return "after " + millis + " ms, " + freno().check(null).reason() + ", " + diagnosis() + ", "
-                + freno().store.roles().primariesOf() + ", "
-                + freno().live.hosts(0).stream()
+        return "after " + millis + " ms, " + runningStore().check(null).reason() + ", " + diagnosis() + ", "
+                + runningStore().store.roles().primariesOf() + ", "
+                + runningStore().live.hostReadings(0).stream()
                         .map(host -> host.host() + " " + host.status() + " " + host.reading())
                         .toList();
     }
 
-    private SteppedStore freno() {
+    private SteppedStore runningStore() {
         return Objects.requireNonNull(freno, "freno runs");
     }
 

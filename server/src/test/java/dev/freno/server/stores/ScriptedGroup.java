@@ -5,7 +5,7 @@ import dev.freno.core.rules.Rules;
 import dev.freno.server.group.CommandResult;
 import dev.freno.server.group.Group;
 import dev.freno.server.group.GroupStatus;
-import dev.freno.server.group.Member;
+import dev.freno.server.group.MemberStatus;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -36,12 +36,12 @@ final class ScriptedGroup implements Group {
     }
 
     @Override
-    public List<Member> members() {
+    public List<MemberStatus> members() {
         return List.of();
     }
 
     @Override
-    public void handOver() {}
+    public void handOverLeadership() {}
 
     @Override
     public void close() {}

@@ -2,17 +2,17 @@ package dev.freno.server.stores;
 
 import dev.freno.core.position.Position;
 import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Note;
 import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.net.Retry;
+import dev.freno.server.net.ReconnectPolicy;
 import dev.freno.server.stores.probe.ServerException;
 import dev.freno.server.stores.probe.ServerSession;
-import dev.freno.server.stores.topology.LatestWrite;
-import dev.freno.server.stores.topology.ServerState;
-import dev.freno.server.stores.topology.ServerState.Source;
-import dev.freno.server.stores.topology.ServerState.Term;
-import dev.freno.server.stores.topology.ServerState.View;
+import dev.freno.server.stores.topology.ServerStatus;
+import dev.freno.server.stores.topology.ServerStatus.ClusterView;
+import dev.freno.server.stores.topology.ServerStatus.SourceChannel;
+import dev.freno.server.stores.topology.ServerStatus.Timeline;
+import dev.freno.server.stores.topology.WritePosition;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,22 +22,22 @@ import org.jspecify.annotations.Nullable;
 
 /** A server that says what the test has it say. */
 class ScriptedServer {
-    private static final Note SHUTDOWN = Note.of("Server shutdown in progress");
+    private static final ReadingExplanation SHUTDOWN = ReadingExplanation.of("Server shutdown in progress");
 
     final InstanceKey address;
     String id;
     /** Where it says that it runs. */
     String machine = "";
 
-    List<Source> sources = List.of();
+    List<SourceChannel> sources = List.of();
 
-    @Nullable Position position = Applied.of("p", 0);
+    @Nullable Position position = ScriptedPosition.of("p", 0);
 
     /** What it says of its cluster; null for none. */
-    @Nullable View view;
+    @Nullable ClusterView view;
 
     /** Whether it knows by itself who leads; null if it does not. */
-    @Nullable Term term;
+    @Nullable Timeline term;
 
     /** How many servers it says that it feeds. */
     int standbys;
@@ -60,7 +60,7 @@ class ScriptedServer {
     double number;
 
     /** What it tells of those that follow it besides servers. */
-    Map<InstanceKey, ServerSession.Follower> followers = Map.of();
+    Map<InstanceKey, ServerSession.ConsumerReading> followers = Map.of();
 
     /** Why it has none; null if it has. */
     @Nullable FailureKind hasNoNumber;
@@ -73,7 +73,7 @@ class ScriptedServer {
 
     @Nullable InetAddress foundAt;
     /** What it was asked, in words. */
-    final List<String> asked = new ArrayList<>();
+    final List<String> requests = new ArrayList<>();
 
     int open;
 
@@ -82,31 +82,31 @@ class ScriptedServer {
         this.id = "id" + port;
     }
 
-    static ServerException failure(FailureKind kind, Retry retry) {
-        return new ServerException(kind, kind.text(), retry);
+    static ServerException failure(FailureKind kind, ReconnectPolicy retry) {
+        return new ServerException(kind, kind.description(), retry);
     }
 
-    ScriptedServer follows(ScriptedServer... others) {
+    ScriptedServer replicatingFrom(ScriptedServer... others) {
         sources = Arrays.stream(others)
-                .map(other -> new Source(other.address, other.id, true))
+                .map(other -> new SourceChannel(other.address, other.id, true))
                 .toList();
         return this;
     }
 
     /** Takes as long as an answer takes. */
-    void answer(String question) throws ServerException {
-        asked.add(question);
+    void beforeAnswer(String request) throws ServerException {
+        requests.add(request);
     }
 
     /** Called when it has answered, and nobody has heard it yet. */
-    void answered() {}
+    void afterAnswer() {}
 
-    long count(String question) {
-        return asked.stream().filter(question::equals).count();
+    long countRequests(String request) {
+        return requests.stream().filter(request::equals).count();
     }
 
     ServerSession connect() throws ServerException {
-        answer("connect");
+        beforeAnswer("connect");
         if (refuses != null) {
             throw refuses;
         }
@@ -114,8 +114,8 @@ class ScriptedServer {
         return new ServerSession() {
             private final @Nullable InetAddress at = foundAt;
 
-            private void answers(String question) throws ServerException {
-                answer(question);
+            private void recordRequestOrFail(String request) throws ServerException {
+                beforeAnswer(request);
                 if (breaks != null) {
                     ServerException broken = breaks;
                     throw broken;
@@ -123,55 +123,55 @@ class ScriptedServer {
             }
 
             @Override
-            public Reading ask(int metric, long askedNanos) throws ServerException {
-                answers("ask " + metric);
+            public Reading readMetric(int metric, long askedNanos) throws ServerException {
+                recordRequestOrFail("ask " + metric);
                 Reading answer = hasNoNumber == null
                         ? new Reading.Value(number, askedNanos)
-                        : new Reading.Failure(hasNoNumber, hasNoNumber.text(), askedNanos);
-                answered();
+                        : new Reading.Failure(hasNoNumber, hasNoNumber.description(), askedNanos);
+                afterAnswer();
                 return answer;
             }
 
             @Override
-            public Map<InstanceKey, ServerSession.Follower> followers(int metric, long askedNanos)
+            public Map<InstanceKey, ServerSession.ConsumerReading> readConsumerMetrics(int metric, long askedNanos)
                     throws ServerException {
-                answers("followers " + metric);
+                recordRequestOrFail("followers " + metric);
                 return followers;
             }
 
             @Override
-            public ServerState readReplicationState() throws ServerException {
-                answers("look");
+            public ServerStatus readReplicationState() throws ServerException {
+                recordRequestOrFail("look");
                 if (answersWithErrors) {
-                    return ServerState.refusing(id, FailureKind.QUERY, SHUTDOWN).on(machine);
+                    return ServerStatus.ofError(id, FailureKind.QUERY, SHUTDOWN).withMachine(machine);
                 }
                 if (hidesSources != null) {
-                    return ServerState.refusing(id, hidesSources, Note.of(hidesSources.text()));
+                    return ServerStatus.ofError(id, hidesSources, ReadingExplanation.of(hidesSources.description()));
                 }
-                boolean tells = !sources.isEmpty() || view != null || term != null;
-                ServerState answer = new ServerState(
+                boolean reportsPosition = !sources.isEmpty() || view != null || term != null;
+                ServerStatus answer = new ServerStatus(
                                 id,
                                 sources,
-                                tells ? position : null,
+                                reportsPosition ? position : null,
                                 hasOwnSignal,
-                                note == null ? null : Note.of(note),
+                                note == null ? null : ReadingExplanation.of(note),
                                 null,
                                 term,
                                 null,
                                 view)
-                        .on(machine)
-                        .feeding(standbys);
-                answered();
+                        .withMachine(machine)
+                        .withStandbyCount(standbys);
+                afterAnswer();
                 return answer;
             }
 
             @Override
-            public LatestWrite readLatestWrite() throws ServerException {
-                answers("written");
-                LatestWrite answer = answersWithErrors
-                        ? LatestWrite.failed(SHUTDOWN)
-                        : new LatestWrite(logged == null ? position : logged, isReadOnly);
-                answered();
+            public WritePosition readLatestWrite() throws ServerException {
+                recordRequestOrFail("written");
+                WritePosition answer = answersWithErrors
+                        ? WritePosition.failed(SHUTDOWN)
+                        : new WritePosition(logged == null ? position : logged, isReadOnly);
+                afterAnswer();
                 return answer;
             }
 

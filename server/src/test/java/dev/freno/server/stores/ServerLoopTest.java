@@ -2,18 +2,18 @@ package dev.freno.server.stores;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.Aggregate;
-import dev.freno.core.reading.Cause;
 import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Note;
+import dev.freno.core.reading.KnownProblem;
+import dev.freno.core.reading.MetricAggregate;
 import dev.freno.core.reading.Reading.Failure;
-import dev.freno.core.store.Measure;
+import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.MetricSpec;
+import dev.freno.core.store.QuantityKind;
 import dev.freno.server.config.StoreConfig.ProbeSettings;
 import dev.freno.server.events.Event;
-import dev.freno.server.net.BoundedSocket;
-import dev.freno.server.net.Retry;
-import dev.freno.server.sources.StoreInventory.InventoryState;
+import dev.freno.server.net.LimitedDatabaseSocket;
+import dev.freno.server.net.ReconnectPolicy;
+import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
 import dev.freno.server.stores.probe.ServerException;
 import dev.freno.server.stores.probe.ServerSettings;
 import java.net.InetAddress;
@@ -33,14 +33,14 @@ class ServerLoopTest {
     private SteppedStore store = setup();
 
     private SteppedStore setup() {
-        setup.lag = ServerSettings.Lag.OF_THE_SERVER;
-        return setup.store();
+        setup.lag = ServerSettings.LagMethod.OF_THE_SERVER;
+        return setup.buildStore();
     }
 
     private void probes(Duration longest, Duration cache) {
         setup.probe = new ProbeSettings(Duration.ofMillis(50), longest, cache, SECOND, Duration.ZERO);
         store.close();
-        store = setup.store();
+        store = setup.buildStore();
     }
 
     @AfterEach
@@ -48,24 +48,24 @@ class ServerLoopTest {
         store.close();
     }
 
-    private Aggregate found() {
+    private MetricAggregate found() {
         return store.live.state().aggregates().getFirst();
     }
 
     private long asked(Duration time) {
-        long before = server.count("ask 0");
-        store.pass(time);
-        return server.count("ask 0") - before;
+        long before = server.countRequests("ask 0");
+        store.advanceTime(time);
+        return server.countRequests("ask 0") - before;
     }
 
     @Test
     void step_ofAServerFarBelowTheThreshold_asksRarelyOnceItHasSettled() {
-        store.lists(server);
+        store.listHosts(server);
         assertThat(asked(SECOND)).isBetween(19L, 21L);
-        store.pass(SECOND);
+        store.advanceTime(SECOND);
         assertThat(asked(Duration.ofSeconds(10))).isBetween(20L, 30L);
         server.number = 0.9;
-        store.pass(SECOND);
+        store.advanceTime(SECOND);
         assertThat(asked(Duration.ofSeconds(10))).as("near the threshold").isBetween(190L, 210L);
     }
 
@@ -73,8 +73,8 @@ class ServerLoopTest {
     void step_whileAReadingIsCached_leavesTheServerAlone() {
         setup.threshold = 20;
         probes(Duration.ofMillis(50), Duration.ofSeconds(5));
-        store.lists(server).pass(SECOND);
-        assertThat(server.count("ask 0")).isEqualTo(1);
+        store.listHosts(server).advanceTime(SECOND);
+        assertThat(server.countRequests("ask 0")).isEqualTo(1);
         store.store.leadershipChanged(false);
         store.store.leadershipChanged(true);
         assertThat(asked(SECOND)).as("whoever is in a hurry").isZero();
@@ -84,72 +84,74 @@ class ServerLoopTest {
     /** Servers end connections that were idle, when they restart, and for other good reasons. */
     @Test
     void step_whenAnIdleConnectionIsBroken_makesAnotherAndSaysNothing() {
-        store.lists(server).pass(SECOND);
-        server.breaks = ScriptedServer.failure(FailureKind.QUERY, Retry.SOON);
+        store.listHosts(server).advanceTime(SECOND);
+        server.breaks = ScriptedServer.failure(FailureKind.QUERY, ReconnectPolicy.SOON);
         while (server.open > 0) {
-            store.tick();
-            if (server.count("connect") == 2) {
+            store.advanceOneMillisecond();
+            if (server.countRequests("connect") == 2) {
                 break;
             }
-            server.breaks = server.count("connect") > 1 ? null : server.breaks;
+            server.breaks = server.countRequests("connect") > 1 ? null : server.breaks;
         }
         server.breaks = null;
-        store.pass(SECOND);
-        assertThat(store.allows()).isTrue();
+        store.advanceTime(SECOND);
+        assertThat(store.allowsWrites()).isTrue();
     }
 
     @Test
     void step_whenTheNextConnectionBreaksToo_itIsAFailure() {
-        store.lists(server).pass(SECOND);
-        server.breaks = ScriptedServer.failure(FailureKind.QUERY, Retry.SOON);
-        store.pass(SECOND);
-        assertThat(found()).isInstanceOf(Aggregate.Failed.class);
+        store.listHosts(server).advanceTime(SECOND);
+        server.breaks = ScriptedServer.failure(FailureKind.QUERY, ReconnectPolicy.SOON);
+        store.advanceTime(SECOND);
+        assertThat(found()).isInstanceOf(MetricAggregate.Failed.class);
         server.breaks = null;
-        store.pass(SECOND);
-        assertThat(store.allows()).isTrue();
+        store.advanceTime(SECOND);
+        assertThat(store.allowsWrites()).isTrue();
         assertThat(server.open).as("connections").isEqualTo(1);
-        assertThat(store.events).hasAtLeastOneElementOfType(Event.HostIsBack.class);
+        assertThat(store.events).hasAtLeastOneElementOfType(Event.HostRecovered.class);
     }
 
     /** One metric that the account may not read, and that is only watched, made all others fail every five seconds. */
     @Test
     void step_whenAConnectionIsGivenUpForItsRights_makesAnotherAndSaysNothing() {
-        setup.others =
-                List.of(new MetricSpec("denied", 1, SECOND.toNanos(), Measure.NUMBER, false, MetricSpec.Ask.ALL, true));
+        setup.others = List.of(new MetricSpec(
+                "denied", 1, SECOND.toNanos(), QuantityKind.NUMBER, false, MetricSpec.ProbeTarget.ALL, true));
         probes(Duration.ofMillis(500), Duration.ZERO);
         ScriptedServer denying = new ScriptedServer(1) {
             private long connectedNanos;
 
             @Override
-            void answer(String question) throws ServerException {
-                super.answer(question);
+            void beforeAnswer(String question) throws ServerException {
+                super.beforeAnswer(question);
                 connectedNanos = question.equals("connect") ? store.now : connectedNanos;
                 if (question.equals("ask 1") && store.now - connectedNanos > SECOND.toNanos()) {
-                    throw failure(FailureKind.AUTH, Retry.SOON);
+                    throw failure(FailureKind.AUTH, ReconnectPolicy.SOON);
                 }
             }
         };
-        store.lists(denying).pass(SECOND);
+        store.listHosts(denying).advanceTime(SECOND);
         for (int i = 0; i < 10_000; i++) {
-            store.tick();
-            assertThat(store.allows()).as("%s ms later", i).isTrue();
+            store.advanceOneMillisecond();
+            assertThat(store.allowsWrites()).as("%s ms later", i).isTrue();
         }
-        assertThat(denying.count("connect")).isBetween(8L, 12L);
+        assertThat(denying.countRequests("connect")).isBetween(8L, 12L);
     }
 
     /** A server bars the machine after a hundred logins that came to nothing. */
     @Test
     void step_whenTheLoginIsRefused_leavesTheServerAloneWhoeverAsks() {
-        server.refuses =
-                new ServerException(FailureKind.AUTH, new Note("TLS failed", Cause.BAD_CERTIFICATE), Retry.RARELY);
-        store.lists(server);
+        server.refuses = new ServerException(
+                FailureKind.AUTH,
+                new ReadingExplanation("TLS failed", KnownProblem.BAD_CERTIFICATE),
+                ReconnectPolicy.RARELY);
+        store.listHosts(server);
         for (int i = 0; i < 600; i++) {
-            store.pass(SECOND);
+            store.advanceTime(SECOND);
             store.store.leadershipChanged(i % 2 == 0);
         }
-        assertThat(server.count("connect")).isBetween(5L, 12L);
+        assertThat(server.countRequests("connect")).isBetween(5L, 12L);
         assertThat(store.store
-                        .report(new InventoryState("static", 1, 0L, null, null))
+                        .report(new DiscoveryStatus("static", 1, 0L, null, null))
                         .hosts()
                         .getFirst()
                         .getFirst()
@@ -157,19 +159,19 @@ class ServerLoopTest {
                 .isInstanceOfSatisfying(Failure.class, failure -> {
                     assertThat(failure.detail()).containsPattern("; freno logs in again at 00:1\\d UTC");
                     // Defect: with these words, the advice was the one for any refused login.
-                    assertThat(failure.cause()).isEqualTo(Cause.BAD_CERTIFICATE);
+                    assertThat(failure.cause()).isEqualTo(KnownProblem.BAD_CERTIFICATE);
                 });
         server.refuses = null;
-        store.store.tryAgain();
-        store.pass(Duration.ofMillis(100));
-        assertThat(found()).isInstanceOf(Aggregate.Collected.class);
+        store.store.retryRefusedLogins();
+        store.advanceTime(Duration.ofMillis(100));
+        assertThat(found()).isInstanceOf(MetricAggregate.HighestValue.class);
     }
 
     @Test
     void step_whenThereIsNoConnection_triesAboutOnceASecond() {
-        server.refuses = ScriptedServer.failure(FailureKind.CONNECT, Retry.SOON);
-        store.lists(server).pass(Duration.ofSeconds(100));
-        assertThat(server.count("connect")).isBetween(120L, 260L);
+        server.refuses = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
+        store.listHosts(server).advanceTime(Duration.ofSeconds(100));
+        assertThat(server.countRequests("connect")).isBetween(120L, 260L);
         assertThat(store.events.stream().filter(Event.HostFails.class::isInstance))
                 .hasSize(1);
     }
@@ -183,37 +185,37 @@ class ServerLoopTest {
         AtomicBoolean isFrozen = new AtomicBoolean(true);
         ScriptedServer frozen = new ScriptedServer(1) {
             @Override
-            void answer(String question) throws ServerException {
-                super.answer(question);
+            void beforeAnswer(String question) throws ServerException {
+                super.beforeAnswer(question);
                 for (boolean waits = true; isFrozen.get() && question.equals("connect"); ) {
                     if (!waits) {
-                        throw failure(FailureKind.TIMEOUT, Retry.SOON);
+                        throw failure(FailureKind.TIMEOUT, ReconnectPolicy.SOON);
                     }
-                    store.pass(SECOND);
-                    waits = BoundedSocket.PATIENCE.get().getAsBoolean();
+                    store.advanceTime(SECOND);
+                    waits = LimitedDatabaseSocket.KEEP_WAITING_FOR_LOGIN.get().getAsBoolean();
                 }
             }
         };
-        store.lists(frozen).pass(Duration.ofMinutes(1));
-        assertThat(frozen.count("connect")).isLessThan(10);
-        assertThat(found()).as("it goes on to fail").isInstanceOf(Aggregate.Failed.class);
-        store.pass(Duration.ofMinutes(30));
-        assertThat(frozen.count("connect")).isLessThan(20);
+        store.listHosts(frozen).advanceTime(Duration.ofMinutes(1));
+        assertThat(frozen.countRequests("connect")).isLessThan(10);
+        assertThat(found()).as("it goes on to fail").isInstanceOf(MetricAggregate.Failed.class);
+        store.advanceTime(Duration.ofMinutes(30));
+        assertThat(frozen.countRequests("connect")).isLessThan(20);
         isFrozen.set(false);
-        store.pass(SECOND.multipliedBy(2));
-        assertThat(store.allows()).isTrue();
+        store.advanceTime(SECOND.multipliedBy(2));
+        assertThat(store.allowsWrites()).isTrue();
     }
 
     /** The defect: a server that let freno in and hung at each question got one a second, until it was full. */
     @Test
     void step_whileQuestionsEndInSilence_asksMoreAndMoreRarely() {
-        store.lists(server).pass(SECOND);
-        server.breaks = ScriptedServer.failure(FailureKind.TIMEOUT, Retry.SOON);
-        store.pass(Duration.ofMinutes(10));
-        assertThat(server.count("connect")).isLessThan(300);
+        store.listHosts(server).advanceTime(SECOND);
+        server.breaks = ScriptedServer.failure(FailureKind.TIMEOUT, ReconnectPolicy.SOON);
+        store.advanceTime(Duration.ofMinutes(10));
+        assertThat(server.countRequests("connect")).isLessThan(300);
         server.breaks = null;
-        store.pass(SECOND.multipliedBy(6));
-        assertThat(store.allows()).isTrue();
+        store.advanceTime(SECOND.multipliedBy(6));
+        assertThat(store.allowsWrites()).isTrue();
     }
 
     /** The loop of a server must not end, or the server would be lost until freno starts again. */
@@ -221,15 +223,15 @@ class ServerLoopTest {
     void step_whenADriverHasABug_goesOn() {
         ScriptedServer broken = new ScriptedServer(1) {
             @Override
-            void answer(String question) throws ServerException {
-                super.answer(question);
-                if (asked.size() < 5) {
+            void beforeAnswer(String question) throws ServerException {
+                super.beforeAnswer(question);
+                if (requests.size() < 5) {
                     throw new StackOverflowError();
                 }
             }
         };
-        store.lists(broken).pass(Duration.ofSeconds(5));
-        assertThat(store.allows()).isTrue();
+        store.listHosts(broken).advanceTime(Duration.ofSeconds(5));
+        assertThat(store.allowsWrites()).isTrue();
     }
 
     /** The old server lived on, and freno went on to ask it. */
@@ -238,13 +240,13 @@ class ServerLoopTest {
         InetAddress before = InetAddress.getByAddress(new byte[] {127, 0, 0, 2});
         InetAddress after = InetAddress.getByAddress(new byte[] {127, 0, 0, 3});
         server.foundAt = before;
-        store.namesMean(before);
-        store.lists(server).pass(Duration.ofMinutes(5));
-        assertThat(server.count("connect")).isEqualTo(1);
+        store.resolveNamesTo(before);
+        store.listHosts(server).advanceTime(Duration.ofMinutes(5));
+        assertThat(server.countRequests("connect")).isEqualTo(1);
         server.foundAt = after;
-        store.namesMean(after);
-        store.pass(Duration.ofSeconds(25));
-        assertThat(server.count("connect")).isEqualTo(2);
+        store.resolveNamesTo(after);
+        store.advanceTime(Duration.ofSeconds(25));
+        assertThat(server.countRequests("connect")).isEqualTo(2);
         assertThat(server.open).isEqualTo(1);
     }
 
@@ -252,9 +254,9 @@ class ServerLoopTest {
     void thresholds_thatMeanNever_letTheServerBeAskedAsEver() {
         setup.threshold = 1e300;
         store.close();
-        store = setup.store();
-        store.lists(server).pass(Duration.ofSeconds(5));
-        assertThat(store.allows()).isTrue();
+        store = setup.buildStore();
+        store.listHosts(server).advanceTime(Duration.ofSeconds(5));
+        assertThat(store.allowsWrites()).isTrue();
         assertThat(asked(Duration.ofSeconds(10))).isBetween(10L, 300L);
     }
 }

@@ -1,25 +1,25 @@
 package dev.freno.server.stores;
 
-import static dev.freno.server.stores.topology.Situation.CANNOT_TELL;
-import static dev.freno.server.stores.topology.Situation.CHANNEL_NOT_RESET;
-import static dev.freno.server.stores.topology.Situation.CLEAN_PROMOTION;
-import static dev.freno.server.stores.topology.Situation.CLONED_UUID;
-import static dev.freno.server.stores.topology.Situation.DETACHED_REPLICA;
-import static dev.freno.server.stores.topology.Situation.ERRANT_TRANSACTION;
-import static dev.freno.server.stores.topology.Situation.OLD_PRIMARY_RETURNS;
-import static dev.freno.server.stores.topology.Situation.PASSIVE_PRIMARY_DOWN;
-import static dev.freno.server.stores.topology.Situation.PRIMARY_READ_ONLY;
-import static dev.freno.server.stores.topology.Situation.PRIMARY_UNREACHABLE;
-import static dev.freno.server.stores.topology.Situation.PROMOTION_WITH_LOST_TRANSACTIONS;
-import static dev.freno.server.stores.topology.Situation.SPLIT_BRAIN;
-import static dev.freno.server.stores.topology.Situation.STEADY;
-import static dev.freno.server.stores.topology.Situation.STRANDED_REPLICA;
-import static dev.freno.server.stores.topology.Situation.UNCONFIRMED_PROMOTION;
-import static dev.freno.server.stores.topology.Situation.WRITABLE_RELAY;
+import static dev.freno.server.stores.topology.ReplicationSituation.CANNOT_TELL;
+import static dev.freno.server.stores.topology.ReplicationSituation.CHANNEL_NOT_RESET;
+import static dev.freno.server.stores.topology.ReplicationSituation.CLEAN_PROMOTION;
+import static dev.freno.server.stores.topology.ReplicationSituation.CLONED_UUID;
+import static dev.freno.server.stores.topology.ReplicationSituation.DETACHED_REPLICA;
+import static dev.freno.server.stores.topology.ReplicationSituation.ERRANT_TRANSACTION;
+import static dev.freno.server.stores.topology.ReplicationSituation.OLD_PRIMARY_RETURNS;
+import static dev.freno.server.stores.topology.ReplicationSituation.PASSIVE_PRIMARY_DOWN;
+import static dev.freno.server.stores.topology.ReplicationSituation.PRIMARY_READ_ONLY;
+import static dev.freno.server.stores.topology.ReplicationSituation.PRIMARY_UNREACHABLE;
+import static dev.freno.server.stores.topology.ReplicationSituation.PROMOTION_WITH_LOST_TRANSACTIONS;
+import static dev.freno.server.stores.topology.ReplicationSituation.SPLIT_BRAIN;
+import static dev.freno.server.stores.topology.ReplicationSituation.STEADY;
+import static dev.freno.server.stores.topology.ReplicationSituation.STRANDED_REPLICA;
+import static dev.freno.server.stores.topology.ReplicationSituation.UNCONFIRMED_PROMOTION;
+import static dev.freno.server.stores.topology.ReplicationSituation.WRITABLE_RELAY;
 
-import dev.freno.server.stores.ScriptedCluster.Db;
 import dev.freno.server.stores.ScriptedCluster.Flavor;
 import dev.freno.server.stores.ScriptedCluster.Interruption;
+import dev.freno.server.stores.ScriptedCluster.ScriptedDatabase;
 import dev.freno.server.stores.ScriptedCluster.Variant;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,14 +38,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 class SituationsTest {
     private final Variant variant;
     private final ScriptedCluster cluster;
-    private final Db primary;
-    private final Db first;
-    private final Db second;
+    private final ScriptedDatabase primary;
+    private final ScriptedDatabase first;
+    private final ScriptedDatabase second;
 
     SituationsTest(Variant variant) {
         this.variant = variant;
         cluster = new ScriptedCluster(variant);
-        primary = cluster.addServer().takeWrites().write();
+        primary = cluster.addServer().becomeWritablePrimary().write();
         first = cluster.addServer().changeSource(primary);
         second = cluster.addServer().changeSource(primary);
     }
@@ -71,7 +71,7 @@ class SituationsTest {
     }
 
     /** Expects that freno measures the lag of a replica against a server, and not against an idle former primary. */
-    private void expectMeasured(Db replica, Db writer) {
+    private void expectMeasured(ScriptedDatabase replica, ScriptedDatabase writer) {
         replica.stallApplier(true);
         writer.write();
         cluster.expectRefused();
@@ -83,19 +83,19 @@ class SituationsTest {
         first.stopReplica();
         second.stopReplica();
         primary.write();
-        cluster.pass(1_500);
+        cluster.advanceMillis(1_500);
         primary.shutDown();
-        cluster.pass(1_500);
+        cluster.advanceMillis(1_500);
     }
 
     private void demotePrimary() {
         primary.setReadOnly(true);
-        cluster.pass(1_500);
+        cluster.advanceMillis(1_500);
     }
 
     @Test
     void steady_measuresEachReplica() {
-        cluster.watch(primary, first, second);
+        cluster.startWatching(primary, first, second);
         cluster.interruptFreno();
         cluster.expectAllowed(STEADY);
         expectMeasured(second, primary);
@@ -103,29 +103,29 @@ class SituationsTest {
 
     @Test
     void primaryReadOnly_refusesUntilItAcceptsWrites() {
-        cluster.watch(first, second);
+        cluster.startWatching(first, second);
         demotePrimary();
         cluster.interruptFreno();
         cluster.expectRefused(PRIMARY_READ_ONLY);
-        primary.takeWrites();
+        primary.becomeWritablePrimary();
         cluster.expectAllowed(STEADY);
     }
 
     @Test
     void primaryUnreachable_refusesUntilItIsBack() {
-        cluster.watch(first, second);
+        cluster.startWatching(first, second);
         primary.shutDown();
         cluster.interruptFreno();
         cluster.expectRefused(PRIMARY_UNREACHABLE);
-        primary.start().takeWrites();
+        primary.start().becomeWritablePrimary();
         cluster.expectAllowed(STEADY);
     }
 
     @Test
     void cleanPromotion_isFollowed() {
-        cluster.watch(primary, first, second);
+        cluster.startWatching(primary, first, second);
         demotePrimary();
-        first.resetReplicaAll().takeWrites();
+        first.resetReplicaAll().becomeWritablePrimary();
         cluster.interruptFreno();
         second.changeSource(first);
         primary.changeSource(first);
@@ -136,9 +136,9 @@ class SituationsTest {
     /** The dead primary had more transactions, and was said to have replaced the new one: 500 until others wrote. */
     @Test
     void promotionWithLostTransactions_allowsBeforeAnybodyWrites() {
-        cluster.watch(first, second);
+        cluster.startWatching(first, second);
         crashPrimaryWithAnUnreplicatedTransaction();
-        first.resetReplicaAll().takeWrites();
+        first.resetReplicaAll().becomeWritablePrimary();
         cluster.interruptFreno();
         second.changeSource(first);
         cluster.expectAllowed(cluster.isRestarted() ? STEADY : PROMOTION_WITH_LOST_TRANSACTIONS);
@@ -147,9 +147,9 @@ class SituationsTest {
 
     @Test
     void promotionWithLostTransactions_whenTheDeadPrimaryIsListed_allowsOnceThatIsSkipped() {
-        cluster.watch(primary, first, second);
+        cluster.startWatching(primary, first, second);
         crashPrimaryWithAnUnreplicatedTransaction();
-        first.resetReplicaAll().takeWrites();
+        first.resetReplicaAll().becomeWritablePrimary();
         second.changeSource(first);
         cluster.interruptFreno();
         cluster.expectRefusedBecauseOf(primary, first);
@@ -160,9 +160,9 @@ class SituationsTest {
     /** MOCO never runs RESET REPLICA ALL. Checks were refused whenever the former primary was down. */
     @Test
     void channelNotReset_afterResetReplica_allowsWhileTheOldPrimaryIsDown() {
-        cluster.watch(first, second);
+        cluster.startWatching(first, second);
         demotePrimary();
-        first.resetReplica().takeWrites();
+        first.resetReplica().becomeWritablePrimary();
         second.changeSource(first);
         cluster.expectAllowed(CHANNEL_NOT_RESET);
         primary.switchOffMachine();
@@ -174,13 +174,13 @@ class SituationsTest {
     /** After a move to new servers, checks were refused from the shutdown of the old primary on. */
     @Test
     void channelNotReset_afterStopReplica_allowsWhileTheOldPrimaryIsDown() {
-        cluster.watch(first, second);
+        cluster.startWatching(first, second);
         demotePrimary();
-        first.stopReplica().takeWrites();
+        first.stopReplica().becomeWritablePrimary();
         second.changeSource(first);
         cluster.expectAllowed(CHANNEL_NOT_RESET);
         first.write();
-        cluster.pass(1_500);
+        cluster.advanceMillis(1_500);
         primary.shutDown();
         cluster.interruptFreno();
         cluster.expectAllowed();
@@ -189,10 +189,10 @@ class SituationsTest {
 
     @Test
     void channelNotReset_afterACrash_allowsOnceAReplicaIsRepointed() {
-        cluster.watch(first, second);
+        cluster.startWatching(first, second);
         crashPrimaryWithAnUnreplicatedTransaction();
         cluster.interruptFreno();
-        first.takeWrites();
+        first.becomeWritablePrimary();
         cluster.expectRefused();
         second.changeSource(first);
         cluster.expectAllowed(CHANNEL_NOT_RESET);
@@ -202,12 +202,12 @@ class SituationsTest {
     /** The new primary reconnects to the old one, and a restarted freno cannot know that it was promoted. */
     @Test
     void channelNotReset_whenItRunsAgain_stillMeasuresTheWritesOfTheNewPrimary() {
-        cluster.watch(first, second);
+        cluster.startWatching(first, second);
         primary.shutDown();
-        cluster.pass(1_500);
-        first.takeWrites().write();
+        cluster.advanceMillis(1_500);
+        first.becomeWritablePrimary().write();
         second.changeSource(first);
-        cluster.pass(2_500);
+        cluster.advanceMillis(2_500);
         primary.start();
         cluster.interruptFreno();
         cluster.expectAllowed();
@@ -218,7 +218,7 @@ class SituationsTest {
     @Test
     void unconfirmedPromotion_whenTheSourceTimesOut_refusesUntilTheSourceIsSkipped() {
         second.changeSource(first.setReadOnly(false).startHeartbeat());
-        cluster.watch(first, second);
+        cluster.startWatching(first, second);
         primary.switchOffMachine();
         cluster.interruptFreno();
         cluster.expectTwoPossiblePrimaries(UNCONFIRMED_PROMOTION, primary, first);
@@ -230,7 +230,7 @@ class SituationsTest {
     @Test
     void unconfirmedPromotion_ofARelayThatNobodyWritesTo_refusesUntilPrimaryIsSet() {
         second.changeSource(first.setReadOnly(false));
-        cluster.watch(first, second);
+        cluster.startWatching(first, second);
         primary.shutDown();
         cluster.interruptFreno();
         cluster.expectTwoPossiblePrimaries(UNCONFIRMED_PROMOTION, primary, first);
@@ -241,9 +241,9 @@ class SituationsTest {
     @Test
     void unconfirmedPromotion_whenTheChannelStillRuns_refusesUntilTheOldPrimaryIsSkipped() {
         second.changeSource(first);
-        cluster.watch(first, second);
+        cluster.startWatching(first, second);
         demotePrimary();
-        first.takeWrites().startHeartbeat();
+        first.becomeWritablePrimary().startHeartbeat();
         cluster.interruptFreno();
         cluster.expectTwoPossiblePrimaries(UNCONFIRMED_PROMOTION, primary, first);
         cluster.skipHost(primary);
@@ -254,7 +254,7 @@ class SituationsTest {
     @Test
     void unconfirmedPromotion_whenALaggingRelayOutlastsASwitchover_refuses() {
         second.changeSource(first.setReadOnly(false).startHeartbeat());
-        cluster.watch(first, second);
+        cluster.startWatching(first, second);
         first.stopReplica();
         primary.write();
         demotePrimary();
@@ -264,14 +264,14 @@ class SituationsTest {
 
     @Test
     void oldPrimaryReturns_refusesUntilItIsSkipped() {
-        cluster.watch(primary, first, second);
+        cluster.startWatching(primary, first, second);
         primary.shutDown();
-        cluster.pass(1_500);
-        first.resetReplicaAll().takeWrites();
+        cluster.advanceMillis(1_500);
+        first.resetReplicaAll().becomeWritablePrimary();
         second.changeSource(first);
-        cluster.pass(1_500);
+        cluster.advanceMillis(1_500);
         first.write();
-        cluster.pass(1_500);
+        cluster.advanceMillis(1_500);
         primary.start();
         cluster.interruptFreno();
         // A restarted freno has not seen the failover, and sees only two writable servers.
@@ -284,13 +284,13 @@ class SituationsTest {
     /** The old primary had written during an earlier outage of the new one, and so seemed to have replaced it. */
     @Test
     void oldPrimaryReturns_asAReplicaWithLostTransactions_allows() {
-        cluster.watch(primary, first, second);
+        cluster.startWatching(primary, first, second);
         first.shutDown();
-        cluster.pass(1_500);
+        cluster.advanceMillis(1_500);
         first.start();
-        cluster.pass(2_500);
+        cluster.advanceMillis(2_500);
         crashPrimaryWithAnUnreplicatedTransaction();
-        first.resetReplicaAll().takeWrites();
+        first.resetReplicaAll().becomeWritablePrimary();
         second.changeSource(first);
         cluster.interruptFreno();
         primary.start().setReadOnly(true).changeSource(first);
@@ -299,11 +299,11 @@ class SituationsTest {
 
     @Test
     void oldPrimaryReturns_withLostTransactionsAndNotListed_changesNothing() {
-        cluster.watch(first, second);
+        cluster.startWatching(first, second);
         crashPrimaryWithAnUnreplicatedTransaction();
-        first.resetReplicaAll().takeWrites();
+        first.resetReplicaAll().becomeWritablePrimary();
         second.changeSource(first);
-        cluster.pass(2_500);
+        cluster.advanceMillis(2_500);
         primary.start().startHeartbeat();
         cluster.interruptFreno();
         cluster.expectAllowed();
@@ -311,13 +311,13 @@ class SituationsTest {
 
     @Test
     void strandedReplica_refusesUntilItReplicatesFromTheNewPrimary() {
-        Db third = cluster.addServer().changeSource(primary);
-        cluster.watch(first, second, third);
+        ScriptedDatabase third = cluster.addServer().changeSource(primary);
+        cluster.startWatching(first, second, third);
         demotePrimary();
-        first.resetReplicaAll().takeWrites().write();
+        first.resetReplicaAll().becomeWritablePrimary().write();
         second.changeSource(first);
         cluster.interruptFreno();
-        cluster.pass(1_000);
+        cluster.advanceMillis(1_000);
         cluster.expectRefused(STRANDED_REPLICA);
         third.changeSource(first);
         cluster.expectAllowed();
@@ -326,10 +326,10 @@ class SituationsTest {
     /** freno advised making the true primary a replica of the half-restored server. */
     @Test
     void detachedReplica_whileADumpIsLoaded_blamesOnlyThatReplica() {
-        cluster.watch(primary, first, second);
+        cluster.startWatching(primary, first, second);
         first.resetReplicaAll().resetBinaryLogsAndGtids().startHeartbeat();
         cluster.interruptFreno();
-        cluster.pass(2_000);
+        cluster.advanceMillis(2_000);
         cluster.expectRefusedBecauseOf(first, primary);
         cluster.expectSituation(DETACHED_REPLICA);
         cluster.skipHost(first);
@@ -339,10 +339,10 @@ class SituationsTest {
     @Test
     void detachedReplica_thatIsWritable_namesBothServersUntilItIsSkipped() {
         first.setReadOnly(false);
-        cluster.watch(primary, first, second);
+        cluster.startWatching(primary, first, second);
         first.resetReplicaAll().startHeartbeat();
         cluster.interruptFreno();
-        cluster.pass(2_000);
+        cluster.advanceMillis(2_000);
         if (cluster.isRestarted() && variant.flavor() == Flavor.MARIADB && variant.isBusy()) {
             // MariaDB's GTIDs do not show that two diverged servers have a common history.
             cluster.expectRefused(DETACHED_REPLICA);
@@ -357,7 +357,7 @@ class SituationsTest {
     @Test
     void passivePrimaryDown_allowsOnceItIsSkipped() {
         primary.changeSource(first);
-        cluster.watch(primary, first, second);
+        cluster.startWatching(primary, first, second);
         cluster.skipHost(first);
         first.shutDown();
         cluster.interruptFreno();
@@ -372,7 +372,7 @@ class SituationsTest {
     @Test
     void passivePrimaryDown_afterACleanShutdown_allowsWithoutASkip() {
         primary.changeSource(first);
-        cluster.watch(second);
+        cluster.startWatching(second);
         first.answersWithErrors = true;
         cluster.expectAllowed();
         first.shutDown();
@@ -384,7 +384,7 @@ class SituationsTest {
     @Test
     void passivePrimaryDown_whenBothAreWritable_allowsOnceItIsSkipped() {
         primary.changeSource(first.setReadOnly(false).startHeartbeat());
-        cluster.watch(second);
+        cluster.startWatching(second);
         first.switchOffMachine();
         cluster.interruptFreno();
         cluster.expectTwoPossiblePrimaries(UNCONFIRMED_PROMOTION, primary, first);
@@ -397,7 +397,7 @@ class SituationsTest {
     void passivePrimaryDown_whenTheActiveOneFailsInstead_refuses() {
         primary.changeSource(first);
         second.changeSource(first);
-        cluster.watch(first, second);
+        cluster.startWatching(first, second);
         primary.shutDown();
         cluster.interruptFreno();
         cluster.expectRefused();
@@ -406,14 +406,14 @@ class SituationsTest {
     /** After a restart of the idle primary, two ANALYZE statements on a replica stopped all jobs. */
     @Test
     void errantTransaction_afterARestartOfThePrimary_changesNothing() {
-        cluster.watch(primary, first, second);
+        cluster.startWatching(primary, first, second);
         primary.shutDown();
-        cluster.pass(1_500);
-        primary.start().takeWrites();
+        cluster.advanceMillis(1_500);
+        primary.start().becomeWritablePrimary();
         cluster.interruptFreno();
         cluster.expectAllowed();
         first.write();
-        cluster.pass(2_000);
+        cluster.advanceMillis(2_000);
         first.write();
         cluster.expectAllowed(ERRANT_TRANSACTION);
     }
@@ -421,9 +421,9 @@ class SituationsTest {
     /** A nightly backup stops the replication and flushes tables. */
     @Test
     void errantTransaction_onAStoppedReplica_doesNotPromoteIt() {
-        cluster.watch(primary, first, second);
+        cluster.startWatching(primary, first, second);
         first.write();
-        cluster.pass(2_000);
+        cluster.advanceMillis(2_000);
         first.stopReplica().write();
         cluster.interruptFreno();
         if (!variant.isBusy()) {
@@ -438,11 +438,11 @@ class SituationsTest {
     /** The text alternated, and at times advised making the primary a replica of the stopped server. */
     @Test
     void errantTransaction_byAHeartbeatOnEachServer_blamesOnlyTheStoppedReplica() {
-        List.of(primary, first, second).forEach(Db::startHeartbeat);
-        cluster.watch(primary, first, second);
+        List.of(primary, first, second).forEach(ScriptedDatabase::startHeartbeat);
+        cluster.startWatching(primary, first, second);
         first.stopReplica();
         cluster.interruptFreno();
-        cluster.pass(1_000);
+        cluster.advanceMillis(1_000);
         cluster.expectRefusedBecauseOf(first, primary);
         cluster.skipHost(first);
         cluster.expectAllowed(ERRANT_TRANSACTION);
@@ -451,9 +451,9 @@ class SituationsTest {
     @Test
     void writableRelay_addsItsOwnWritesToTheLagOfItsReplicas() {
         second.changeSource(first.setReadOnly(false));
-        cluster.watch(first, second);
+        cluster.startWatching(first, second);
         cluster.interruptFreno();
-        cluster.pass(1_000);
+        cluster.advanceMillis(1_000);
         first.write();
         cluster.expectAllowed(WRITABLE_RELAY);
         expectMeasured(second, first);
@@ -463,10 +463,10 @@ class SituationsTest {
     @Test
     void writableRelay_afterARestartOfThePrimary_isStillARelay() {
         cluster.addServer().changeSource(first.setReadOnly(false).startHeartbeat());
-        cluster.watch(cluster.allServers());
+        cluster.startWatching(cluster.allServers());
         primary.shutDown();
-        cluster.pass(2_500);
-        primary.start().takeWrites();
+        cluster.advanceMillis(2_500);
+        primary.start().becomeWritablePrimary();
         cluster.interruptFreno();
         cluster.expectAllowed(WRITABLE_RELAY);
     }
@@ -475,7 +475,7 @@ class SituationsTest {
     @Test
     void splitBrain_whenARelayWithAHeartbeatLosesItsLink_refusesUntilItReplicatesAgain() {
         second.changeSource(first.setReadOnly(false).startHeartbeat());
-        cluster.watch(first, second);
+        cluster.startWatching(first, second);
         first.stopReplica();
         primary.write();
         cluster.expectRefused();
@@ -491,7 +491,7 @@ class SituationsTest {
     void splitBrain_withPrimarySet_isPlainLag() {
         cluster.configurePrimary(primary);
         second.changeSource(first.setReadOnly(false).startHeartbeat());
-        cluster.watch(first, second);
+        cluster.startWatching(first, second);
         first.stopReplica();
         primary.write();
         cluster.expectRefused();
@@ -503,14 +503,14 @@ class SituationsTest {
     /** One write on the old primary made it the only primary, and checks got 200 although it lacked newer writes. */
     @Test
     void splitBrain_whenTheOldPrimaryWritesAfterAQuietTime_isStillReported() {
-        cluster.watch(primary, first, second);
+        cluster.startWatching(primary, first, second);
         primary.shutDown();
-        cluster.pass(1_500);
-        first.stopReplica().takeWrites().write();
+        cluster.advanceMillis(1_500);
+        first.stopReplica().becomeWritablePrimary().write();
         second.changeSource(first);
-        cluster.pass(1_500);
+        cluster.advanceMillis(1_500);
         primary.start().setReadOnly(false);
-        cluster.pass(4_000);
+        cluster.advanceMillis(4_000);
         primary.write();
         cluster.expectStillRefused();
         cluster.expectTwoPossiblePrimaries(SPLIT_BRAIN, primary, first);
@@ -519,11 +519,11 @@ class SituationsTest {
     @Test
     void splitBrain_whenTheOldPrimaryGoesOnWriting_refusesUntilTheOperatorChooses() {
         second.changeSource(first);
-        cluster.watch(first, second);
-        first.stopReplica().takeWrites().startHeartbeat();
+        cluster.startWatching(first, second);
+        first.stopReplica().becomeWritablePrimary().startHeartbeat();
         primary.startHeartbeat();
         cluster.interruptFreno();
-        cluster.pass(1_000);
+        cluster.advanceMillis(1_000);
         cluster.expectTwoPossiblePrimaries(SPLIT_BRAIN, primary, first);
         cluster.skipHost(primary);
         cluster.expectAllowed();
@@ -536,7 +536,7 @@ class SituationsTest {
 
     @Test
     void clonedUuid_refusesUntilTheCloneIsSkipped() {
-        cluster.watch(primary, first, second);
+        cluster.startWatching(primary, first, second);
         first.resetReplicaAll().id = primary.id;
         cluster.interruptFreno();
         // Unrelated MariaDB servers often share a server_id.
@@ -547,7 +547,7 @@ class SituationsTest {
 
     @Test
     void cannotTell_whenNoServerReplicates_refuses() {
-        cluster.watch(first, second);
+        cluster.startWatching(first, second);
         primary.shutDown();
         first.resetReplicaAll();
         second.resetReplicaAll();
@@ -562,11 +562,11 @@ class SituationsTest {
     @Test
     void resetOfAllBinaryLogs_allowsOnceTheReplicasAreResetToo() {
         primary.write().write().write();
-        cluster.watch(first, second);
+        cluster.startWatching(first, second);
         first.stopReplica();
         second.stopReplica();
         primary.resetBinaryLogsAndGtids().write();
-        cluster.pass(2_500);
+        cluster.advanceMillis(2_500);
         cluster.interruptFreno();
         cluster.expectStillRefused();
         first.resetBinaryLogsAndGtids().changeSource(primary);
@@ -579,7 +579,7 @@ class SituationsTest {
     @Test
     void filteredRelay_doesNotHoldBackItsReplicas() {
         second.changeSource(first.filterTables());
-        cluster.watch(second);
+        cluster.startWatching(second);
         primary.writeToFilteredDatabase();
         cluster.interruptFreno();
         cluster.expectAllowed();
@@ -592,7 +592,7 @@ class SituationsTest {
     /** The advice for a broken replica was skip-host, after which the store had no hosts: 500. */
     @Test
     void onlyReplicaSkipped_allowsWhileTheListedPrimaryAcceptsWrites() {
-        cluster.watch(primary, first);
+        cluster.startWatching(primary, first);
         first.shutDown();
         cluster.skipHost(first);
         cluster.interruptFreno();

@@ -2,11 +2,11 @@ package dev.freno.server.stores;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.Aggregate;
 import dev.freno.core.reading.FailureKind;
-import dev.freno.server.net.Retry;
+import dev.freno.core.reading.MetricAggregate;
+import dev.freno.server.net.ReconnectPolicy;
 import dev.freno.server.stores.probe.ServerException;
-import dev.freno.server.stores.topology.ServerState.View;
+import dev.freno.server.stores.topology.ServerStatus.ClusterView;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
@@ -27,9 +27,9 @@ class SplitBrainCheckTest {
 
     private final SteppedStore.Setup setup = new SteppedStore.Setup();
     private final ScriptedServer primary = new ScriptedServer(1);
-    private final ScriptedServer one = new ScriptedServer(2).follows(primary);
-    private final ScriptedServer two = new ScriptedServer(3).follows(primary);
-    private SteppedStore store = setup.store();
+    private final ScriptedServer one = new ScriptedServer(2).replicatingFrom(primary);
+    private final ScriptedServer two = new ScriptedServer(3).replicatingFrom(primary);
+    private SteppedStore store = setup.buildStore();
     /** Of nodes that do not say where the others are. */
     private String cluster = "";
 
@@ -40,7 +40,7 @@ class SplitBrainCheckTest {
 
     private void restart() {
         store.close();
-        store = setup.store();
+        store = setup.buildStore();
     }
 
     private void begin(String name, int ignoredHosts) {
@@ -49,12 +49,12 @@ class SplitBrainCheckTest {
         restart();
     }
 
-    private Aggregate lag() {
+    private MetricAggregate lag() {
         return store.live.state().aggregates().getFirst();
     }
 
     private FailureKind failure() {
-        return ((Aggregate.Failed) lag()).failure().kind();
+        return ((MetricAggregate.Failed) lag()).failure().kind();
     }
 
     /**
@@ -62,13 +62,13 @@ class SplitBrainCheckTest {
      */
     @Test
     void lag_ofANodeAloneInItsCluster_isNoneOnlyWhileNoOtherMayTakeWrites() {
-        primary.follows().view = new View(1);
-        store.lists(primary).pass(MOMENT);
-        assertThat(store.allows()).isTrue();
+        primary.replicatingFrom().view = new ClusterView(1);
+        store.listHosts(primary).advanceTime(MOMENT);
+        assertThat(store.allowsWrites()).isTrue();
 
-        one.follows(two);
-        two.follows(one);
-        store.lists(primary, one, two).pass(MOMENT);
+        one.replicatingFrom(two);
+        two.replicatingFrom(one);
+        store.listHosts(primary, one, two).advanceTime(MOMENT);
         assertThat(failure()).isEqualTo(FailureKind.REPLICATION_BROKEN);
 
         ServerException silence = ServerException.unreachable(new SocketTimeoutException("Connect timed out"));
@@ -76,20 +76,20 @@ class SplitBrainCheckTest {
             other.breaks = silence;
             other.refuses = silence;
         }
-        store.pass(Duration.ofSeconds(70));
+        store.advanceTime(Duration.ofSeconds(70));
         assertThat(newest(primary)).as("others are silent").contains("db:2 may write");
-        one.refuses = ScriptedServer.failure(FailureKind.CONNECT, Retry.SOON);
+        one.refuses = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
         two.refuses = one.refuses;
-        store.pass(Duration.ofSeconds(2));
+        store.advanceTime(Duration.ofSeconds(2));
         assertThat(newest(primary)).as("others are stopped").startsWith("Value[value=0.0");
 
         one.refuses = null;
         one.breaks = null;
-        one.follows().view = View.OUTSIDE;
-        store.pass(Duration.ofSeconds(2));
+        one.replicatingFrom().view = ClusterView.OUTSIDE;
+        store.advanceTime(Duration.ofSeconds(2));
         assertThat(newest(primary)).as("one is locked out").startsWith("Value[value=0.0");
-        one.view = new View(1);
-        store.pass(Duration.ofSeconds(2));
+        one.view = new ClusterView(1);
+        store.advanceTime(Duration.ofSeconds(2));
         assertThat(newest(primary)).as("each has a cluster of its own").contains("db:2 may write");
     }
 
@@ -101,8 +101,8 @@ class SplitBrainCheckTest {
     /** What a node says of who is there. */
     private void sees(ScriptedServer node, ScriptedServer... nodes) {
         boolean tells = cluster.isEmpty() && nodes.length > 1;
-        node.follows(tells ? nodes : new ScriptedServer[0]).view =
-                new View(nodes.length, 0, cluster, node.address.toString());
+        node.replicatingFrom(tells ? nodes : new ScriptedServer[0]).view =
+                new ClusterView(nodes.length, 0, cluster, node.address.toString());
     }
 
     /** From now on nobody gets an answer from these. */
@@ -123,33 +123,33 @@ class SplitBrainCheckTest {
         cluster = name;
         ScriptedServer three = new ScriptedServer(4);
         together(primary, one, two, three);
-        store.lists(primary, one, two, three).pass(MOMENT);
-        assertThat(store.allows()).isTrue();
+        store.listHosts(primary, one, two, three).advanceTime(MOMENT);
+        assertThat(store.allowsWrites()).isTrue();
         together(primary, one);
         together(two, three);
-        store.pass(Duration.ofSeconds(1));
+        store.advanceTime(Duration.ofSeconds(1));
         boolean isNamed = cluster.isEmpty();
         assertThat(List.of(newest(primary), newest(one)))
                 .allMatch(reading -> reading.contains(isNamed ? "db:3 may write" : "fallen into parts"));
         assertThat(List.of(newest(two), newest(three)))
                 .allMatch(reading -> reading.contains(isNamed ? "db:1 may write" : "fallen into parts"));
         together(primary, one, two, three);
-        store.pass(Duration.ofSeconds(1));
-        assertThat(store.allows()).isTrue();
+        store.advanceTime(Duration.ofSeconds(1));
+        assertThat(store.allowsWrites()).isTrue();
     }
 
     /** As after a wrong {@code group_replication_force_members}. */
     @Test
     void lag_ofAGroupInTwoParts_isAFailureOfBoth() {
         ScriptedServer other = new ScriptedServer(4);
-        ScriptedServer ofOther = new ScriptedServer(5).follows(other);
-        List.of(primary, one, other, ofOther).forEach(member -> member.view = new View(2));
-        store.lists(primary, one, other, ofOther).pass(MOMENT);
+        ScriptedServer ofOther = new ScriptedServer(5).replicatingFrom(other);
+        List.of(primary, one, other, ofOther).forEach(member -> member.view = new ClusterView(2));
+        store.listHosts(primary, one, other, ofOther).advanceTime(MOMENT);
         assertThat(newest(one)).contains("db:4 may write");
         assertThat(newest(ofOther)).contains("db:1 may write");
-        other.follows(primary).view = null;
-        store.pass(Duration.ofSeconds(2));
-        assertThat(store.allows()).as("one group follows the other").isTrue();
+        other.replicatingFrom(primary).view = null;
+        store.advanceTime(Duration.ofSeconds(2));
+        assertThat(store.allowsWrites()).as("one group follows the other").isTrue();
     }
 
     /** It went on to count as a replica of the other one, which was not asked any more whether it is alone. */
@@ -157,15 +157,15 @@ class SplitBrainCheckTest {
     @ValueSource(strings = {"", "aaaa-bbbb"})
     void lag_ofTwoNodesOfWhichOneIsSilent_isAFailureAlsoOfTheOther(String name) {
         begin(name, 1);
-        ScriptedServer replica = new ScriptedServer(4).follows(primary);
+        ScriptedServer replica = new ScriptedServer(4).replicatingFrom(primary);
         together(primary, one);
-        store.lists(primary, one, replica).pass(MOMENT);
-        assertThat(store.allows()).isTrue();
+        store.listHosts(primary, one, replica).advanceTime(MOMENT);
+        assertThat(store.allowsWrites()).isTrue();
         die(SILENCE, one);
         together(primary);
-        store.pass(Duration.ofSeconds(3));
+        store.advanceTime(Duration.ofSeconds(3));
         assertThat(newest(replica)).contains("db:2 may write");
-        assertThat(store.allows()).isFalse();
+        assertThat(store.allowsWrites()).isFalse();
     }
 
     /** They counted as a cluster of their own, by what they had said at last. */
@@ -174,12 +174,12 @@ class SplitBrainCheckTest {
     void lag_ofTheLastOfThree_whenTheOthersStopAtOnce_isNone(String name) {
         begin(name, 2);
         together(primary, one, two);
-        store.lists(primary, one, two).pass(MOMENT);
-        die(ScriptedServer.failure(FailureKind.CONNECT, Retry.SOON), one, two);
+        store.listHosts(primary, one, two).advanceTime(MOMENT);
+        die(ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON), one, two);
         together(primary);
-        store.pass(Duration.ofSeconds(3));
+        store.advanceTime(Duration.ofSeconds(3));
         assertThat(newest(primary)).startsWith("Value[value=0.0");
-        assertThat(store.allows()).isTrue();
+        assertThat(store.allowsWrites()).isTrue();
     }
 
     /**
@@ -190,8 +190,8 @@ class SplitBrainCheckTest {
     void lag_whileANodeJoinsAndLeaves_isKnownAllTheTime(String name) {
         begin(name, 1);
         together(primary, one);
-        two.follows().view = View.OUTSIDE;
-        store.lists(primary, one, two).pass(MOMENT);
+        two.replicatingFrom().view = ClusterView.OUTSIDE;
+        store.listHosts(primary, one, two).advanceTime(MOMENT);
         for (ScriptedServer first : List.of(primary, one, two)) {
             ScriptedServer[] all = {primary, one, two};
             together(all);
@@ -203,7 +203,7 @@ class SplitBrainCheckTest {
             allowsFor(MOMENT);
             together(primary, one);
             sees(first, all);
-            two.follows().view = View.OUTSIDE;
+            two.replicatingFrom().view = ClusterView.OUTSIDE;
             allowsFor(MOMENT);
             together(primary, one);
             allowsFor(MOMENT);
@@ -215,10 +215,10 @@ class SplitBrainCheckTest {
     @ValueSource(strings = {"", "aaaa-bbbb"})
     void lag_ofAClusterWhoseReplicasAreBrokenOrSilent_isKnown(String name) {
         begin(name, 2);
-        ScriptedServer replica = new ScriptedServer(4).follows(primary);
+        ScriptedServer replica = new ScriptedServer(4).replicatingFrom(primary);
         together(primary, one);
-        store.lists(primary, one, two.follows(one), replica).pass(MOMENT);
-        two.follows();
+        store.listHosts(primary, one, two.replicatingFrom(one), replica).advanceTime(MOMENT);
+        two.replicatingFrom();
         die(SILENCE, replica);
         allowsFor(Duration.ofSeconds(3));
     }
@@ -232,16 +232,18 @@ class SplitBrainCheckTest {
     void lag_whileANodeOfTheClusterIsStopped_isThatBehindTheOthers(String name) {
         begin(name, 1);
         together(primary, one, two);
-        store.lists(primary, one, two).pass(MOMENT);
-        die(ScriptedServer.failure(FailureKind.CONNECT, Retry.SOON), two);
+        store.listHosts(primary, one, two).advanceTime(MOMENT);
+        die(ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON), two);
         allowsFor(Duration.ofSeconds(3));
         die(SILENCE, two);
-        store.pass(Duration.ofSeconds(3));
-        assertThat(store.allows()).as("it may write").isFalse();
-        die(ScriptedServer.failure(FailureKind.CONNECT, Retry.SOON), two);
+        store.advanceTime(Duration.ofSeconds(3));
+        assertThat(store.allowsWrites()).as("it may write").isFalse();
+        die(ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON), two);
         restart();
-        store.lists(primary, one, two).pass(Duration.ofSeconds(3));
-        assertThat(store.allows()).as("it may be there for others than freno").isFalse();
+        store.listHosts(primary, one, two).advanceTime(Duration.ofSeconds(3));
+        assertThat(store.allowsWrites())
+                .as("it may be there for others than freno")
+                .isFalse();
     }
 
     /** It was taken for another name of the nodes that answered, which have the same number, and was not missed. */
@@ -252,12 +254,12 @@ class SplitBrainCheckTest {
         one.id = primary.id;
         two.id = primary.id;
         together(primary, one, two);
-        store.lists(primary, one, two).pass(MOMENT);
-        assertThat(store.allows()).isTrue();
+        store.listHosts(primary, one, two).advanceTime(MOMENT);
+        assertThat(store.allowsWrites()).isTrue();
         die(SILENCE, two);
         together(primary, one);
-        store.pass(Duration.ofSeconds(10));
-        assertThat(store.allows()).isFalse();
+        store.advanceTime(Duration.ofSeconds(10));
+        assertThat(store.allowsWrites()).isFalse();
     }
 
     /** A host that nobody asks, and another replica that was down, were taken for a second part of the cluster. */
@@ -266,8 +268,8 @@ class SplitBrainCheckTest {
         setup.ignored = List.of("db:9");
         setup.ignoredHosts = 1;
         restart();
-        primary.view = new View(1);
-        store.lists(primary, one, two, new ScriptedServer(9)).pass(MOMENT);
+        primary.view = new ClusterView(1);
+        store.listHosts(primary, one, two, new ScriptedServer(9)).advanceTime(MOMENT);
         die(SILENCE, two);
         allowsFor(Duration.ofSeconds(3));
     }
@@ -282,10 +284,10 @@ class SplitBrainCheckTest {
         ScriptedServer otherName = new ScriptedServer(5);
         together(primary, one, two);
         otherName.view = primary.view;
-        store.has(otherName)
-                .lists(primary, one, two, replica.follows(otherName))
-                .pass(MOMENT);
-        assertThat(store.allows()).as("%s", lag()).isTrue();
+        store.addUnlistedServer(otherName)
+                .listHosts(primary, one, two, replica.replicatingFrom(otherName))
+                .advanceTime(MOMENT);
+        assertThat(store.allowsWrites()).as("%s", lag()).isTrue();
     }
 
     /** Nobody can ask the others. */
@@ -293,19 +295,19 @@ class SplitBrainCheckTest {
     void lag_whereNodesDoNotSayWhereTheOthersAre_andNotAllAreListed_isAFailure() {
         cluster = "aaaa-bbbb";
         together(primary, one, two);
-        store.lists(primary, one).pass(MOMENT);
+        store.listHosts(primary, one).advanceTime(MOMENT);
         assertThat(newest(one)).contains("list them, or set wsrep_node_incoming_address");
     }
 
     private void allowsFor(Duration time) {
         for (int i = 0; i < time.toMillis(); i++) {
-            store.tick();
-            assertThat(store.allows()).as("%s", lag()).isTrue();
+            store.advanceOneMillisecond();
+            assertThat(store.allowsWrites()).as("%s", lag()).isTrue();
         }
     }
 
     private String newest(ScriptedServer server) {
-        return store.live.hosts(0).stream()
+        return store.live.hostReadings(0).stream()
                 .filter(host -> host.host().equals(server.address))
                 .map(host -> String.valueOf(host.reading()))
                 .findFirst()
@@ -317,21 +319,21 @@ class SplitBrainCheckTest {
     void lag_ofANodeAloneInItsCluster_whereAnotherIsIgnored_isAFailure() {
         setup.ignored = List.of("db:2");
         restart();
-        primary.view = new View(1);
-        store.lists(primary, one).pass(MOMENT);
+        primary.view = new ClusterView(1);
+        store.listHosts(primary, one).advanceTime(MOMENT);
         assertThat(failure()).isEqualTo(FailureKind.REPLICATION_BROKEN);
     }
 
     /** It was taken for a second primary, and was behind nobody. */
     @Test
     void lag_ofANodeApartFromItsCluster_thatHasAReplica_isAFailure() {
-        ScriptedServer replica = new ScriptedServer(4).follows(primary);
-        primary.view = new View(1);
-        store.lists(primary, replica).pass(MOMENT);
-        assertThat(store.allows()).isTrue();
-        one.follows(two);
-        two.follows(one);
-        store.lists(primary, replica, one, two).pass(Duration.ofSeconds(2));
+        ScriptedServer replica = new ScriptedServer(4).replicatingFrom(primary);
+        primary.view = new ClusterView(1);
+        store.listHosts(primary, replica).advanceTime(MOMENT);
+        assertThat(store.allowsWrites()).isTrue();
+        one.replicatingFrom(two);
+        two.replicatingFrom(one);
+        store.listHosts(primary, replica, one, two).advanceTime(Duration.ofSeconds(2));
         assertThat(failure()).isEqualTo(FailureKind.REPLICATION_BROKEN);
     }
 }

@@ -2,31 +2,31 @@ package dev.freno.server.stores;
 
 import dev.freno.core.check.CheckRequest;
 import dev.freno.core.check.Decision;
-import dev.freno.core.check.Evidence;
+import dev.freno.core.check.DecisionInputs;
 import dev.freno.core.check.Verdict;
 import dev.freno.core.rules.Rules;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.core.store.Measure;
 import dev.freno.core.store.MetricSpec;
-import dev.freno.core.store.MetricSpec.Ask;
+import dev.freno.core.store.MetricSpec.ProbeTarget;
+import dev.freno.core.store.QuantityKind;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
-import dev.freno.core.time.Moments;
-import dev.freno.server.config.SignalSettings;
-import dev.freno.server.config.SourceSettings;
+import dev.freno.core.time.TimeSource;
+import dev.freno.server.config.HostDiscoverySettings;
+import dev.freno.server.config.HttpMetricSettings;
 import dev.freno.server.config.StoreConfig;
 import dev.freno.server.config.StoreConfig.ProbeSettings;
 import dev.freno.server.events.Event;
 import dev.freno.server.net.HttpFetcher;
-import dev.freno.server.stores.check.Dormancy;
+import dev.freno.server.stores.check.DormancySettings;
 import dev.freno.server.stores.check.FreshReadings;
 import dev.freno.server.stores.check.LiveStore;
+import dev.freno.server.stores.probe.ProbeLoop;
 import dev.freno.server.stores.probe.ProbeObserver;
-import dev.freno.server.stores.probe.ServerLoop;
+import dev.freno.server.stores.probe.ProbeThreads;
 import dev.freno.server.stores.probe.ServerSettings;
-import dev.freno.server.stores.probe.ServerThreads;
 import dev.freno.server.stores.report.StoreListener;
 import io.vertx.core.Vertx;
 import java.net.InetAddress;
@@ -62,60 +62,60 @@ final class SteppedStore implements AutoCloseable {
     Runnable world = () -> {};
 
     private final StoreConfig config;
-    private final Threads threads = new Threads();
+    private final ManualProbeThreads threads = new ManualProbeThreads();
     long now = 1_000 * MILLI;
 
     /** A server's loop, and what its last step said. */
-    private static final class Stepped {
-        private final ServerLoop loop;
+    private static final class LoopState {
+        private final ProbeLoop loop;
         private long plannedNanos;
         private boolean isBusy;
         private boolean isOver;
 
-        Stepped(ServerLoop loop) {
+        LoopState(ProbeLoop loop) {
             this.loop = loop;
         }
     }
 
-    private final class Threads extends ServerThreads {
-        private final List<Stepped> loops = new ArrayList<>();
+    private final class ManualProbeThreads extends ProbeThreads {
+        private final List<LoopState> loops = new ArrayList<>();
 
         @Nullable InetAddress found;
 
-        Threads() {
-            super(SteppedStore.this::moment);
+        ManualProbeThreads() {
+            super(SteppedStore.this::currentMoment);
         }
 
         @Override
         public void start(String name, Runnable task) {
-            if (task instanceof ServerLoop loop) {
-                loops.add(new Stepped(loop));
+            if (task instanceof ProbeLoop loop) {
+                loops.add(new LoopState(loop));
             }
         }
 
         @Override
-        protected CompletableFuture<List<InetAddress>> addresses(String name) {
+        protected CompletableFuture<List<InetAddress>> resolveHostName(String name) {
             return CompletableFuture.completedFuture(found == null ? List.of() : List.of(found));
         }
     }
 
     /** Servers whose lag is told by position. */
-    private final class Kind implements ServerSettings {
-        private final Lag lag;
+    private final class ScriptedSettings implements ServerSettings {
+        private final LagMethod lag;
         private final @Nullable InstanceKey primary;
 
-        Kind(Lag lag, @Nullable InstanceKey primary) {
+        ScriptedSettings(LagMethod lag, @Nullable InstanceKey primary) {
             this.lag = lag;
             this.primary = primary;
         }
 
         @Override
-        public Connector connector(Duration deadline, Moments moments) {
+        public Connector newConnector(Duration deadline, TimeSource moments) {
             return server -> {
                 ScriptedServer found = servers.get(server);
                 if (found == null) {
                     throw ScriptedServer.failure(
-                            dev.freno.core.reading.FailureKind.CONNECT, dev.freno.server.net.Retry.SOON);
+                            dev.freno.core.reading.FailureKind.CONNECT, dev.freno.server.net.ReconnectPolicy.SOON);
                 }
                 return found.connect();
             };
@@ -127,8 +127,8 @@ final class SteppedStore implements AutoCloseable {
         }
 
         @Override
-        public Lag lag(int metric) {
-            return metric == 0 ? lag : Lag.OF_THE_SERVER;
+        public LagMethod lagMethod(int metric) {
+            return metric == 0 ? lag : LagMethod.OF_THE_SERVER;
         }
     }
 
@@ -136,9 +136,9 @@ final class SteppedStore implements AutoCloseable {
     static final class Setup {
         double threshold = 1;
         ProbeSettings probe = new ProbeSettings(Duration.ofMillis(50), Duration.ZERO, DEADLINE);
-        ServerSettings.Lag lag = ServerSettings.Lag.BY_POSITION;
+        ServerSettings.LagMethod lag = ServerSettings.LagMethod.BY_POSITION;
         /** Whose lag by position is a metric: on PostgreSQL, that of all. */
-        Ask ask = Ask.REPLICAS;
+        ProbeTarget ask = ProbeTarget.REPLICAS;
 
         @Nullable InstanceKey primary;
 
@@ -151,45 +151,48 @@ final class SteppedStore implements AutoCloseable {
         /** Metrics beside the lag. */
         List<MetricSpec> others = List.of();
         /** The last of them that other programs report, which the test does in their place. */
-        Map<String, SignalSettings> signals = Map.of();
+        Map<String, HttpMetricSettings> signals = Map.of();
 
-        StoreSpec.@Nullable Recovery recovery;
+        StoreSpec.@Nullable RecoveryPeriod recovery;
 
         RandomGenerator random = new java.util.SplittableRandom(1);
 
-        SteppedStore store() {
+        SteppedStore buildStore() {
             return new SteppedStore(this);
         }
     }
 
     private SteppedStore(Setup setup) {
         List<MetricSpec> metrics = new ArrayList<>();
-        boolean byPosition = setup.lag != ServerSettings.Lag.OF_THE_SERVER;
+        boolean byPosition = setup.lag != ServerSettings.LagMethod.OF_THE_SERVER;
         metrics.add(new MetricSpec(
                 "lag",
                 setup.threshold,
                 setup.probe.defaultFreshness(true).toNanos(),
-                Measure.AGE,
+                QuantityKind.AGE,
                 false,
-                byPosition ? setup.ask : Ask.ALL));
+                byPosition ? setup.ask : ProbeTarget.ALL));
         metrics.addAll(setup.others);
         StoreSpec spec = new StoreSpec(
                 new StoreKey("mysql", "main"),
                 metrics,
                 new IgnoreRules(setup.ignoredHosts, 0, false),
                 0,
-                new StoreSpec.Policy(List.of(), setup.recovery, false));
+                new StoreSpec.CheckPolicy(List.of(), setup.recovery, false));
         this.config = new StoreConfig(
                 spec,
-                new Kind(setup.lag, setup.primary),
-                setup.sleeps ? slow(setup.probe) : setup.probe,
-                new SourceSettings.Static(List.of()),
+                new ScriptedSettings(setup.lag, setup.primary),
+                setup.sleeps ? withDormantInterval(setup.probe) : setup.probe,
+                new HostDiscoverySettings.StaticList(List.of()),
                 setup.ignored,
                 null,
                 setup.signals,
                 List.of());
         this.live = new LiveStore(
-                spec, setup.sleeps ? new FreshReadings(Dormancy.AFTER, Dormancy.WAKE_LIMIT, now) : new FreshReadings());
+                spec,
+                setup.sleeps
+                        ? new FreshReadings(DormancySettings.DEFAULT_IDLE_TIMEOUT, DormancySettings.WAKE_LIMIT, now)
+                        : new FreshReadings());
         this.store = new RunningStore(
                 config,
                 live,
@@ -199,25 +202,25 @@ final class SteppedStore implements AutoCloseable {
                         new RecordingObserver(),
                         FETCHER,
                         Runnable::run,
-                        this::moment,
+                        this::currentMoment,
                         setup.random,
                         Duration.ofSeconds(1),
-                        its -> StoreListener.all(List.of()),
+                        liveStore -> StoreListener.combine(List.of()),
                         events::add));
         store.leadershipChanged(true);
     }
 
-    private static ProbeSettings slow(ProbeSettings probe) {
+    private static ProbeSettings withDormantInterval(ProbeSettings probe) {
         return new ProbeSettings(
-                probe.interval(), probe.longest(), probe.cache(), probe.deadline(), Duration.ofSeconds(10));
+                probe.interval(), probe.maxInterval(), probe.cache(), probe.deadline(), Duration.ofSeconds(10));
     }
 
-    Moment moment() {
+    Moment currentMoment() {
         return new Moment(now, now / MILLI);
     }
 
     /** It lists these from now on. */
-    SteppedStore lists(ScriptedServer... listed) {
+    SteppedStore listHosts(ScriptedServer... listed) {
         for (ScriptedServer server : listed) {
             servers.put(server.address, server);
         }
@@ -227,28 +230,28 @@ final class SteppedStore implements AutoCloseable {
     }
 
     /** There is this server, too, which others may name. */
-    SteppedStore has(ScriptedServer other) {
+    SteppedStore addUnlistedServer(ScriptedServer other) {
         servers.put(other.address, other);
         return this;
     }
 
     /** What each name stands for from now on. */
-    void namesMean(InetAddress address) {
+    void resolveNamesTo(InetAddress address) {
         threads.found = address;
     }
 
     /** All that happens within one millisecond. */
-    void tick() {
+    void advanceOneMillisecond() {
         now += MILLI;
         world.run();
-        for (Stepped stepped : List.copyOf(threads.loops)) {
+        for (LoopState stepped : List.copyOf(threads.loops)) {
             int steps = 0;
             while (!stepped.isBusy && !stepped.isOver && stepped.loop.dueNanos(stepped.plannedNanos) <= now) {
                 if (steps++ > MANY_STEPS) {
                     throw new AssertionError("a loop spins");
                 }
                 stepped.isBusy = true;
-                stepped.plannedNanos = stepped.loop.step();
+                stepped.plannedNanos = stepped.loop.runStep();
                 stepped.isBusy = false;
                 if (!stepped.loop.isOpen()) {
                     // Ends at once, as its thread would.
@@ -258,12 +261,12 @@ final class SteppedStore implements AutoCloseable {
                 }
             }
         }
-        store.tick(moment());
+        store.runTimers(currentMoment());
     }
 
-    SteppedStore pass(Duration time) {
+    SteppedStore advanceTime(Duration time) {
         for (long until = now + time.toNanos(); now < until; ) {
-            tick();
+            advanceOneMillisecond();
         }
         return this;
     }
@@ -273,15 +276,16 @@ final class SteppedStore implements AutoCloseable {
         live.needsNewReadings(threshold, now);
         CheckRequest request =
                 new CheckRequest("app", "mysql", "main", threshold, false, false, CheckRequest.Origin.CLIENT);
-        Evidence evidence = new Evidence(true, true, live.state(), false, true, Rules.NONE, moment());
+        DecisionInputs evidence =
+                new DecisionInputs(true, true, live.state(), false, true, Rules.NONE, currentMoment());
         return Decision.decide(request, evidence, () -> 0);
     }
 
-    boolean allows() {
+    boolean allowsWrites() {
         return check(null).allows();
     }
 
-    int loops() {
+    int loopCount() {
         return threads.loops.size();
     }
 

@@ -6,8 +6,8 @@ import dev.freno.core.reading.HostStatus;
 import dev.freno.core.reading.Reading;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.core.store.Measure;
 import dev.freno.core.store.MetricSpec;
+import dev.freno.core.store.QuantityKind;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
@@ -27,9 +27,9 @@ class ThresholdProofTest {
     private static final InstanceKey TWO = new InstanceKey("db2", 3306);
 
     private final AtomicInteger alarms = new AtomicInteger();
-    private LiveStore store = storeOf(Measure.AGE);
+    private LiveStore store = storeOf(QuantityKind.AGE);
 
-    private static LiveStore storeOf(Measure measure) {
+    private static LiveStore storeOf(QuantityKind measure) {
         return new LiveStore(new StoreSpec(
                 new StoreKey("mysql", "main"),
                 List.of(new MetricSpec("default", 1, 2 * SECOND, measure, false)),
@@ -38,9 +38,9 @@ class ThresholdProofTest {
 
     @BeforeEach
     void read() {
-        store.readings().onAlarm(alarms::incrementAndGet);
-        store.statusesChanged((metric, host) -> HostStatus.COUNTED, at(0));
-        store.hostsChanged(List.of(ONE, TWO), at(0));
+        store.freshReadings().setProbeAllCallback(alarms::incrementAndGet);
+        store.updateHostStatuses((metric, host) -> HostStatus.COUNTED, at(0));
+        store.setHosts(List.of(ONE, TWO), at(0));
         read(ONE, 0);
         read(TWO, 0);
     }
@@ -50,7 +50,7 @@ class ThresholdProofTest {
     }
 
     private void read(InstanceKey host, long millis) {
-        store.accept(host, 0, new Reading.Value(0.01, millis * MILLI), at(millis));
+        store.recordReading(host, 0, new Reading.Value(0.01, millis * MILLI), at(millis));
     }
 
     private boolean needsNewReadings(double threshold, long millis) {
@@ -63,7 +63,7 @@ class ThresholdProofTest {
         assertThat(needsNewReadings(0.2, 400)).isTrue();
         assertThat(needsNewReadings(0.2, 401)).isTrue();
         assertThat(alarms).hasValue(1);
-        var renewed = store.readings().newReadings().toCompletableFuture();
+        var renewed = store.freshReadings().awaitNewReadings().toCompletableFuture();
         read(ONE, 402);
         assertThat(renewed).isNotDone();
         read(TWO, 402);
@@ -75,7 +75,7 @@ class ThresholdProofTest {
     @Test
     void check_whenHostsDoNotAnswer_waitsOnceWithinTheLimitOnly() throws Exception {
         assertThat(needsNewReadings(0.2, 400)).isTrue();
-        store.readings().newReadings().toCompletableFuture().get();
+        store.freshReadings().awaitNewReadings().toCompletableFuture().get();
         assertThat(needsNewReadings(0.2, 450)).isFalse();
         assertThat(alarms).hasValue(1);
     }
@@ -102,11 +102,11 @@ class ThresholdProofTest {
     @Test
     void check_whenLeadershipHasJustBegun_waitsForReadingsWhereTheOldOnesProveNothing() {
         assertThat(store.needsNewReadings(null, 1_100 * MILLI)).isFalse();
-        store.readings().leadershipBegins(500 * MILLI);
+        store.freshReadings().onBecameLeader(500 * MILLI);
         assertThat(store.needsNewReadings(null, 501 * MILLI)).isFalse();
-        store.readings().leadershipBegins(1_100 * MILLI);
+        store.freshReadings().onBecameLeader(1_100 * MILLI);
         assertThat(store.needsNewReadings(null, 1_101 * MILLI)).isTrue();
-        var renewed = store.readings().newReadings().toCompletableFuture();
+        var renewed = store.freshReadings().awaitNewReadings().toCompletableFuture();
         read(ONE, 1_102);
         read(TWO, 1_103);
         assertThat(renewed).isCompleted();
@@ -116,15 +116,15 @@ class ThresholdProofTest {
     /** A new leader refused because of what it had read while it asked rarely. */
     @Test
     void check_whenLeadershipHasJustBegunAndTheOldReadingsWouldRefuse_waits() {
-        store.accept(ONE, 0, new Reading.Value(5, 100 * MILLI), at(100));
-        store.readings().leadershipBegins(200 * MILLI);
+        store.recordReading(ONE, 0, new Reading.Value(5, 100 * MILLI), at(100));
+        store.freshReadings().onBecameLeader(200 * MILLI);
         assertThat(store.needsNewReadings(null, 201 * MILLI)).isTrue();
         read(ONE, 202);
         read(TWO, 202);
         assertThat(store.needsNewReadings(null, 203 * MILLI)).isFalse();
 
-        store.review(at(9_000));
-        store.readings().leadershipBegins(9_000 * MILLI);
+        store.reviewExpiredReadings(at(9_000));
+        store.freshReadings().onBecameLeader(9_000 * MILLI);
         assertThat(store.needsNewReadings(null, 9_001 * MILLI)).as("stale").isTrue();
         assertThat(needsNewReadings(0.5, 9_001)).as("a read check").isTrue();
     }
@@ -132,16 +132,16 @@ class ThresholdProofTest {
     /** The last leader refused, and the next one allowed for a moment what it had read half a second before. */
     @Test
     void check_whenLeadershipBeginsAndTheMetricIsNoAge_waitsForNewReadings() {
-        store = storeOf(Measure.NUMBER);
+        store = storeOf(QuantityKind.NUMBER);
         read();
         assertThat(store.needsNewReadings(null, 500 * MILLI)).isFalse();
-        store.readings().leadershipEnds();
+        store.freshReadings().onBecameFollower();
         assertThat(store.needsNewReadings(null, 500 * MILLI)).isTrue();
         assertThat(needsNewReadings(0.5, 500)).isTrue();
-        var early = store.readings().newReadings().toCompletableFuture();
+        var early = store.freshReadings().awaitNewReadings().toCompletableFuture();
         read(ONE, 501);
         read(TWO, 501);
-        store.readings().leadershipBegins(502 * MILLI);
+        store.freshReadings().onBecameLeader(502 * MILLI);
         assertThat(store.needsNewReadings(null, 503 * MILLI)).isTrue();
         assertThat(early).isNotDone();
         read(ONE, 504);
@@ -152,21 +152,21 @@ class ThresholdProofTest {
 
     @Test
     void load_whenNobodyAskedForTenSeconds_isNotWanted() {
-        assertThat(store.readings().wantsLoad(0)).isFalse();
-        store.readings().loadAsked(SECOND);
-        assertThat(store.readings().wantsLoad(10 * SECOND)).isTrue();
-        assertThat(store.readings().wantsLoad(11 * SECOND)).isFalse();
+        assertThat(store.freshReadings().isLoadRequested(0)).isFalse();
+        store.freshReadings().recordLoadRequest(SECOND);
+        assertThat(store.freshReadings().isLoadRequested(10 * SECOND)).isTrue();
+        assertThat(store.freshReadings().isLoadRequested(11 * SECOND)).isFalse();
     }
 
     @Test
     void lowest_isForgottenWhenNobodyAsksWithItForAMinute() {
         needsNewReadings(0.4, 0);
         needsNewReadings(0.7, 10);
-        assertThat(store.readings().lowestThreshold(59 * SECOND)).isEqualTo(0.4);
+        assertThat(store.freshReadings().lowestThreshold(59 * SECOND)).isEqualTo(0.4);
         needsNewReadings(0.4, 50_000);
-        assertThat(store.readings().lowestThreshold(100 * SECOND)).isEqualTo(0.4);
-        assertThat(store.readings().lowestThreshold(111 * SECOND)).isInfinite();
+        assertThat(store.freshReadings().lowestThreshold(100 * SECOND)).isEqualTo(0.4);
+        assertThat(store.freshReadings().lowestThreshold(111 * SECOND)).isInfinite();
         needsNewReadings(0.7, 111_000);
-        assertThat(store.readings().lowestThreshold(112 * SECOND)).isEqualTo(0.7);
+        assertThat(store.freshReadings().lowestThreshold(112 * SECOND)).isEqualTo(0.7);
     }
 }

@@ -2,26 +2,26 @@ package dev.freno.server.stores;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.check.Reason;
+import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.Verdict;
 import dev.freno.core.position.Position;
-import dev.freno.core.reading.Aggregate;
-import dev.freno.core.reading.Cause;
 import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Note;
+import dev.freno.core.reading.KnownProblem;
+import dev.freno.core.reading.MetricAggregate;
 import dev.freno.core.reading.Reading.Failure;
-import dev.freno.core.store.Measure;
+import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.MetricSpec;
-import dev.freno.core.store.MetricSpec.Ask;
-import dev.freno.server.net.Retry;
-import dev.freno.server.sources.StoreInventory.InventoryState;
+import dev.freno.core.store.MetricSpec.ProbeTarget;
+import dev.freno.core.store.QuantityKind;
+import dev.freno.server.net.ReconnectPolicy;
+import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
 import dev.freno.server.stores.mysql.GtidSet;
 import dev.freno.server.stores.postgresql.WalPosition;
 import dev.freno.server.stores.probe.ServerException;
 import dev.freno.server.stores.probe.ServerSettings;
-import dev.freno.server.stores.topology.ServerState.Source;
-import dev.freno.server.stores.topology.ServerState.Term;
-import dev.freno.server.stores.topology.ServerState.View;
+import dev.freno.server.stores.topology.ServerStatus.ClusterView;
+import dev.freno.server.stores.topology.ServerStatus.SourceChannel;
+import dev.freno.server.stores.topology.ServerStatus.Timeline;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -31,10 +31,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What the lag of replicas is while freno cannot ask their primary. */
-class UnreachablePrimaryTest extends ThreeServers {
+class UnreachablePrimaryTest extends ThreeServerFixture {
     private static final Position INCOMPARABLE = new Position() {
         @Override
-        public boolean covers(Position other) {
+        public boolean contains(Position other) {
             return false;
         }
 
@@ -46,13 +46,13 @@ class UnreachablePrimaryTest extends ThreeServers {
 
     @Test
     void lag_whenThePrimaryFalls_silent_refusesAndSaysWhy() {
-        store.lists(one).has(primary).pass(MOMENT);
-        primary.breaks = ScriptedServer.failure(FailureKind.TIMEOUT, Retry.SOON);
+        store.listHosts(one).addUnlistedServer(primary).advanceTime(MOMENT);
+        primary.breaks = ScriptedServer.failure(FailureKind.TIMEOUT, ReconnectPolicy.SOON);
         primary.refuses = primary.breaks;
-        store.pass(Duration.ofSeconds(3));
+        store.advanceTime(Duration.ofSeconds(3));
         Verdict verdict = store.check(null);
-        assertThat(verdict.reason()).isEqualTo(Reason.THRESHOLD_EXCEEDED);
-        assertThat(store.live.hosts(0).getFirst().reading())
+        assertThat(verdict.reason()).isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
+        assertThat(store.live.hostReadings(0).getFirst().reading())
                 .asString()
                 .contains("its primary " + primary.address + " does not answer");
     }
@@ -63,20 +63,20 @@ class UnreachablePrimaryTest extends ThreeServers {
      */
     @ParameterizedTest
     @EnumSource(
-            value = ServerSettings.Lag.class,
+            value = ServerSettings.LagMethod.class,
             names = {"BY_POSITION", "TO_COME"})
-    void lag_whenThePrimaryNoLongerLetsFrenoIn_refusesAndSaysWhy(ServerSettings.Lag kind) {
+    void lag_whenThePrimaryNoLongerLetsFrenoIn_refusesAndSaysWhy(ServerSettings.LagMethod kind) {
         setup.lag = kind;
         primary.position = new WalPosition("c", 1, 100);
         one.position = primary.position;
         restart();
-        store.lists(one).has(primary).pass(Duration.ofSeconds(3));
-        assertThat(store.allows()).isTrue();
-        primary.breaks = ScriptedServer.failure(FailureKind.AUTH, Retry.SLOWLY);
+        store.listHosts(one).addUnlistedServer(primary).advanceTime(Duration.ofSeconds(3));
+        assertThat(store.allowsWrites()).isTrue();
+        primary.breaks = ScriptedServer.failure(FailureKind.AUTH, ReconnectPolicy.SLOWLY);
         primary.refuses = primary.breaks;
-        store.pass(Duration.ofSeconds(5));
-        assertThat(store.allows()).isFalse();
-        assertThat(store.live.hosts(0).getFirst().reading())
+        store.advanceTime(Duration.ofSeconds(5));
+        assertThat(store.allowsWrites()).isFalse();
+        assertThat(store.live.hostReadings(0).getFirst().reading())
                 .asString()
                 .contains("its primary " + primary.address + " cannot be asked: access denied");
     }
@@ -86,16 +86,20 @@ class UnreachablePrimaryTest extends ThreeServers {
     void lag_whenThePrimaryCannotBeAsked_hasTheCauseOfThat() {
         for (ServerException refusal : List.of(
                 ServerException.unreachable(new UnknownHostException("dbprimry")),
-                new ServerException(FailureKind.AUTH, new Note("access denied", Cause.WRONG_PASSWORD), Retry.LATER))) {
+                new ServerException(
+                        FailureKind.AUTH,
+                        new ReadingExplanation("access denied", KnownProblem.WRONG_PASSWORD),
+                        ReconnectPolicy.LATER))) {
             restart();
             primary.refuses = refusal;
-            store.lists(one).has(primary).pass(Duration.ofSeconds(3));
-            assertThat(store.live.hosts(0).getFirst().reading()).isInstanceOfSatisfying(Failure.class, failure -> {
-                assertThat(failure.detail()).contains(primary.address.toString(), refusal.detail());
-                assertThat(failure.cause())
-                        .isEqualTo(refusal.reading(0).cause())
-                        .isNotNull();
-            });
+            store.listHosts(one).addUnlistedServer(primary).advanceTime(Duration.ofSeconds(3));
+            assertThat(store.live.hostReadings(0).getFirst().reading())
+                    .isInstanceOfSatisfying(Failure.class, failure -> {
+                        assertThat(failure.detail()).contains(primary.address.toString(), refusal.detail());
+                        assertThat(failure.cause())
+                                .isEqualTo(refusal.toFailedReading(0).cause())
+                                .isNotNull();
+                    });
         }
     }
 
@@ -105,42 +109,42 @@ class UnreachablePrimaryTest extends ThreeServers {
      */
     @Test
     void lag_ofAServerThatIsDownSinceBeforeAReload_isMissedAfterIt() {
-        setup.lag = ServerSettings.Lag.BY_POSITION_IF_POSSIBLE;
+        setup.lag = ServerSettings.LagMethod.BY_POSITION_IF_POSSIBLE;
         restart();
-        primary.follows(one);
-        one.follows(primary);
+        primary.replicatingFrom(one);
+        one.replicatingFrom(primary);
         one.isReadOnly = true;
-        store.lists(one, two).has(primary).pass(Duration.ofSeconds(3));
-        assertThat(store.allows()).isTrue();
-        one.refuses = ScriptedServer.failure(FailureKind.CONNECT, Retry.SOON);
+        store.listHosts(one, two).addUnlistedServer(primary).advanceTime(Duration.ofSeconds(3));
+        assertThat(store.allowsWrites()).isTrue();
+        one.refuses = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
         one.breaks = one.refuses;
-        store.pass(MOMENT);
-        assertThat(store.allows()).isFalse();
+        store.advanceTime(MOMENT);
+        assertThat(store.allowsWrites()).isFalse();
 
         reload();
-        store.lists(one, two).has(primary).pass(Duration.ofSeconds(20));
-        assertThat(store.allows()).isFalse();
+        store.listHosts(one, two).addUnlistedServer(primary).advanceTime(Duration.ofSeconds(20));
+        assertThat(store.allowsWrites()).isFalse();
     }
 
     /** It counted as a second primary that takes writes: all were refused until it was back. */
     @Test
     void lag_whileAReadOnlyPrimaryIsDownSinceBeforeAReload_isThatBehindTheOther() {
-        setup.lag = ServerSettings.Lag.BY_POSITION_IF_POSSIBLE;
+        setup.lag = ServerSettings.LagMethod.BY_POSITION_IF_POSSIBLE;
         restart();
-        primary.follows(one);
-        one.follows(primary);
+        primary.replicatingFrom(one);
+        one.replicatingFrom(primary);
         one.isReadOnly = true;
-        skip(one);
-        store.lists(one, two).has(primary).pass(Duration.ofSeconds(3));
-        one.refuses = ScriptedServer.failure(FailureKind.CONNECT, Retry.SOON);
+        skipHost(one);
+        store.listHosts(one, two).addUnlistedServer(primary).advanceTime(Duration.ofSeconds(3));
+        one.refuses = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
         one.breaks = one.refuses;
-        store.pass(MOMENT);
-        assertThat(store.allows()).isTrue();
+        store.advanceTime(MOMENT);
+        assertThat(store.allowsWrites()).isTrue();
 
         reload();
-        skip(one);
-        store.lists(one, two).has(primary).pass(Duration.ofSeconds(20));
-        assertThat(store.allows()).isTrue();
+        skipHost(one);
+        store.listHosts(one, two).addUnlistedServer(primary).advanceTime(Duration.ofSeconds(20));
+        assertThat(store.allowsWrites()).isTrue();
     }
 
     /**
@@ -149,24 +153,24 @@ class UnreachablePrimaryTest extends ThreeServers {
      */
     @Test
     void lag_ofAReplicaOfAPrimaryThatIsCutOffFromAnother_isNotWhatItSays() {
-        setup.lag = ServerSettings.Lag.BY_POSITION_IF_POSSIBLE;
+        setup.lag = ServerSettings.LagMethod.BY_POSITION_IF_POSSIBLE;
         restart();
-        primary.follows(one);
-        one.follows(primary);
-        two.follows(one);
-        skip(one);
-        store.lists(one, two).has(primary).pass(Duration.ofSeconds(3));
-        assertThat(store.allows()).isTrue();
-        primary.refuses = ScriptedServer.failure(FailureKind.CONNECT, Retry.SOON);
+        primary.replicatingFrom(one);
+        one.replicatingFrom(primary);
+        two.replicatingFrom(one);
+        skipHost(one);
+        store.listHosts(one, two).addUnlistedServer(primary).advanceTime(Duration.ofSeconds(3));
+        assertThat(store.allowsWrites()).isTrue();
+        primary.refuses = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
         primary.breaks = primary.refuses;
-        one.sources = List.of(new Source(primary.address, primary.id, true, false));
+        one.sources = List.of(new SourceChannel(primary.address, primary.id, true, false));
         one.hasNoNumber = FailureKind.REPLICATION_BROKEN;
 
         reload();
-        skip(one);
-        store.lists(one, two).has(primary).pass(Duration.ofSeconds(20));
-        assertThat(store.allows()).isFalse();
-        assertThat(((Aggregate.Failed) lag()).failure().detail()).contains("does not answer");
+        skipHost(one);
+        store.listHosts(one, two).addUnlistedServer(primary).advanceTime(Duration.ofSeconds(20));
+        assertThat(store.allowsWrites()).isFalse();
+        assertThat(((MetricAggregate.Failed) lagAggregate()).failure().detail()).contains("does not answer");
     }
 
     /**
@@ -175,16 +179,16 @@ class UnreachablePrimaryTest extends ThreeServers {
      */
     @Test
     void lag_whileTheMachineOfTheKnownPrimaryIsDown_isNotWhatAReplicaSays() {
-        setup.lag = ServerSettings.Lag.BY_POSITION_IF_POSSIBLE;
+        setup.lag = ServerSettings.LagMethod.BY_POSITION_IF_POSSIBLE;
         restart();
-        store.lists(one, two).has(primary).pass(Duration.ofSeconds(3));
-        assertThat(store.allows()).isTrue();
+        store.listHosts(one, two).addUnlistedServer(primary).advanceTime(Duration.ofSeconds(3));
+        assertThat(store.allowsWrites()).isTrue();
         primary.refuses = ServerException.unreachable(new SocketTimeoutException("no answer in time"));
         primary.breaks = primary.refuses;
 
         reload();
-        store.lists(one, two).has(primary).pass(Duration.ofSeconds(70));
-        assertThat(store.allows()).isFalse();
+        store.listHosts(one, two).addUnlistedServer(primary).advanceTime(Duration.ofSeconds(70));
+        assertThat(store.allowsWrites()).isFalse();
     }
 
     /**
@@ -193,16 +197,17 @@ class UnreachablePrimaryTest extends ThreeServers {
      */
     @Test
     void lag_ofAReplicaOfOneThatIsCutOff_isNotWhatItSays() {
-        setup.lag = ServerSettings.Lag.BY_POSITION_IF_POSSIBLE;
+        setup.lag = ServerSettings.LagMethod.BY_POSITION_IF_POSSIBLE;
         restart();
-        primary.refuses = ScriptedServer.failure(FailureKind.CONNECT, Retry.SOON);
-        two.follows(one);
-        one.sources = List.of(new Source(primary.address, primary.id, true, false));
+        primary.refuses = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
+        two.replicatingFrom(one);
+        one.sources = List.of(new SourceChannel(primary.address, primary.id, true, false));
         one.hasNoNumber = FailureKind.REPLICATION_BROKEN;
-        skip(one);
-        store.lists(one, two).has(primary).pass(Duration.ofSeconds(20));
-        assertThat(store.allows()).isFalse();
-        assertThat(((Aggregate.Failed) lag()).failure().detail()).contains("whose own replication has stopped");
+        skipHost(one);
+        store.listHosts(one, two).addUnlistedServer(primary).advanceTime(Duration.ofSeconds(20));
+        assertThat(store.allowsWrites()).isFalse();
+        assertThat(((MetricAggregate.Failed) lagAggregate()).failure().detail())
+                .contains("whose own replication has stopped");
     }
 
     /**
@@ -211,76 +216,80 @@ class UnreachablePrimaryTest extends ThreeServers {
      */
     @Test
     void lag_whenAReplicaFindsAPrimaryThatWasDown_isNotWhatItSaysBeforeThatOneWasAsked() {
-        setup.lag = ServerSettings.Lag.BY_POSITION_IF_POSSIBLE;
+        setup.lag = ServerSettings.LagMethod.BY_POSITION_IF_POSSIBLE;
         restart();
-        primary.refuses = ScriptedServer.failure(FailureKind.CONNECT, Retry.SOON);
+        primary.refuses = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
         one.hasNoNumber = FailureKind.REPLICATION_BROKEN;
-        store.lists(one).has(primary).pass(Duration.ofSeconds(10));
-        assertThat(store.allows()).isFalse();
+        store.listHosts(one).addUnlistedServer(primary).advanceTime(Duration.ofSeconds(10));
+        assertThat(store.allowsWrites()).isFalse();
 
         one.hasNoNumber = null;
-        long attempts = primary.count("connect");
-        while (primary.count("connect") == attempts) {
-            assertThat(store.allows()).isFalse();
-            store.tick();
+        long attempts = primary.countRequests("connect");
+        while (primary.countRequests("connect") == attempts) {
+            assertThat(store.allowsWrites()).isFalse();
+            store.advanceOneMillisecond();
         }
-        store.pass(MOMENT);
-        assertThat(store.allows())
+        store.advanceTime(MOMENT);
+        assertThat(store.allowsWrites())
                 .as("it still lets nobody in: the replica's word is all there is")
                 .isTrue();
     }
 
     @Test
     void lag_whereThePrimaryCannotBeReached_isWhatTheServerSaysOrNothing() {
-        primary.refuses = ScriptedServer.failure(FailureKind.CONNECT, Retry.SOON);
-        store.lists(one).has(primary).pass(MOMENT);
-        assertThat(failure()).isEqualTo(FailureKind.PRIMARY_UNKNOWN);
+        primary.refuses = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
+        store.listHosts(one).addUnlistedServer(primary).advanceTime(MOMENT);
+        assertThat(failureKind()).isEqualTo(FailureKind.PRIMARY_UNKNOWN);
 
-        setup.lag = ServerSettings.Lag.BY_POSITION_IF_POSSIBLE;
+        setup.lag = ServerSettings.LagMethod.BY_POSITION_IF_POSSIBLE;
         one.number = 0.5;
         restart();
-        store.lists(one).has(primary).pass(MOMENT);
-        assertThat(((Aggregate.Collected) lag()).value()).isEqualTo(0.5);
+        store.listHosts(one).addUnlistedServer(primary).advanceTime(MOMENT);
+        assertThat(((MetricAggregate.HighestValue) lagAggregate()).value()).isEqualTo(0.5);
     }
 
     /** A replica of a dead primary says 0 for a minute, which was a yes after a start of freno. */
     @Test
     void lag_whereThePrimaryIsSilentSinceTheStart_isNotWhatTheServerSaysBeforeItCouldNoticeThat() {
-        setup.lag = ServerSettings.Lag.BY_POSITION_IF_POSSIBLE;
+        setup.lag = ServerSettings.LagMethod.BY_POSITION_IF_POSSIBLE;
         restart();
         primary.refuses = ServerException.unreachable(new SocketTimeoutException("Connect timed out"));
-        store.lists(one).has(primary).pass(Duration.ofSeconds(60));
-        assertThat(failure()).isEqualTo(FailureKind.TIMEOUT);
-        store.pass(Duration.ofSeconds(10));
-        assertThat(store.allows()).as("it is a firewall").isTrue();
+        store.listHosts(one).addUnlistedServer(primary).advanceTime(Duration.ofSeconds(60));
+        assertThat(failureKind()).isEqualTo(FailureKind.TIMEOUT);
+        store.advanceTime(Duration.ofSeconds(10));
+        assertThat(store.allowsWrites()).as("it is a firewall").isTrue();
 
         restart();
-        store.lists(one).has(primary).pass(MOMENT);
-        assertThat(store.allows()).isFalse();
-        primary.refuses = ScriptedServer.failure(FailureKind.AUTH, Retry.SOON);
-        store.pass(Duration.ofSeconds(2));
-        assertThat(store.allows()).as("it is there, and does not let freno in").isTrue();
+        store.listHosts(one).addUnlistedServer(primary).advanceTime(MOMENT);
+        assertThat(store.allowsWrites()).isFalse();
+        primary.refuses = ScriptedServer.failure(FailureKind.AUTH, ReconnectPolicy.SOON);
+        store.advanceTime(Duration.ofSeconds(2));
+        assertThat(store.allowsWrites())
+                .as("it is there, and does not let freno in")
+                .isTrue();
 
         restart();
         primary.refuses = ServerException.unreachable(new UnknownHostException("db: Name or service not known"));
-        store.lists(one).has(primary).pass(Duration.ofSeconds(60));
-        assertThat(store.allows()).as("names of dead machines may be gone").isFalse();
+        store.listHosts(one).addUnlistedServer(primary).advanceTime(Duration.ofSeconds(60));
+        assertThat(store.allowsWrites())
+                .as("names of dead machines may be gone")
+                .isFalse();
     }
 
     /** A listed primary behind a firewall held jobs forever, and one that was not listed only for 65 s. */
     @Test
     void lag_whereAListedPrimaryIsSilentSinceTheStart_isWhatTheServerSaysInTheEnd() {
-        setup.lag = ServerSettings.Lag.BY_POSITION_IF_POSSIBLE;
+        setup.lag = ServerSettings.LagMethod.BY_POSITION_IF_POSSIBLE;
         restart();
         ScriptedServer silent = new ScriptedServer(9) {
             @Override
-            void answer(String question) {
-                store.pass(Duration.ofSeconds(1)); // until freno gives up, and the replica answers meanwhile
+            void beforeAnswer(String question) {
+                store.advanceTime(Duration.ofSeconds(1)); // until freno gives up, and the replica answers meanwhile
             }
         };
         silent.refuses = ServerException.unreachable(new SocketTimeoutException("Connect timed out"));
-        store.lists(silent, one.follows(silent)).pass(Duration.ofSeconds(75));
-        assertThat(store.allows()).isTrue();
+        store.listHosts(silent, one.replicatingFrom(silent)).advanceTime(Duration.ofSeconds(75));
+        assertThat(store.allowsWrites()).isTrue();
     }
 
     /**
@@ -289,71 +298,71 @@ class UnreachablePrimaryTest extends ThreeServers {
      */
     @Test
     void lag_ofAReplicaOfANode_isWhatItSaysWhereItCannotBeCompared() {
-        setup.lag = ServerSettings.Lag.BY_POSITION_IF_POSSIBLE;
+        setup.lag = ServerSettings.LagMethod.BY_POSITION_IF_POSSIBLE;
         restart();
-        primary.view = new View(2, 0, "cluster", "a");
-        one.view = new View(2, 0, "cluster", "b");
-        one.follows();
-        two.follows(one);
+        primary.view = new ClusterView(2, 0, "cluster", "a");
+        one.view = new ClusterView(2, 0, "cluster", "b");
+        one.replicatingFrom();
+        two.replicatingFrom(one);
         two.position = INCOMPARABLE;
-        store.lists(primary, one, two).pass(Duration.ofSeconds(5));
-        assertThat(store.allows()).isTrue();
+        store.listHosts(primary, one, two).advanceTime(Duration.ofSeconds(5));
+        assertThat(store.allowsWrites()).isTrue();
     }
 
     /** A replica of a replica said 0 although its source was ten minutes behind, and not listed: a yes. */
     @Test
     void lag_ofAReplicaOfAReplicaThatCannotBeCompared_includesThatOfItsSource() {
-        setup.lag = ServerSettings.Lag.BY_POSITION_IF_POSSIBLE;
+        setup.lag = ServerSettings.LagMethod.BY_POSITION_IF_POSSIBLE;
         restart();
-        two.follows(one);
+        two.replicatingFrom(one);
         two.position = INCOMPARABLE;
-        store.lists(two).has(one).has(primary).pass(Duration.ofSeconds(5));
-        assertThat(store.allows()).isTrue();
+        store.listHosts(two).addUnlistedServer(one).addUnlistedServer(primary).advanceTime(Duration.ofSeconds(5));
+        assertThat(store.allowsWrites()).isTrue();
 
-        wrote(1);
-        store.pass(Duration.ofSeconds(10));
-        assertThat(store.allows()).isFalse();
-        assertThat(((Aggregate.Collected) lag()).value()).isBetween(8.0, 11.0);
+        setPrimaryPosition(1);
+        store.advanceTime(Duration.ofSeconds(10));
+        assertThat(store.allowsWrites()).isFalse();
+        assertThat(((MetricAggregate.HighestValue) lagAggregate()).value()).isBetween(8.0, 11.0);
 
-        one.refuses = ScriptedServer.failure(FailureKind.CONNECT, Retry.SOON);
+        one.refuses = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
         one.breaks = one.refuses;
-        store.pass(Duration.ofSeconds(5));
-        assertThat(store.allows())
+        store.advanceTime(Duration.ofSeconds(5));
+        assertThat(store.allowsWrites())
                 .as("an old lag of a source that is out of reach counts no longer")
                 .isTrue();
 
         one.refuses = null;
         one.breaks = null;
-        store.pass(Duration.ofSeconds(5));
-        assertThat(store.allows()).isFalse();
+        store.advanceTime(Duration.ofSeconds(5));
+        assertThat(store.allowsWrites()).isFalse();
 
         one.position = primary.position;
-        store.pass(Duration.ofSeconds(3));
-        assertThat(store.allows()).isTrue();
+        store.advanceTime(Duration.ofSeconds(3));
+        assertThat(store.allowsWrites()).isTrue();
     }
 
     /** Jobs were refused forever, although all that the replica has was written by the listed primary. */
     @Test
     void lag_whenAServerInTheMiddleLetsNobodyIn_isThatBehindWhoWroteWhatItPassesOn() {
         ScriptedServer middle = new ScriptedServer(4);
-        middle.refuses = ScriptedServer.failure(FailureKind.AUTH, Retry.LATER);
-        one.follows(middle);
+        middle.refuses = ScriptedServer.failure(FailureKind.AUTH, ReconnectPolicy.LATER);
+        one.replicatingFrom(middle);
         long[] written = {100};
         boolean[] isStuck = {false};
         store.world = () -> {
-            primary.position = GtidSet.ofMySql("id1:1-" + ++written[0], false);
+            primary.position = GtidSet.parse("id1:1-" + ++written[0], false);
             one.position = isStuck[0] ? one.position : primary.position;
         };
-        store.has(middle).lists(primary, one).pass(Duration.ofSeconds(3));
-        assertThat(store.allows()).isTrue();
+        store.addUnlistedServer(middle).listHosts(primary, one).advanceTime(Duration.ofSeconds(3));
+        assertThat(store.allowsWrites()).isTrue();
         isStuck[0] = true;
-        store.pass(Duration.ofMillis(1_100));
-        refusesFor(Duration.ofSeconds(5));
+        store.advanceTime(Duration.ofMillis(1_100));
+        assertRefusesFor(Duration.ofSeconds(5));
 
         isStuck[0] = false;
-        one.follows(middle, primary);
-        store.pass(MOMENT);
-        assertThat(failure())
+        one.replicatingFrom(middle, primary);
+        store.advanceTime(MOMENT);
+        assertThat(failureKind())
                 .as("what it has came from the primary itself, and the other source may write, too")
                 .isEqualTo(FailureKind.PRIMARY_UNKNOWN);
     }
@@ -362,12 +371,12 @@ class UnreachablePrimaryTest extends ThreeServers {
     @Test
     void lag_whenAServerInTheMiddleLetsNobodyIn_andPassesOnWhatOthersWrite_saysWhatToDo() {
         ScriptedServer middle = new ScriptedServer(4);
-        middle.refuses = ScriptedServer.failure(FailureKind.AUTH, Retry.LATER);
-        one.follows(middle);
-        one.position = GtidSet.ofMySql("id7:1-18", false);
-        store.has(middle).lists(primary, one).pass(Duration.ofSeconds(3));
-        assertThat(store.allows()).isFalse();
-        assertThat(((Aggregate.Failed) lag()).failure().detail())
+        middle.refuses = ScriptedServer.failure(FailureKind.AUTH, ReconnectPolicy.LATER);
+        one.replicatingFrom(middle);
+        one.position = GtidSet.parse("id7:1-18", false);
+        store.addUnlistedServer(middle).listHosts(primary, one).advanceTime(Duration.ofSeconds(3));
+        assertThat(store.allowsWrites()).isFalse();
+        assertThat(((MetricAggregate.Failed) lagAggregate()).failure().detail())
                 .endsWith(
                         "follows it; db:4 may, but does not let freno in: set Primary to the server that takes writes");
     }
@@ -375,14 +384,15 @@ class UnreachablePrimaryTest extends ThreeServers {
     /** freno had a way to the standbys only, and the advice was to create an account that was there. */
     @Test
     void slots_ofAPrimaryThatDoesNotLetFrenoIn_saysWhatToDo() {
-        setup.ask = Ask.ALL;
-        setup.others = List.of(new MetricSpec("slots", 0.5, 5_000_000_000L, Measure.SHARE, false, Ask.FOLLOWERS));
+        setup.ask = ProbeTarget.ALL;
+        setup.others =
+                List.of(new MetricSpec("slots", 0.5, 5_000_000_000L, QuantityKind.SHARE, false, ProbeTarget.FOLLOWERS));
         restart();
-        primary.refuses = ScriptedServer.failure(FailureKind.AUTH, Retry.LATER);
-        one.term = new Term(false, 1, "c");
-        store.has(primary).lists(one).pass(Duration.ofSeconds(3));
+        primary.refuses = ScriptedServer.failure(FailureKind.AUTH, ReconnectPolicy.LATER);
+        one.term = new Timeline(false, 1, "c");
+        store.addUnlistedServer(primary).listHosts(one).advanceTime(Duration.ofSeconds(3));
         assertThat(store.store
-                        .report(new InventoryState("static", 1, 0L, null, null))
+                        .report(new DiscoveryStatus("static", 1, 0L, null, null))
                         .hosts()
                         .getLast()
                         .getFirst()

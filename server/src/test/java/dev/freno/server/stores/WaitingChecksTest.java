@@ -2,8 +2,8 @@ package dev.freno.server.stores;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.CheckRequest;
-import dev.freno.core.check.Reason;
 import dev.freno.core.check.Verdict;
 import dev.freno.core.reading.Reading;
 import dev.freno.core.rules.Expiry;
@@ -18,10 +18,10 @@ import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
 import dev.freno.server.stores.check.Checker;
 import dev.freno.server.stores.check.LiveStore;
-import dev.freno.server.stores.check.Stores;
-import dev.freno.server.stores.check.Waiting;
+import dev.freno.server.stores.check.StoreRegistry;
+import dev.freno.server.stores.check.WaitingCheckCounts;
 import dev.freno.server.stores.check.WaitingChecks;
-import dev.freno.server.stores.check.WaitingChecks.Waiter;
+import dev.freno.server.stores.check.WaitingChecks.WaitingCheck;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,37 +49,38 @@ class WaitingChecksTest {
                     MetricSpec.DEFAULT_NAME, 1, Duration.ofMinutes(5).toNanos())),
             IgnoreRules.NONE));
     private final List<String> allowed = new ArrayList<>();
-    private final List<Reason> refused = new ArrayList<>();
+    private final List<CheckReason> refused = new ArrayList<>();
     private Moment now = new Moment(10_000_000_000L, 1_767_323_045_000L);
     private long drawn = 1L << 62;
-    private final Stores stores = new Stores(Set.of("mysql"), List.of(store));
+    private final StoreRegistry stores = new StoreRegistry(Set.of("mysql"), List.of(store));
     private final Checker checker = new Checker(stores, group, () -> now, () -> drawn);
     private final WaitingChecks waiting = new WaitingChecks(checker, loop.eventLoop());
 
     @BeforeEach
     void begin() {
         loop.freezeTime();
-        store.hostsChanged(List.of(HOST), now);
+        store.setHosts(List.of(HOST), now);
         read(5);
     }
 
     private void read(double value) {
-        store.accept(HOST, 0, Reading.measured(value, now.nanos()), now);
+        store.recordReading(HOST, 0, Reading.ofMeasurement(value, now.nanos()), now);
         loop.runPendingTasks();
     }
 
     private void pass(Duration time) {
-        long steps = time.dividedBy(WaitingChecks.STEP);
+        long steps = time.dividedBy(WaitingChecks.RELEASE_INTERVAL);
         for (long step = 0; step < steps; step++) {
-            now = now.plusNanos(WaitingChecks.STEP.toNanos());
-            loop.advanceTimeBy(WaitingChecks.STEP.toNanos(), TimeUnit.NANOSECONDS);
+            now = now.plusNanos(WaitingChecks.RELEASE_INTERVAL.toNanos());
+            loop.advanceTimeBy(WaitingChecks.RELEASE_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
             loop.runPendingTasks();
         }
     }
 
-    private WaitingChecks.Waiter wait(CheckRequest request, Duration atMost, String client) {
-        RandomGenerator draw = checker.draw();
-        WaitingChecks.Waiter check = waiting.begin(request, draw, client, checker.check(request, now, draw), atMost);
+    private WaitingChecks.WaitingCheck wait(CheckRequest request, Duration atMost, String client) {
+        RandomGenerator draw = checker.newFixedRandom();
+        WaitingChecks.WaitingCheck check =
+                waiting.startWaiting(request, draw, client, checker.check(request, now, draw), atMost);
         var _ = check.verdict().thenAccept(verdict -> ended(request, verdict));
         loop.runPendingTasks();
         return check;
@@ -98,7 +99,7 @@ class WaitingChecksTest {
     }
 
     private static CheckRequest write(String app) {
-        return CheckRequest.write(app, "mysql", "main1");
+        return CheckRequest.writeCheck(app, "mysql", "main1");
     }
 
     private static CheckRequest low(String app) {
@@ -107,7 +108,7 @@ class WaitingChecksTest {
 
     private void throttle(String app, double ratio) {
         group.rules = Rules.NONE
-                .with(new Throttle(app, null, ratio, Expiry.NEVER, RuleOrigin.at(now.epochMillis())))
+                .withRule(new Throttle(app, null, ratio, Expiry.NEVER, RuleOrigin.ofTime(now.epochMillis())))
                 .rules();
     }
 
@@ -116,13 +117,13 @@ class WaitingChecksTest {
         wait("archiver", 5);
         pass(Duration.ofMillis(2_100));
         assertThat(allowed).isEmpty();
-        assertThat(checker.waiting().count()).isEqualTo(5);
+        assertThat(checker.waitingCheckCounts().count()).isEqualTo(5);
         read(0.5);
         for (int gone = 1; gone <= 5; gone++) {
             assertThat(allowed).hasSize(gone);
-            pass(WaitingChecks.STEP);
+            pass(WaitingChecks.RELEASE_INTERVAL);
         }
-        assertThat(checker.waiting().count()).isZero();
+        assertThat(checker.waitingCheckCounts().count()).isZero();
     }
 
     @Test
@@ -142,7 +143,7 @@ class WaitingChecksTest {
         wait("archiver", 5);
         pass(Duration.ofMillis(1_100));
         read(0.5);
-        pass(WaitingChecks.STEP);
+        pass(WaitingChecks.RELEASE_INTERVAL);
         assertThat(allowed).hasSize(2);
         read(3);
         pass(Duration.ofSeconds(5));
@@ -156,14 +157,14 @@ class WaitingChecksTest {
     @Test
     void begin_ofAStoreThatIsNotServedYet_waitsForIt() {
         read(0.5);
-        stores.replace(List.of(), List.of(store.state().spec()));
+        stores.replaceStores(List.of(), List.of(store.state().spec()));
         assertThat(checker.isWorthWaiting(write("archiver"), checker.check(write("archiver"))))
                 .isTrue();
         wait("archiver", 1);
         pass(Duration.ofSeconds(1));
         assertThat(allowed).isEmpty();
-        stores.replace(List.of(store));
-        pass(WaitingChecks.REVIEW);
+        stores.replaceStores(List.of(store));
+        pass(WaitingChecks.REVIEW_INTERVAL);
         assertThat(allowed).containsExactly("archiver");
     }
 
@@ -184,8 +185,8 @@ class WaitingChecksTest {
         pass(Duration.ofMillis(990));
         assertThat(refused).isEmpty();
         pass(Duration.ofMillis(10));
-        assertThat(refused).containsExactly(Reason.THRESHOLD_EXCEEDED);
-        assertThat(checker.waiting().count()).isZero();
+        assertThat(refused).containsExactly(CheckReason.THRESHOLD_EXCEEDED);
+        assertThat(checker.waitingCheckCounts().count()).isZero();
     }
 
     @Test
@@ -197,7 +198,7 @@ class WaitingChecksTest {
                 "client");
         pass(Duration.ofSeconds(1));
         read(2);
-        pass(WaitingChecks.STEP);
+        pass(WaitingChecks.RELEASE_INTERVAL);
         assertThat(allowed).containsExactly("reader");
     }
 
@@ -206,11 +207,11 @@ class WaitingChecksTest {
         wait("archiver", 99);
         wait(low("cleaner"), LONG, "client");
         pass(Duration.ofSeconds(5));
-        assertThat(store.isLowPriorityMarked(now.nanos())).isTrue();
+        assertThat(store.isLowPriorityBlocked(now.nanos())).isTrue();
         read(0.5);
         pass(Duration.ofMillis(900));
         assertThat(allowed).hasSizeLessThan(99).doesNotContain("cleaner");
-        assertThat(store.isLowPriorityMarked(now.nanos())).isTrue();
+        assertThat(store.isLowPriorityBlocked(now.nanos())).isTrue();
         pass(Duration.ofSeconds(2));
         assertThat(allowed).hasSize(100).last().isEqualTo("cleaner");
     }
@@ -223,8 +224,8 @@ class WaitingChecksTest {
         pass(Duration.ofSeconds(3));
         assertThat(allowed).isEmpty();
         group.rules = Rules.NONE;
-        checker.waiting().changed();
-        pass(WaitingChecks.STEP);
+        checker.waitingCheckCounts().triggerReevaluation();
+        pass(WaitingChecks.RELEASE_INTERVAL);
         assertThat(allowed).containsExactly("archiver");
     }
 
@@ -232,13 +233,17 @@ class WaitingChecksTest {
     void begin_underARuleThatExpires_isNoticed() {
         read(0.5);
         group.rules = Rules.NONE
-                .with(new Throttle(
-                        "archiver", null, 1, new Expiry(now.epochMillis() + 2_000), RuleOrigin.at(now.epochMillis())))
+                .withRule(new Throttle(
+                        "archiver",
+                        null,
+                        1,
+                        new Expiry(now.epochMillis() + 2_000),
+                        RuleOrigin.ofTime(now.epochMillis())))
                 .rules();
         wait("archiver", 1);
         pass(Duration.ofMillis(1_990));
         assertThat(allowed).isEmpty();
-        pass(WaitingChecks.REVIEW.plus(WaitingChecks.STEP));
+        pass(WaitingChecks.REVIEW_INTERVAL.plus(WaitingChecks.RELEASE_INTERVAL));
         assertThat(allowed).containsExactly("archiver");
     }
 
@@ -251,7 +256,7 @@ class WaitingChecksTest {
         pass(Duration.ofSeconds(10));
         assertThat(refused).isEmpty();
         read(0.5);
-        pass(WaitingChecks.STEP);
+        pass(WaitingChecks.RELEASE_INTERVAL);
         assertThat(allowed).containsExactly("archiver");
     }
 
@@ -259,9 +264,9 @@ class WaitingChecksTest {
     void begin_whenAShareIsRefusedMeanwhile_endsAtOnceIfItIsDrawn() {
         wait("archiver", 1);
         throttle("archiver", 0.9);
-        checker.waiting().changed();
-        pass(WaitingChecks.STEP);
-        assertThat(refused).containsExactly(Reason.APP_DENIED);
+        checker.waitingCheckCounts().triggerReevaluation();
+        pass(WaitingChecks.RELEASE_INTERVAL);
+        assertThat(refused).containsExactly(CheckReason.APP_DENIED);
     }
 
     @Test
@@ -270,34 +275,35 @@ class WaitingChecksTest {
         wait("importer", 300);
         pass(Duration.ofSeconds(1));
         group.leading = false;
-        checker.waiting().changed();
-        pass(WaitingChecks.STEP);
-        assertThat(refused).hasSize(600).containsOnly(Reason.NO_LEADER);
+        checker.waitingCheckCounts().triggerReevaluation();
+        pass(WaitingChecks.RELEASE_INTERVAL);
+        assertThat(refused).hasSize(600).containsOnly(CheckReason.NO_LEADER);
     }
 
     @Test
     void begin_beyondTheBounds_isAnsweredAtOnce() {
-        wait("archiver", WaitingChecks.MAX_OF_CLIENT);
+        wait("archiver", WaitingChecks.MAX_WAITING_PER_CLIENT);
         assertThat(refused).isEmpty();
         wait("archiver", 1);
         assertThat(refused).hasSize(1);
-        for (int i = WaitingChecks.MAX_OF_CLIENT; i < WaitingChecks.MAX; i++) {
+        for (int i = WaitingChecks.MAX_WAITING_PER_CLIENT; i < WaitingChecks.MAX_WAITING; i++) {
             wait(write("other"), LONG, "client-" + i);
         }
         assertThat(refused).hasSize(1);
         wait(write("other"), LONG, "one more");
-        assertThat(refused).hasSize(2).containsOnly(Reason.THRESHOLD_EXCEEDED);
-        assertThat(checker.waiting().count()).isEqualTo(WaitingChecks.MAX);
-        assertThat(checker.waiting().apps(STORE).getFirst())
-                .isEqualTo(new Waiting.App("other", WaitingChecks.MAX - WaitingChecks.MAX_OF_CLIENT));
+        assertThat(refused).hasSize(2).containsOnly(CheckReason.THRESHOLD_EXCEEDED);
+        assertThat(checker.waitingCheckCounts().count()).isEqualTo(WaitingChecks.MAX_WAITING);
+        assertThat(checker.waitingCheckCounts().waitingApps(STORE).getFirst())
+                .isEqualTo(new WaitingCheckCounts.WaitingApp(
+                        "other", WaitingChecks.MAX_WAITING - WaitingChecks.MAX_WAITING_PER_CLIENT));
     }
 
     @Test
     void forget_makesRoom() {
-        WaitingChecks.Waiter gone = wait(write("archiver"), LONG, "client");
-        waiting.forget(gone);
+        WaitingChecks.WaitingCheck gone = wait(write("archiver"), LONG, "client");
+        waiting.cancelWait(gone);
         loop.runPendingTasks();
-        assertThat(checker.waiting().count()).isZero();
+        assertThat(checker.waitingCheckCounts().count()).isZero();
         read(0.5);
         pass(Duration.ofSeconds(1));
         assertThat(allowed).isEmpty();
@@ -308,7 +314,7 @@ class WaitingChecksTest {
         wait("archiver", 500);
         waiting.close();
         loop.runPendingTasks();
-        assertThat(refused).hasSize(500).containsOnly(Reason.THRESHOLD_EXCEEDED);
+        assertThat(refused).hasSize(500).containsOnly(CheckReason.THRESHOLD_EXCEEDED);
         wait("archiver", 1);
         assertThat(refused).hasSize(501);
     }
@@ -316,22 +322,22 @@ class WaitingChecksTest {
     /** The fallback answered for a store that a reload had configured meanwhile: a yes, although that store was behind. */
     @Test
     void begin_whereTheFallbackAnswers_endsWithTheAnswerOfTheStoreOnceThatIsConfigured() {
-        StoreSpec.Policy policy = new StoreSpec.Policy(List.of(), null, true);
+        StoreSpec.CheckPolicy policy = new StoreSpec.CheckPolicy(List.of(), null, true);
         List<MetricSpec> metrics = store.state().spec().metrics();
         LiveStore fallback =
                 new LiveStore(new StoreSpec(new StoreKey("mysql", "others"), metrics, IgnoreRules.NONE, 0, policy));
-        Stores stores = new Stores(Set.of("mysql"), List.of(fallback));
+        StoreRegistry stores = new StoreRegistry(Set.of("mysql"), List.of(fallback));
         Checker reloaded = new Checker(stores, group, () -> now, () -> drawn);
         WaitingChecks checks = new WaitingChecks(reloaded, loop.eventLoop());
-        CheckRequest job = reloaded.resolved(write("job"));
-        fallback.hostsChanged(List.of(HOST), now);
-        fallback.accept(HOST, 0, Reading.measured(5, now.nanos()), now);
-        Waiter check = checks.begin(job, reloaded.draw(), "client", reloaded.check(job), LONG);
+        CheckRequest job = reloaded.resolveFallbackStore(write("job"));
+        fallback.setHosts(List.of(HOST), now);
+        fallback.recordReading(HOST, 0, Reading.ofMeasurement(5, now.nanos()), now);
+        WaitingCheck check = checks.startWaiting(job, reloaded.newFixedRandom(), "client", reloaded.check(job), LONG);
         pass(Duration.ofSeconds(1));
         assertThat(check.verdict().toCompletableFuture()).isNotDone();
 
-        stores.replace(List.of(fallback, store));
-        fallback.accept(HOST, 0, Reading.measured(0, now.nanos()), now);
+        stores.replaceStores(List.of(fallback, store));
+        fallback.recordReading(HOST, 0, Reading.ofMeasurement(0, now.nanos()), now);
         pass(Duration.ofSeconds(1));
         assertThat(check.verdict().toCompletableFuture()).isCompletedWithValueMatching(verdict -> !verdict.allows());
     }
@@ -339,22 +345,23 @@ class WaitingChecksTest {
     /** The reading that allowed a check of a store that requires another one did not let it go: it waited for the next look. */
     @Test
     void begin_whereTheStoreRequiresAnother_isLetGoByTheNextReadingOfEither() {
-        StoreSpec.Policy policy = new StoreSpec.Policy(List.of(STORE), null, false);
+        StoreSpec.CheckPolicy policy = new StoreSpec.CheckPolicy(List.of(STORE), null, false);
         LiveStore orders = new LiveStore(new StoreSpec(
                 new StoreKey("mysql", "orders"), store.state().spec().metrics(), IgnoreRules.NONE, 0, policy));
-        Checker both = new Checker(new Stores(Set.of("mysql"), List.of(store, orders)), group, () -> now, () -> drawn);
+        Checker both =
+                new Checker(new StoreRegistry(Set.of("mysql"), List.of(store, orders)), group, () -> now, () -> drawn);
         WaitingChecks checks = new WaitingChecks(both, loop.eventLoop());
-        CheckRequest job = CheckRequest.write("job", "mysql", "orders");
-        orders.hostsChanged(List.of(HOST), now);
+        CheckRequest job = CheckRequest.writeCheck("job", "mysql", "orders");
+        orders.setHosts(List.of(HOST), now);
         for (LiveStore behind : List.of(store, orders)) {
             for (LiveStore each : List.of(store, orders)) {
-                each.accept(HOST, 0, Reading.measured(each == behind ? 5 : 0, now.nanos()), now);
+                each.recordReading(HOST, 0, Reading.ofMeasurement(each == behind ? 5 : 0, now.nanos()), now);
             }
-            Waiter check = checks.begin(job, both.draw(), "client", both.check(job), LONG);
+            WaitingCheck check = checks.startWaiting(job, both.newFixedRandom(), "client", both.check(job), LONG);
             pass(Duration.ofMillis(2_100));
             assertThat(check.verdict().toCompletableFuture()).isNotDone();
-            behind.accept(HOST, 0, Reading.measured(0, now.nanos()), now);
-            pass(WaitingChecks.STEP);
+            behind.recordReading(HOST, 0, Reading.ofMeasurement(0, now.nanos()), now);
+            pass(WaitingChecks.RELEASE_INTERVAL);
             assertThat(check.verdict().toCompletableFuture()).isCompletedWithValueMatching(Verdict::allows);
         }
     }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FaultProxy;
 import dev.freno.lab.FreePorts;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.SharedTestCluster;
 import dev.freno.server.trials.TrialNode.Seen;
 import dev.freno.server.trials.TrialNode.Store;
 import java.time.Duration;
@@ -25,7 +25,7 @@ class DatabasesIT {
     private static final Duration FAR_BEHIND = Duration.ofSeconds(2);
     private static final int MANY = 100;
 
-    private static LabCluster lab;
+    private static MariaDbCluster lab;
     private static TrialNode node;
 
     /** As most people list them. */
@@ -36,7 +36,7 @@ class DatabasesIT {
 
     @BeforeAll
     static void start() {
-        lab = SharedLab.reset();
+        lab = SharedTestCluster.reset();
         lab.primary().execute("create or replace table meta.own_rows (n int)");
         replicas = new Store("replicas", lab.replica(0), lab.replica(1));
         withPrimary = new Store("with-primary", lab.primary(), lab.replica(0), lab.replica(1));
@@ -46,7 +46,7 @@ class DatabasesIT {
 
     @AfterEach
     void judge() {
-        SharedLab.reset();
+        SharedTestCluster.reset();
         node.judge();
     }
 
@@ -59,7 +59,7 @@ class DatabasesIT {
     @Test
     void check_onASlowLink_isRefused() {
         lab.primary().execute("create or replace table meta.texts (t text)");
-        lab.limitReplica(1, 20);
+        lab.limitReplicaBandwidth(1, 20);
         lab.primary().execute("insert into meta.texts select repeat('x', 1000) from meta.seq_1_to_300");
         node.awaitLag(lab.replica(1), FAR_BEHIND);
     }
@@ -67,20 +67,20 @@ class DatabasesIT {
     /** As behind a firewall that forgets a connection: R2 waits for a minute before it looks again. */
     @Test
     void check_onADeadLink_isRefused() {
-        try (FaultProxy link = FaultProxy.to(lab.primary().port())) {
-            lab.redirectReplica(1, link.port());
+        try (FaultProxy link = FaultProxy.startForPort(lab.primary().port())) {
+            lab.changeReplicationSource(1, link.port());
             onlyR2.awaitAllowed();
-            link.hang();
+            link.blockTraffic();
             node.awaitLag(lab.replica(1), FAR_BEHIND);
-            lab.heal(1);
+            lab.repairReplica(1);
         }
     }
 
     @Test
     void check_ofTheLastInAChain_isRefusedWhenTheOneBeforeStandsStill() {
-        lab.redirectReplica(1, lab.replica(0).port());
+        lab.changeReplicationSource(1, lab.replica(0).port());
         onlyR2.awaitAllowed();
-        lab.stallReplica(0);
+        lab.stopReplicaSqlThread(0);
         node.awaitLag(lab.replica(1), FAR_BEHIND);
     }
 
@@ -102,8 +102,8 @@ class DatabasesIT {
         lab.replica(1).execute("stop slave");
         lab.replica(1).execute("start slave");
         node.awaitLag(lab.replica(1), FAR_BEHIND);
-        lab.kill(1);
-        lab.releaseReplica(1);
+        lab.killReplica(1);
+        lab.restoreReplicaSpeed(1);
         onlyR2.awaitRefused("THRESHOLD_EXCEEDED");
     }
 
@@ -142,7 +142,7 @@ class DatabasesIT {
     /** R2 is behind, R1 takes the place of the dead primary, and R2 goes on behind that one. */
     @Test
     void check_afterAFailover_isRefusedWhileAReplicaIsBehind() {
-        lab.stallReplica(1);
+        lab.stopReplicaSqlThread(1);
         node.awaitLag(lab.replica(1), FAR_BEHIND);
         lab.killPrimary();
         lab.promote(0);
@@ -169,13 +169,13 @@ class DatabasesIT {
     @Test
     void check_withAChannelThatWasNeverStarted_isAllowed() {
         lab.replica(0)
-                .execute("change master 'old' to master_host='127.0.0.1', master_port=" + FreePorts.next()
+                .execute("change master 'old' to master_host='127.0.0.1', master_port=" + FreePorts.allocate()
                         + ", master_user='x'");
         try {
             // So that R1 has surely been asked since.
-            lab.stallReplica(0);
+            lab.stopReplicaSqlThread(0);
             replicas.awaitRefused("THRESHOLD_EXCEEDED");
-            lab.heal(0);
+            lab.repairReplica(0);
             replicas.awaitAllowed();
         } finally {
             lab.replica(0).execute("reset slave 'old' all");
@@ -202,7 +202,7 @@ class DatabasesIT {
     /** As with programs that write a heartbeat on every server: R1 passed for up to date by what it wrote itself. */
     @Test
     void check_whenAReplicaWritesToo_isRefusedWhileItAppliesNothing() {
-        lab.stallReplica(0);
+        lab.stopReplicaSqlThread(0);
         writeOnR1();
         node.awaitLag(lab.replica(0), FAR_BEHIND);
     }
@@ -210,13 +210,13 @@ class DatabasesIT {
     /** What R1 wrote itself reached R2, which passed for up to date, too. */
     @Test
     void check_ofTheLastInAChain_isRefusedWhenOnlyTheOneBeforeWrites() {
-        lab.redirectReplica(1, lab.replica(0).port());
+        lab.changeReplicationSource(1, lab.replica(0).port());
         onlyR2.awaitAllowed();
-        lab.stallReplica(0);
+        lab.stopReplicaSqlThread(0);
         writeOnR1();
         node.awaitLag(lab.replica(1), FAR_BEHIND);
         // P does not know what R1 wrote, and refuses a replica that comes with that as the last thing it has.
-        lab.heal(0);
+        lab.repairReplica(0);
         node.awaitCaughtUp(lab.replica(1));
     }
 

@@ -1,8 +1,8 @@
 package dev.freno.server.trials;
 
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.LabServer;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.MariaDbTestServer;
+import dev.freno.lab.SharedTestCluster;
 import dev.freno.server.trials.TrialNode.Store;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -23,29 +23,29 @@ class OwnHeartbeatsIT {
     private static final Duration FAR_BEHIND = Duration.ofSeconds(2);
     private static final long INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
 
-    private static LabCluster lab;
+    private static MariaDbCluster lab;
     private static TrialNode node;
     private static volatile boolean writing = true;
     private static volatile boolean replicasWrite;
 
     @BeforeAll
     static void start() {
-        lab = SharedLab.reset();
+        lab = SharedTestCluster.reset();
         lab.primary()
                 .execute("create or replace table meta.beats (server_id int primary key, ts datetime(6) not null)");
         lab.primary()
                 .execute("grant select on meta.beats to '" + lab.probeUser().name() + "'");
         // In a chain, R2 gets changes of rows that it never had.
         lab.replica(1).execute("set global slave_exec_mode='IDEMPOTENT'");
-        lab.healAll();
-        List<LabServer> servers = lab.servers();
+        lab.repairAllServers();
+        List<MariaDbTestServer> servers = lab.servers();
         servers.forEach(server ->
                 Thread.ofPlatform().daemon().name("beats of " + server.name()).start(() -> write(server)));
         node = new TrialNode(
                 "\"MetricQuery\": \"heartbeat:meta.beats\",", new Store("replicas", lab.replica(0), lab.replica(1)));
     }
 
-    private static void write(LabServer server) {
+    private static void write(MariaDbTestServer server) {
         while (writing) {
             try (Connection connection = server.connect();
                     Statement statement = connection.createStatement()) {
@@ -68,7 +68,7 @@ class OwnHeartbeatsIT {
 
     @AfterEach
     void judge() {
-        SharedLab.reset();
+        SharedTestCluster.reset();
         node.judge();
     }
 
@@ -87,16 +87,16 @@ class OwnHeartbeatsIT {
 
     @Test
     void check_ofTheLastInAChain_isRefusedWhenOnlyTheOneBeforeWrites() {
-        lab.redirectReplica(1, lab.replica(0).port());
-        lab.stallReplica(0);
+        lab.changeReplicationSource(1, lab.replica(0).port());
+        lab.stopReplicaSqlThread(0);
         node.awaitLag(lab.replica(1), FAR_BEHIND);
         // P would refuse a replica that has something of R1 as the last.
         replicasWrite = false;
-        lab.heal(0);
+        lab.repairReplica(0);
         node.awaitCaughtUp(lab.replica(1));
         // Nobody goes on with the row of its former source, which would count for ever.
         long former = lab.replica(0).queryLong("select @@server_id");
-        SharedLab.reset();
+        SharedTestCluster.reset();
         lab.replica(1).execute("delete from meta.beats where server_id = " + former);
     }
 }

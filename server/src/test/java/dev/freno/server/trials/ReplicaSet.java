@@ -2,9 +2,9 @@ package dev.freno.server.trials;
 
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.Eventually;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.LabConfig;
+import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.MySqlServer;
+import dev.freno.lab.TestClusterConfig;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -53,8 +53,8 @@ final class ReplicaSet implements AutoCloseable {
     }
 
     static ReplicaSet ofMariaDb(boolean logsReplicaUpdates) {
-        LabCluster cluster =
-                LabCluster.start(LabConfig.of(2).with("log-slave-updates", logsReplicaUpdates ? "ON" : "OFF"));
+        MariaDbCluster cluster = MariaDbCluster.start(
+                TestClusterConfig.ofReplicas(2).withSetting("log-slave-updates", logsReplicaUpdates ? "ON" : "OFF"));
         cluster.heartbeat().close();
         return new ReplicaSet(cluster.servers(), true, cluster::close);
     }
@@ -143,7 +143,7 @@ final class ReplicaSet implements AutoCloseable {
         String receiver = isMariaDb ? "Slave_IO_Running" : "Replica_IO_Running";
         Eventually.eventually(
                 "the connection of " + replica + " to its source",
-                Eventually.LIMIT,
+                Eventually.DEFAULT_TIMEOUT,
                 () -> column(replica, "show replica status", receiver),
                 List.of("Yes")::equals);
     }
@@ -174,8 +174,8 @@ final class ReplicaSet implements AutoCloseable {
     }
 
     void shutDown(DatabaseServer server) {
-        server.end("TERM");
-        server.awaitEnd();
+        server.sendShutdownSignal("TERM");
+        server.awaitExit();
     }
 
     /** The orders of a server and its GTID position, as in a logical backup. */

@@ -4,19 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FreePorts;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.LabServer;
-import dev.freno.lab.SharedLab;
-import dev.freno.lab.TrueLag;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.MariaDbTestServer;
+import dev.freno.lab.SharedTestCluster;
+import dev.freno.lab.TrueLagMonitor;
 import dev.freno.server.Features;
 import dev.freno.server.FrenoServer;
 import dev.freno.server.FrenoServer.StartException;
 import dev.freno.server.config.ConfigLoader;
 import dev.freno.server.config.ConfigLoader.ConfigResult;
 import dev.freno.server.config.ConfigLoader.ConfigSources;
-import dev.freno.server.config.ConfigLoader.Overrides;
+import dev.freno.server.config.ConfigLoader.FlagOverrides;
 import dev.freno.server.config.NodeConfig;
-import dev.freno.server.http.SteadyClient;
+import dev.freno.server.http.KeepAliveClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +48,7 @@ final class TrialNode implements AutoCloseable {
     private static final int SOME = 20;
     private static final Duration PAUSE = Duration.ofMillis(5);
 
-    private final TrueLag truth;
+    private final TrueLagMonitor truth;
     private final FrenoServer node;
     private final List<Store> stores;
     private volatile boolean running = true;
@@ -63,12 +63,12 @@ final class TrialNode implements AutoCloseable {
     /** A store, and what a client is told of it. */
     static final class Store {
         private final String name;
-        private final List<LabServer> hosts;
+        private final List<MariaDbTestServer> hosts;
         private final List<Seen> seen = new CopyOnWriteArrayList<>();
         /** What a job was told that waits until it may write. */
         private final List<Seen> waited = new CopyOnWriteArrayList<>();
 
-        Store(String name, LabServer... hosts) {
+        Store(String name, MariaDbTestServer... hosts) {
             this.name = name;
             this.hosts = List.of(hosts);
         }
@@ -123,18 +123,18 @@ final class TrialNode implements AutoCloseable {
      * @param keys further keys of all stores, each with a comma behind it; none is the default configuration
      */
     TrialNode(String keys, Store... stores) {
-        LabCluster lab = SharedLab.cluster();
+        MariaDbCluster lab = SharedTestCluster.cluster();
         this.stores = List.of(stores);
-        lab.heartbeat().every(PRECISION);
-        this.truth = new TrueLag(lab, PRECISION);
+        lab.heartbeat().setInterval(PRECISION);
+        this.truth = new TrueLagMonitor(lab, PRECISION);
         try {
             Path directory = Files.createTempDirectory(lab.directory(), "trial-");
             Path file = Files.writeString(directory.resolve("freno.conf.json"), """
                     {"ListenHost": "127.0.0.1", "ListenPort": %d, "RaftBind": "127.0.0.1:%d", "RaftDataDir": "%s",
                      "Stores": {"MySQL": {"User": "%s", "Password": "%s", "ThrottleThreshold": %d, %s "Clusters": {%s}}}}
                     """.formatted(
-                            FreePorts.next(),
-                            FreePorts.next(),
+                            FreePorts.allocate(),
+                            FreePorts.allocate(),
                             directory.resolve("state"),
                             lab.probeUser().name(),
                             lab.probeUser().password(),
@@ -156,18 +156,19 @@ final class TrialNode implements AutoCloseable {
     }
 
     private static NodeConfig load(Path file) {
-        return switch (ConfigLoader.load(ConfigSources.only(file), Overrides.NONE, Map.of(), Features.PLUGINS)) {
+        return switch (ConfigLoader.load(
+                ConfigSources.singleFile(file), FlagOverrides.NONE, Map.of(), Features.PLUGINS)) {
             case ConfigResult.Loaded loaded -> loaded.config();
             case ConfigResult.Invalid invalid -> throw new AssertionError(invalid.problems());
         };
     }
 
     private void ask(Store store, String query, List<Seen> seen) {
-        try (SteadyClient client = new SteadyClient(node.port())) {
+        try (KeepAliveClient client = new KeepAliveClient(node.port())) {
             while (running) {
                 long sentNanos = System.nanoTime();
                 try {
-                    SteadyClient.Answer answer = client.get("/check/job/mysql/" + store.name + query);
+                    KeepAliveClient.Answer answer = client.get("/check/job/mysql/" + store.name + query);
                     seen.add(new Seen(sentNanos, System.nanoTime(), answer.status(), answer.body()));
                 } catch (IOException e) {
                     seen.add(new Seen(sentNanos, System.nanoTime(), 0, e.toString()));
@@ -178,27 +179,27 @@ final class TrialNode implements AutoCloseable {
     }
 
     /** Waits until a server is truly so far behind, and all clients have asked some times more. */
-    void awaitLag(LabServer server, Duration least) {
+    void awaitLag(MariaDbTestServer server, Duration least) {
         awaitLag(server, least, LIMIT);
     }
 
-    void awaitLag(LabServer server, Duration least, Duration limit) {
+    void awaitLag(MariaDbTestServer server, Duration least, Duration limit) {
         var _ = Eventually.eventually(
-                "true lag of " + server, limit, () -> truth.now(server), lag -> lag.compareTo(least) >= 0);
+                "true lag of " + server, limit, () -> truth.currentLag(server), lag -> lag.compareTo(least) >= 0);
         long nanos = System.nanoTime();
         stores.forEach(store -> store.awaitSince(nanos, SOME));
     }
 
-    void awaitCaughtUp(LabServer server) {
+    void awaitCaughtUp(MariaDbTestServer server) {
         var _ = Eventually.eventually(
-                "true lag of " + server, LIMIT, () -> truth.now(server), lag -> lag.compareTo(THRESHOLD) < 0);
+                "true lag of " + server, LIMIT, () -> truth.currentLag(server), lag -> lag.compareTo(THRESHOLD) < 0);
     }
 
     /** After the lab is healed: no store refuses for ever, and none was allowed too much. Forgets what was seen. */
     void judge() {
         stores.forEach(Store::awaitAllowed);
         stores.forEach(Store::awaitLetGo);
-        truth.awaitKnown();
+        truth.awaitFreshReadings();
         List<String> wrong = new ArrayList<>();
         stores.forEach(store -> wrong.addAll(wronglyAllowed(store)));
         assertThat(wrong.stream().limit(5))
@@ -211,7 +212,7 @@ final class TrialNode implements AutoCloseable {
         for (Seen answer :
                 Stream.concat(store.seen.stream(), store.waited.stream()).toList()) {
             long fromNanos = Math.max(answer.sentNanos, answer.answeredNanos - KNOWN.toNanos());
-            Duration lag = truth.atLeast(store.hosts, fromNanos, answer.answeredNanos);
+            Duration lag = truth.lagLowerBound(store.hosts, fromNanos, answer.answeredNanos);
             if (answer.isAllowed() && lag.compareTo(THRESHOLD) > 0) {
                 wrong.add(store.name + " at " + lag + ": " + answer.body);
             }
@@ -226,6 +227,6 @@ final class TrialNode implements AutoCloseable {
         running = false;
         node.close();
         truth.close();
-        SharedLab.cluster().heartbeat().every(SharedLab.HEARTBEAT_INTERVAL);
+        SharedTestCluster.cluster().heartbeat().setInterval(SharedTestCluster.HEARTBEAT_INTERVAL);
     }
 }

@@ -35,7 +35,7 @@ final class WatchingNodes implements AutoCloseable {
 
     void addRestartedNode() {
         String clusters = stores.entrySet().stream()
-                .map(store -> LocalNode.cluster(
+                .map(store -> LocalNode.clusterJson(
                         store.getKey(),
                         LocalNode.PATIENT,
                         store.getValue().stream().map(DatabaseServer::address).toArray(String[]::new)))
@@ -45,13 +45,13 @@ final class WatchingNodes implements AutoCloseable {
             """.formatted(ReplicaSet.USER, ReplicaSet.PASSWORD, THRESHOLD.toSeconds(), clusters);
         LocalNode node = LocalNode.prepareWith("", section).start();
         nodes.add(node);
-        node.await("/leader-check", 200);
-        skipped.forEach(host -> node.await("/skip-host/" + host.address(), 200));
+        node.awaitStatus("/leader-check", 200);
+        skipped.forEach(host -> node.awaitStatus("/skip-host/" + host.address(), 200));
     }
 
     void skip(DatabaseServer host) {
         skipped.add(host);
-        nodes.forEach(node -> node.await("/skip-host/" + host.address(), 200));
+        nodes.forEach(node -> node.awaitStatus("/skip-host/" + host.address(), 200));
     }
 
     /** Waits until each node has allowed a write to each store. */

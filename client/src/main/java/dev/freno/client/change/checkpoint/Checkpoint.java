@@ -1,6 +1,6 @@
 package dev.freno.client.change.checkpoint;
 
-import dev.freno.client.change.sql.TableCount;
+import dev.freno.client.change.sql.TableRowCount;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Immutable.
  *
- * @param run a random id, which is generated anew whenever the job starts from the beginning
+ * @param runId a random id, which is generated anew whenever the job starts from the beginning
  * @param keyColumns the key columns that the position refers to; empty if release 1.2 or older wrote the checkpoint
  * @param list the job's key list; null if the job has none
  * @param canStartOver whether the job could safely restart at the first row, so that an old checkpoint can be removed
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Checkpoint(
         State state,
-        String run,
+        String runId,
         String keyColumns,
         Position position,
         @Nullable KeyList list,
@@ -40,32 +40,32 @@ public record Checkpoint(
     }
 
     /** Returns the checkpoint after a step of the job, deriving the new state from the position and the key list. */
-    public Checkpoint with(Position otherPosition, @Nullable KeyList otherList, TableSample otherSample) {
+    public Checkpoint withProgress(Position otherPosition, @Nullable KeyList otherList, TableSample otherSample) {
         State next = State.RUNNING;
         if (otherPosition.finished()) {
             next = State.FINISHED;
-        } else if (otherList != null && !otherList.isWritten()) {
+        } else if (otherList != null && !otherList.isFullyWritten()) {
             next = State.LISTING;
         }
-        return new Checkpoint(next, run, keyColumns, otherPosition, otherList, otherSample, canStartOver, 0);
+        return new Checkpoint(next, runId, keyColumns, otherPosition, otherList, otherSample, canStartOver, 0);
     }
 
     /** Returns a copy of this checkpoint with different per-table row counts. */
-    public Checkpoint withTables(List<TableCount> tables) {
+    public Checkpoint withTableCounts(List<TableRowCount> tables) {
         Position counted = new Position(
-                position.at(),
+                position.doneTo(),
                 position.end(),
-                position.about(),
+                position.estimatedRows(),
                 position.chunks(),
                 position.seen(),
                 position.changed(),
                 tables,
                 position.kept(),
                 position.finished());
-        return new Checkpoint(state, run, keyColumns, counted, list, sample, canStartOver, reportedMicros);
+        return new Checkpoint(state, runId, keyColumns, counted, list, sample, canStartOver, reportedMicros);
     }
 
-    Checkpoint in(State other, long micros) {
-        return new Checkpoint(other, run, keyColumns, position, list, sample, canStartOver, micros);
+    Checkpoint withState(State other, long micros) {
+        return new Checkpoint(other, runId, keyColumns, position, list, sample, canStartOver, micros);
     }
 }

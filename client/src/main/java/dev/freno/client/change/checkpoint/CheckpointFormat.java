@@ -2,7 +2,7 @@ package dev.freno.client.change.checkpoint;
 
 import dev.freno.client.change.checkpoint.Checkpoint.State;
 import dev.freno.client.change.sql.Key;
-import dev.freno.client.change.sql.TableCount;
+import dev.freno.client.change.sql.TableRowCount;
 import java.math.BigInteger;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -57,7 +57,7 @@ final class CheckpointFormat {
         Position position = checkpoint.position();
         Map<String, Object> values = new LinkedHashMap<>();
         values.put("state", checkpoint.state());
-        values.put("run", checkpoint.run());
+        values.put("run", checkpoint.runId());
         values.put("key", checkpoint.keyColumns());
         values.put("end", position.end());
         values.put("can_start_over", checkpoint.canStartOver());
@@ -65,13 +65,13 @@ final class CheckpointFormat {
         values.put("kept", position.kept());
         values.put(
                 "tables",
-                join(position.tables().stream()
+                encodeRows(position.tables().stream()
                         .map(count -> List.of(count.table(), count.action().name(), Long.toString(count.rows())))
                         .toList()));
         values.put("identity", checkpoint.sample().identity());
         values.put(
                 "sample",
-                join(checkpoint.sample().rows().stream()
+                encodeRows(checkpoint.sample().rows().stream()
                         .map(row -> List.of(row.key(), row.before(), row.after()))
                         .toList()));
         KeyList list = checkpoint.list();
@@ -89,9 +89,9 @@ final class CheckpointFormat {
                 .collect(Collectors.joining("&"));
         return new Row(
                 name,
-                position.at(),
+                position.doneTo(),
                 text,
-                position.about(),
+                position.estimatedRows(),
                 position.chunks(),
                 position.seen(),
                 position.changed(),
@@ -100,18 +100,18 @@ final class CheckpointFormat {
 
     static Checkpoint decode(Row row) {
         if (!row.endsAt().startsWith(FIRST_VALUE)) {
-            return decodeOld(row);
+            return decodeOldFormat(row);
         }
         Map<String, String> values = new HashMap<>();
         for (String value : row.endsAt().split("&", -1)) {
             String[] halves = value.split("=", 2);
             values.put(halves[0], URLDecoder.decode(halves[1], StandardCharsets.UTF_8));
         }
-        List<TableCount> tables = split(values.getOrDefault("tables", "")).stream()
-                .map(count -> new TableCount(
-                        count.get(0), TableCount.Action.valueOf(count.get(1)), Long.parseLong(count.get(2))))
+        List<TableRowCount> tables = decodeRows(values.getOrDefault("tables", "")).stream()
+                .map(count -> new TableRowCount(
+                        count.get(0), TableRowCount.Action.valueOf(count.get(1)), Long.parseLong(count.get(2))))
                 .toList();
-        List<TableSample.Row> sample = split(values.getOrDefault("sample", "")).stream()
+        List<TableSample.Row> sample = decodeRows(values.getOrDefault("sample", "")).stream()
                 .map(one -> new TableSample.Row(one.get(0), one.get(1), one.get(2)))
                 .toList();
         String checksum = values.getOrDefault("checksum", "");
@@ -119,26 +119,26 @@ final class CheckpointFormat {
                 ? null
                 : new KeyList(
                         values.getOrDefault("list", ""),
-                        (int) number(values, "parts"),
-                        (int) number(values, "written_parts"),
-                        (int) number(values, "kept_parts"),
+                        (int) longValue(values, "parts"),
+                        (int) longValue(values, "written_parts"),
+                        (int) longValue(values, "kept_parts"),
                         checksum.isEmpty() ? null : new BigInteger(checksum));
         return new Checkpoint(
                 State.valueOf(values.getOrDefault("state", "")),
                 values.getOrDefault("run", ""),
                 values.getOrDefault("key", ""),
-                position(row, row.doneTo(), values.getOrDefault("end", ""), tables, number(values, "kept")),
+                decodePosition(row, row.doneTo(), values.getOrDefault("end", ""), tables, longValue(values, "kept")),
                 list,
                 new TableSample(values.getOrDefault("identity", ""), sample),
                 Boolean.parseBoolean(values.get("can_start_over")),
-                number(values, "reported"));
+                longValue(values, "reported"));
     }
 
     /**
      * Decodes a checkpoint of release 1.1, where {@code ends_at} is the last key, or of release 1.2, where the run id
      * and the table's identity follow the key, separated by spaces.
      */
-    private static Checkpoint decodeOld(Row row) {
+    private static Checkpoint decodeOldFormat(Row row) {
         String[] parts = row.endsAt().split(" ", -1);
         String doneTo = row.doneTo();
         long reported = doneTo != null && doneTo.startsWith(OLD_REPORTED) ? Long.parseLong(doneTo.substring(1)) : 0;
@@ -154,30 +154,31 @@ final class CheckpointFormat {
                 reported > 0 ? State.REPORTED : state,
                 parts.length > 1 ? parts[1] : "",
                 "",
-                position(row, row.finished() ? null : doneTo, list == null ? parts[0] : "", List.of(), 0),
+                decodePosition(row, row.finished() ? null : doneTo, list == null ? parts[0] : "", List.of(), 0),
                 list,
                 new TableSample(parts.length > 2 ? parts[2] : "", List.of()),
                 false,
                 reported);
     }
 
-    private static Position position(Row row, @Nullable String at, String end, List<TableCount> tables, long kept) {
+    private static Position decodePosition(
+            Row row, @Nullable String at, String end, List<TableRowCount> tables, long kept) {
         return new Position(
                 at, end, row.about(), row.chunks(), row.seen(), row.changed(), tables, kept, row.finished());
     }
 
-    private static long number(Map<String, String> values, String name) {
+    private static long longValue(Map<String, String> values, String name) {
         return Long.parseLong(values.getOrDefault(name, "0"));
     }
 
-    private static String join(List<List<String>> rows) {
-        return rows.stream().map(row -> new Key(row).encoded()).collect(Collectors.joining(" "));
+    private static String encodeRows(List<List<String>> rows) {
+        return rows.stream().map(row -> new Key(row).encode()).collect(Collectors.joining(" "));
     }
 
-    private static List<List<String>> split(String text) {
+    private static List<List<String>> decodeRows(String text) {
         List<List<String>> rows = new ArrayList<>();
         for (String row : text.isEmpty() ? new String[0] : text.split(" ", -1)) {
-            rows.add(Key.decoded(row).parts());
+            rows.add(Key.decode(row).parts());
         }
         return rows;
     }

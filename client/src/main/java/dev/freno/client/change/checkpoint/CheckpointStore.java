@@ -13,10 +13,10 @@ public interface CheckpointStore {
     /**
      * A checkpoint that was read from the store, with its timestamps.
      *
-     * @param since when the checkpoint was last written, formatted for messages
+     * @param savedAt when the checkpoint was last written, formatted for messages
      * @param nowMicros the server's clock at the time of reading
      */
-    record Saved(Checkpoint checkpoint, String since, long nowMicros) {}
+    record SavedCheckpoint(Checkpoint checkpoint, String savedAt, long nowMicros) {}
 
     /** Returns whether saved checkpoints survive the end of this process. */
     boolean isDurable();
@@ -25,7 +25,7 @@ public interface CheckpointStore {
      * Reads the job's checkpoint, or returns null if there is none. If a transaction that called {@link #save} has
      * failed, the checkpoint must be read again before the next save.
      */
-    @Nullable Saved read(Connection connection) throws SQLException;
+    @Nullable SavedCheckpoint read(Connection connection) throws SQLException;
 
     /**
      * Saves a checkpoint in place of the checkpoint that this store last read or saved (optimistic locking).
@@ -35,7 +35,7 @@ public interface CheckpointStore {
     void save(Connection connection, Checkpoint checkpoint) throws SQLException;
 
     /** Stores one part of the job's key list. A part consists of encoded keys, each followed by a line feed. */
-    void writePart(Connection connection, String list, int part, String keys) throws SQLException;
+    void writeKeyListPart(Connection connection, String list, int part, String keys) throws SQLException;
 
-    String readPart(Connection connection, String list, int part) throws SQLException;
+    String readKeyListPart(Connection connection, String list, int part) throws SQLException;
 }

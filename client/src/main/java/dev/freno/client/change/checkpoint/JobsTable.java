@@ -38,7 +38,7 @@ public final class JobsTable {
      * {@code EXPLAIN} statements that test the account's write privileges on {@code freno_jobs} without writing
      * anything.
      */
-    private static final List<String> USES = List.of(
+    private static final List<String> PRIVILEGE_CHECKS = List.of(
             "EXPLAIN UPDATE freno_jobs SET about = about WHERE name = ''",
             "EXPLAIN INSERT INTO freno_jobs (name, work, ends_at, about, chunks, seen, changed, finished)"
                     + " VALUES ('', '', '', 0, 0, 0, 0, FALSE)");
@@ -77,20 +77,21 @@ public final class JobsTable {
      * @throws SQLException if the job cannot save a checkpoint. The first line of the message gives the reason, and
      *     further lines give the statements with which an administrator can fix the problem
      */
-    public static boolean prepare(Connection connection, Dialect dialect, String jobTable) throws SQLException {
-        return prepare(connection, dialect, jobTable, false);
+    public static boolean ensureUsable(Connection connection, Dialect dialect, String jobTable) throws SQLException {
+        return ensureUsable(connection, dialect, jobTable, false);
     }
 
     /**
      * Tests whether the account could create and use {@code freno_jobs}, without creating the table. The connection
      * must be in auto-commit mode.
      *
-     * @return the message with which {@link #prepare} would fail; empty if there is no problem
+     * @return the message with which {@link #ensureUsable} would fail; empty if there is no problem
      */
-    public static String obstacle(Connection connection, Dialect dialect, String jobTable) throws SQLException {
+    public static String findAccessProblem(Connection connection, Dialect dialect, String jobTable)
+            throws SQLException {
         connection.setAutoCommit(false);
         try {
-            prepare(connection, dialect, jobTable, true);
+            ensureUsable(connection, dialect, jobTable, true);
             return "";
         } catch (SQLNonTransientException refused) {
             if (SqlFailure.of(refused).kind() != SqlFailure.Kind.FINAL) {
@@ -103,12 +104,13 @@ public final class JobsTable {
         }
     }
 
-    private static boolean prepare(Connection connection, Dialect dialect, String jobTable, boolean isTrial)
+    private static boolean ensureUsable(Connection connection, Dialect dialect, String jobTable, boolean isTrial)
             throws SQLException {
-        String grant = "GRANT SELECT, INSERT, UPDATE, DELETE ON freno_jobs TO " + dialect.account(connection) + ";";
-        String create = CREATE.replace("{instant}", dialect.instant()) + dialect.tableOptions();
+        String grant =
+                "GRANT SELECT, INSERT, UPDATE, DELETE ON freno_jobs TO " + dialect.currentAccount(connection) + ";";
+        String create = CREATE.replace("{instant}", dialect.timestampType()) + dialect.tableOptions();
         boolean exists = dialect.hasTable(connection, NAME);
-        String publication = exists ? "" : dialect.publication(connection);
+        String publication = exists ? "" : dialect.publicationOfNewTables(connection);
         if (!publication.isEmpty()) {
             throw new SQLNonTransientException(
                     "subscribers of the publication " + publication + " would stop at a new table " + NAME
@@ -124,13 +126,13 @@ public final class JobsTable {
             if (!exists) {
                 Sql.execute(connection, create);
             }
-            for (String use : USES) {
+            for (String use : PRIVILEGE_CHECKS) {
                 Sql.execute(connection, use);
             }
         } catch (SQLException refused) {
             String state = String.valueOf(refused.getSQLState());
             if (state.equals("23505") || state.equals("42P07") || state.equals("42710")) {
-                throw new SQLException("another job is creating " + NAME, SqlFailure.CHANGED, refused);
+                throw new SQLException("another job is creating " + NAME, SqlFailure.SERIALIZATION_FAILURE, refused);
             }
             if (SqlFailure.of(refused).kind() != SqlFailure.Kind.FINAL) {
                 throw refused;
@@ -142,7 +144,7 @@ public final class JobsTable {
                     refused);
         }
         if (dialect instanceof PostgreSqlDialect) {
-            for (String missing : Sql.column(connection, MISSING_GRANTS, jobTable)) {
+            for (String missing : Sql.queryColumn(connection, MISSING_GRANTS, jobTable)) {
                 Sql.execute(connection, missing);
             }
         }

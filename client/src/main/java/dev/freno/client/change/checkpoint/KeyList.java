@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param name the common prefix of the names of the parts
  * @param parts the total number of parts
  * @param writtenParts the number of parts stored so far; the first chunk runs when all parts are stored
- * @param keptParts the number of parts in the list of skipped rows, see {@link #keptName}
+ * @param keptParts the number of parts in the list of skipped rows, see {@link #keptRowsListName}
  * @param checksum the expected checksum of the tables that the condition reads, if only the job has written to them;
  *     null if the job keeps no checksum, or if another session has written to those tables
  */
@@ -24,11 +24,11 @@ public record KeyList(
         @Nullable BigInteger checksum) {
 
     /** Returns the name of a second key list, which holds the keys of the rows that the job has skipped. */
-    public String keptName() {
+    public String keptRowsListName() {
         return name + " kept";
     }
 
-    public boolean isWritten() {
+    public boolean isFullyWritten() {
         return writtenParts == parts;
     }
 
@@ -39,7 +39,7 @@ public record KeyList(
     /**
      * Returns the key list after a chunk, with the new checksum, and one more part of skipped keys if there are any.
      */
-    public KeyList with(@Nullable BigInteger otherChecksum, boolean hasKeptRows) {
+    public KeyList afterChunk(@Nullable BigInteger otherChecksum, boolean hasKeptRows) {
         return new KeyList(name, parts, writtenParts, keptParts + (hasKeptRows ? 1 : 0), otherChecksum);
     }
 }

@@ -1,6 +1,6 @@
 package dev.freno.client.change.checkpoint;
 
-import dev.freno.client.change.sql.TableCount;
+import dev.freno.client.change.sql.TableRowCount;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Immutable.
  *
- * @param at the point up to which the rows are processed; null at the beginning
+ * @param doneTo the point up to which the rows are processed; null at the beginning
  * @param end the point at which the job ends; rows that are inserted beyond that point are not processed
- * @param about the estimated total number of rows to examine
+ * @param estimatedRows the estimated total number of rows to examine
  * @param chunks the number of completed chunks
  * @param seen the number of rows in those chunks
  * @param changed the number of rows that the job's first statement has changed
@@ -21,44 +21,52 @@ import org.jspecify.annotations.Nullable;
  * @param finished whether the last chunk is completed
  */
 public record Position(
-        @Nullable String at,
+        @Nullable String doneTo,
         String end,
-        long about,
+        long estimatedRows,
         long chunks,
         long seen,
         long changed,
-        List<TableCount> tables,
+        List<TableRowCount> tables,
         long kept,
         boolean finished) {
 
     /** Returns the start position of a new job, before the first row. */
-    public static Position before(String end, long about) {
-        return new Position(null, end, about, 0, 0, 0, List.of(), 0, false);
+    public static Position atStart(String end, long estimatedRows) {
+        return new Position(null, end, estimatedRows, 0, 0, 0, List.of(), 0, false);
     }
 
     /** Returns the finished position of a job that has no rows to process. */
-    public static Position nothing() {
-        return before("", 0).finish();
+    public static Position ofEmptyJob() {
+        return atStart("", 0).asFinished();
     }
 
     /** Returns a position with the same row counts, but a different remaining range of keys. */
-    public Position between(@Nullable String otherAt, String otherEnd) {
-        return new Position(otherAt, otherEnd, about, chunks, seen, changed, tables, kept, finished);
+    public Position withRange(@Nullable String otherAt, String otherEnd) {
+        return new Position(otherAt, otherEnd, estimatedRows, chunks, seen, changed, tables, kept, finished);
     }
 
     /** Returns the position after a chunk that ends at the key {@code last} and contains the given number of rows. */
-    public Position after(@Nullable String last, long rows) {
-        return new Position(last, end, about, chunks, seen + rows, changed, tables, kept, finished);
+    public Position afterChunk(@Nullable String last, long rows) {
+        return new Position(last, end, estimatedRows, chunks, seen + rows, changed, tables, kept, finished);
     }
 
-    public Position finish() {
-        return new Position(at, end, about, chunks, seen, changed, tables, kept, true);
+    public Position asFinished() {
+        return new Position(doneTo, end, estimatedRows, chunks, seen, changed, tables, kept, true);
     }
 
     /** Returns this position with the row counts of one more chunk added. */
-    public Position counting(long firstStatement, List<TableCount> more, long moreKept) {
-        List<TableCount> sums = TableCount.sum(tables, more);
+    public Position plusChunkCounts(long firstStatement, List<TableRowCount> more, long moreKept) {
+        List<TableRowCount> sums = TableRowCount.sum(tables, more);
         return new Position(
-                at, end, about, chunks + 1, seen, changed + firstStatement, sums, kept + moreKept, finished);
+                doneTo,
+                end,
+                estimatedRows,
+                chunks + 1,
+                seen,
+                changed + firstStatement,
+                sums,
+                kept + moreKept,
+                finished);
     }
 }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SavedVariables {
     /** The capacity of a MySQL {@code TEXT} column. */
-    private static final int MOST_CHARACTERS = 65_535;
+    private static final int MAX_CHARACTERS = 65_535;
 
     private SavedVariables() {}
 
@@ -30,10 +30,10 @@ public final class SavedVariables {
     /** Reads the saved variable values of a job; null if there are none, or if {@code freno_jobs} is not readable. */
     public static @Nullable List<String> read(Connection connection, String job) throws SQLException {
         try {
-            String values = Sql.text(connection, "SELECT done_to FROM freno_jobs WHERE name = ?", rowName(job));
+            String values = Sql.queryString(connection, "SELECT done_to FROM freno_jobs WHERE name = ?", rowName(job));
             return values.isEmpty() ? null : values.lines().toList();
         } catch (SQLException failed) {
-            throwUnlessFinal(failed);
+            rethrowIfRetryable(failed);
             return null;
         }
     }
@@ -48,16 +48,16 @@ public final class SavedVariables {
     public static List<String> writeIfAbsent(
             Connection connection, String job, List<String> values, Consumer<String> notices) throws SQLException {
         String text = String.join("\n", values);
-        if (text.length() > MOST_CHARACTERS) {
+        if (text.length() > MAX_CHARACTERS) {
             throw new IllegalArgumentException("the variables of this script are too long to be saved for a restart."
                     + " Write their values into the statements");
         }
         try {
-            if (JobsTable.prepare(connection, Dialect.of(connection), "")) {
+            if (JobsTable.ensureUsable(connection, Dialect.of(connection), "")) {
                 notices.accept(JobsTable.CREATED);
             }
         } catch (SQLException failed) {
-            throwUnlessFinal(failed);
+            rethrowIfRetryable(failed);
             return values;
         }
         Sql.execute(
@@ -82,12 +82,12 @@ public final class SavedVariables {
         try {
             Sql.execute(connection, "DELETE FROM freno_jobs WHERE name = ?", rowName(job));
         } catch (SQLException denied) {
-            throwUnlessFinal(denied);
+            rethrowIfRetryable(denied);
             Sql.execute(connection, "UPDATE freno_jobs SET done_to = NULL WHERE name = ?", rowName(job));
         }
     }
 
-    private static void throwUnlessFinal(SQLException failure) throws SQLException {
+    private static void rethrowIfRetryable(SQLException failure) throws SQLException {
         if (SqlFailure.of(failure).kind() != SqlFailure.Kind.FINAL) {
             throw failure;
         }

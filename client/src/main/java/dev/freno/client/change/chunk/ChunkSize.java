@@ -5,7 +5,7 @@ import java.time.Duration;
 /** Adapts the number of rows per chunk so that each chunk takes about the target duration. Not thread-safe. */
 public final class ChunkSize {
     private static final int FIRST_ROWS = 100;
-    private static final int MOST_ROWS = 100_000;
+    private static final int MAX_ROWS = 100_000;
     private static final double FASTEST_GROWTH = 2;
     private static final double GUESSED_NANOS_PER_CHANGE = 40_000;
 
@@ -18,9 +18,9 @@ public final class ChunkSize {
      * Limits the chunk size so that a chunk in which every row matches takes at most this multiple of the target
      * duration. Without the limit, chunks would grow too large in a part of the table where few rows match.
      */
-    private static final int LONGEST = 4;
+    private static final int MAX_TIME_FACTOR = 4;
 
-    private final Duration aim;
+    private final Duration targetTime;
     private final int fixedRows;
     private int rows = FIRST_ROWS;
     private double nanosPerChange = GUESSED_NANOS_PER_CHANGE;
@@ -36,8 +36,8 @@ public final class ChunkSize {
      *
      * @param fixedRows a fixed size for all chunks, for repeatable tests; 0 to adapt the size
      */
-    public ChunkSize(Duration aim, int fixedRows) {
-        this.aim = aim;
+    public ChunkSize(Duration targetTime, int fixedRows) {
+        this.targetTime = targetTime;
         this.fixedRows = fixedRows;
     }
 
@@ -46,12 +46,12 @@ public final class ChunkSize {
     }
 
     /** Returns the number of keys that an {@link IndexChunker} reads per page. */
-    public int pageRows() {
+    public int keysPerPage() {
         return fixedRows > 0 ? FIXED_CHUNKS_PER_PAGE * fixedRows : PAGE_ROWS;
     }
 
     /** Adapts the chunk size to the duration of the last chunk and the number of rows that the chunk changed. */
-    public void took(Duration time, int changed) {
+    public void recordChunk(Duration time, int changed) {
         fixedNanos = Math.max(0, rows == 1 ? time.toNanos() : Math.min(fixedNanos, time.toNanos()));
         double nanos = (double) Math.max(1, time.toNanos() - fixedNanos);
         if (rows == 1) {
@@ -59,12 +59,12 @@ public final class ChunkSize {
         } else if (changed > rows / 2) {
             nanosPerChange = Math.max(nanos / changed, 0.9 * nanosPerChange);
         }
-        double most = Math.min(MOST_ROWS, LONGEST * aim.toNanos() / nanosPerChange);
-        rows = (int) Math.max(1, Math.min(most, rows * Math.min(FASTEST_GROWTH, aim.toNanos() / nanos)));
+        double most = Math.min(MAX_ROWS, MAX_TIME_FACTOR * targetTime.toNanos() / nanosPerChange);
+        rows = (int) Math.max(1, Math.min(most, rows * Math.min(FASTEST_GROWTH, targetTime.toNanos() / nanos)));
     }
 
     /** Halves the chunk size after a chunk has failed. */
-    public void failed() {
+    public void recordFailure() {
         rows = Math.max(1, rows / 2);
     }
 }

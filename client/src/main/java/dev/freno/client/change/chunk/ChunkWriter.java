@@ -2,7 +2,7 @@ package dev.freno.client.change.chunk;
 
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.Key;
-import dev.freno.client.change.sql.TableCount;
+import dev.freno.client.change.sql.TableRowCount;
 import java.math.BigInteger;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -18,13 +18,13 @@ public interface ChunkWriter {
     /**
      * The candidate rows of one chunk, which are to be changed in one transaction.
      *
-     * @param mostRows the maximum number of rows in the chunk, unless other sessions have inserted rows
+     * @param maxRows the maximum number of rows in the chunk, unless other sessions have inserted rows
      * @param size the number of rows that one transaction should change
      * @param checksum the checksum that is stored with the job's key list; null if there is none
      */
     record Request(
             ChunkRows rows,
-            long mostRows,
+            long maxRows,
             int size,
             @Nullable BigInteger checksum) {}
 
@@ -34,21 +34,21 @@ public interface ChunkWriter {
      * @param changed the number of rows that the job's first statement has changed
      * @param nanos the duration of the changes, without the preceding searches
      * @param kept the number of matching rows that a trigger or a row security policy prevented from being deleted
-     * @param doubtful the keys of listed rows that were skipped, because freno cannot verify that the rows still match
+     * @param unverifiedKeys the keys of listed rows that were skipped, because freno cannot verify that the rows still match
      * @param checksum the value of {@link Request#checksum} for the next chunk
      * @param isComplete false if the chunk was too large for one transaction, and must be repeated for its remaining
      *     rows
      */
     record Result(
             long changed,
-            List<TableCount> tables,
+            List<TableRowCount> tables,
             long nanos,
             long kept,
-            List<Key> doubtful,
+            List<Key> unverifiedKeys,
             @Nullable BigInteger checksum,
             boolean isComplete) {
 
-        public static Result of(long changed, List<TableCount> tables, long nanos) {
+        public static Result of(long changed, List<TableRowCount> tables, long nanos) {
             return new Result(changed, tables, nanos, 0, List.of(), null, true);
         }
     }
@@ -57,7 +57,7 @@ public interface ChunkWriter {
      * Returns whether all statements of a chunk must see the same snapshot ({@code REPEATABLE READ}) and the same
      * {@code NOW()}.
      */
-    boolean needsOneSnapshot();
+    boolean needsRepeatableRead();
 
     Result write(Connection connection, Request request) throws SQLException;
 }

@@ -16,22 +16,22 @@ public interface Chunker {
      * The candidate rows of one chunk.
      *
      * @param rows the candidates; null if there are none, so that the chunk only advances the job's position
-     * @param mostRows the maximum number of rows in the chunk, unless other sessions insert rows
+     * @param maxRows the maximum number of rows in the chunk, unless other sessions insert rows
      * @param after the job's position after the chunk, without the counts of changed rows
      */
-    record Chunk(@Nullable ChunkRows rows, long mostRows, Position after) {}
+    record Chunk(@Nullable ChunkRows rows, long maxRows, Position after) {}
 
     /** Returns the start position of a new job. */
-    Position begin() throws SQLException;
+    Position startPosition() throws SQLException;
 
     /** Returns the position from which this run continues a job that an earlier run left unfinished. */
-    Position resume(Position earlier) throws SQLException;
+    Position resumePosition(Position earlier) throws SQLException;
 
     /**
      * Returns the chunk that follows a position, with about the given number of rows. After a failed chunk, this method
      * can be called again with the same position.
      */
-    Chunk next(Position before, int rows) throws SQLException;
+    Chunk nextChunk(Position before, int rows) throws SQLException;
 
     /**
      * Discards any cached position, because the checkpoint has moved unexpectedly, for example through a concurrent run
@@ -40,20 +40,20 @@ public interface Chunker {
     default void forgetPosition() {}
 
     /** Returns the number of matching rows if the chunker found all of them at the start of the run; otherwise null. */
-    default @Nullable Long matchingRows() {
+    default @Nullable Long matchingRowCount() {
         return null;
     }
 
     /** Returns the rows that a job at this position still has to examine; null for the whole table. */
-    default @Nullable ChunkRows rowsAhead(Position position) {
+    default @Nullable ChunkRows remainingRows(Position position) {
         return null;
     }
 
     /** Returns a message for the user about how this job finds its rows; usually empty. */
-    default String notice(Position position) {
+    default String userNotice(Position position) {
         return "";
     }
 
     /** Formats a checkpoint position for progress messages; empty if the position would mean nothing to the user. */
-    String toText(String place);
+    String formatPosition(String place);
 }

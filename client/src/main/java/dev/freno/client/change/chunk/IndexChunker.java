@@ -1,14 +1,14 @@
 package dev.freno.client.change.chunk;
 
 import dev.freno.client.change.checkpoint.Position;
-import dev.freno.client.change.plan.ChangePlan.Matching;
+import dev.freno.client.change.plan.ChangePlan.MatchingChange;
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.IndexCursor;
 import dev.freno.client.change.sql.Key;
-import dev.freno.client.change.sql.Sessions.Purpose;
+import dev.freno.client.change.sql.SessionSource.TransactionPurpose;
 import dev.freno.client.change.sql.Sql.Condition;
 import dev.freno.client.change.sql.TableKey;
-import dev.freno.client.change.sql.Transactions;
+import dev.freno.client.change.sql.TransactionRunner;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
  * again until one page holds all remaining rows.
  */
 public final class IndexChunker implements Chunker {
-    private final Transactions transactions;
+    private final TransactionRunner transactions;
     private final TableKey key;
-    private final Matching matching;
+    private final MatchingChange matching;
     private final IndexCursor cursor;
     private final int pageSize;
     private final long estimatedRows;
@@ -57,9 +57,9 @@ public final class IndexChunker implements Chunker {
      * @param pageSize the number of keys that are held in memory
      */
     public IndexChunker(
-            Transactions transactions,
+            TransactionRunner transactions,
             TableKey key,
-            Matching matching,
+            MatchingChange matching,
             IndexCursor cursor,
             int pageSize,
             long estimatedRows) {
@@ -72,52 +72,53 @@ public final class IndexChunker implements Chunker {
     }
 
     @Override
-    public Position begin() throws SQLException {
-        Position first = resume(Position.before("", estimatedRows));
-        Long rows = matchingRows();
-        return first.finished() || rows == null ? first : remember(Position.before(first.end(), rows));
+    public Position startPosition() throws SQLException {
+        Position first = resumePosition(Position.atStart("", estimatedRows));
+        Long rows = matchingRowCount();
+        return first.finished() || rows == null ? first : setCurrentPosition(Position.atStart(first.end(), rows));
     }
 
     @Override
-    public Position resume(Position earlier) throws SQLException {
-        Key last = transactions.read(Purpose.CHANGE, key::last);
+    public Position resumePosition(Position earlier) throws SQLException {
+        Key last = transactions.read(TransactionPurpose.CHANGE, key::queryLastKey);
         if (last == null) {
-            return earlier.finish();
+            return earlier.asFinished();
         }
-        Position position = earlier.between(matching.isGone() ? null : earlier.at(), last.encoded());
+        Position position = earlier.withRange(matching.deletesRows() ? null : earlier.doneTo(), last.encode());
         rowsInPass = 0;
         readPage(position, List.of());
-        return page.keys().isEmpty() ? position.finish() : remember(position);
+        return page.keys().isEmpty() ? position.asFinished() : setCurrentPosition(position);
     }
 
-    private Position remember(Position position) {
+    private Position setCurrentPosition(Position position) {
         current = position;
         return position;
     }
 
     private void readPage(Position position, List<@Nullable String> after) throws SQLException {
         Condition matches = new Condition("(" + matching.where() + ")", List.of());
-        Condition condition = matching.isGone()
+        Condition condition = matching.deletesRows()
                 ? matches
-                : matches.and(key.of(matching.alias()).condition(KeysetChunker.range(position)));
-        page = transactions.read(Purpose.SEARCH, connection -> cursor.read(connection, condition, after, pageSize));
+                : matches.and(key.of(matching.alias()).chunkCondition(KeysetChunker.remainingRange(position)));
+        page = transactions.read(
+                TransactionPurpose.SEARCH, connection -> cursor.readPage(connection, condition, after, pageSize));
         isFirstPage = after.isEmpty();
         offset = 0;
         rowsInPass += page.keys().size();
     }
 
     @Override
-    public Chunk next(Position before, int rows) throws SQLException {
-        if (lastChunk != null && isSamePlace(before, lastChunk.after())) {
+    public Chunk nextChunk(Position before, int rows) throws SQLException {
+        if (lastChunk != null && isSamePosition(before, lastChunk.after())) {
             offset = offsetAfterLastChunk;
-        } else if (current == null || !isSamePlace(before, current)) {
+        } else if (current == null || !isSamePosition(before, current)) {
             rowsInPass = 0;
             readPage(before, List.of());
         }
         lastChunk = null;
         current = before;
         if (offset == page.keys().size() && !isLastPage()) {
-            readPage(before, matching.isGone() ? page.last() : List.of());
+            readPage(before, matching.deletesRows() ? page.last() : List.of());
         } else if (offset == page.keys().size() && needsAnotherPass()) {
             long rowsOfPass = rowsInPass;
             readPage(before, List.of());
@@ -131,15 +132,15 @@ public final class IndexChunker implements Chunker {
             end++;
         }
         List<Key> keys = page.keys().subList(offset, end);
-        String at = matching.isGone() || keys.isEmpty()
-                ? before.at()
-                : keys.get(keys.size() - 1).encoded();
-        Position after = before.after(at, keys.size());
+        String at = matching.deletesRows() || keys.isEmpty()
+                ? before.doneTo()
+                : keys.get(keys.size() - 1).encode();
+        Position after = before.afterChunk(at, keys.size());
         if (end == page.keys().size() && isLastPage() && !needsAnotherPass()) {
-            after = after.finish();
+            after = after.asFinished();
         }
         offsetAfterLastChunk = end;
-        lastChunk = new Chunk(keys.isEmpty() ? null : new ChunkRows.Listed(keys), keys.size(), after);
+        lastChunk = new Chunk(keys.isEmpty() ? null : new ChunkRows.ByKeys(keys), keys.size(), after);
         return lastChunk;
     }
 
@@ -149,8 +150,8 @@ public final class IndexChunker implements Chunker {
         current = null;
     }
 
-    private static boolean isSamePlace(Position one, Position other) {
-        return one.seen() == other.seen() && Objects.equals(one.at(), other.at());
+    private static boolean isSamePosition(Position one, Position other) {
+        return one.seen() == other.seen() && Objects.equals(one.doneTo(), other.doneTo());
     }
 
     private boolean isLastPage() {
@@ -162,21 +163,21 @@ public final class IndexChunker implements Chunker {
      * happens if new rows match as fast as rows are deleted, or if a trigger prevents the deletion.
      */
     private boolean needsAnotherPass() {
-        return matching.isGone() && !isFirstPage && rowsInPass < rowsInPassBefore;
+        return matching.deletesRows() && !isFirstPage && rowsInPass < rowsInPassBefore;
     }
 
     @Override
-    public @Nullable Long matchingRows() {
+    public @Nullable Long matchingRowCount() {
         return isFirstPage && isLastPage() ? Long.valueOf(page.keys().size()) : null;
     }
 
     @Override
-    public @Nullable ChunkRows rowsAhead(Position position) {
-        return matching.isGone() ? null : KeysetChunker.range(position);
+    public @Nullable ChunkRows remainingRows(Position position) {
+        return matching.deletesRows() ? null : KeysetChunker.remainingRange(position);
     }
 
     @Override
-    public String toText(String place) {
-        return Key.decoded(place).toString();
+    public String formatPosition(String place) {
+        return Key.decode(place).toString();
     }
 }

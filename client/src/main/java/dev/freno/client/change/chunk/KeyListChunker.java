@@ -5,8 +5,8 @@ import dev.freno.client.change.checkpoint.KeyList;
 import dev.freno.client.change.checkpoint.Position;
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.Key;
-import dev.freno.client.change.sql.Sessions.Purpose;
-import dev.freno.client.change.sql.Transactions;
+import dev.freno.client.change.sql.SessionSource.TransactionPurpose;
+import dev.freno.client.change.sql.TransactionRunner;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * index of a key in that part, such as {@code 3,1200}.
  */
 public final class KeyListChunker implements Chunker {
-    private final Transactions transactions;
+    private final TransactionRunner transactions;
     private final CheckpointStore store;
     private final KeyList list;
     private final long rows;
@@ -31,7 +31,7 @@ public final class KeyListChunker implements Chunker {
      *
      * @param rows the number of keys in the list
      */
-    public KeyListChunker(Transactions transactions, CheckpointStore store, KeyList list, long rows) {
+    public KeyListChunker(TransactionRunner transactions, CheckpointStore store, KeyList list, long rows) {
         this.transactions = transactions;
         this.store = store;
         this.list = list;
@@ -40,10 +40,11 @@ public final class KeyListChunker implements Chunker {
     }
 
     /** Reads the unprocessed keys of a key list, from a position up to the end of the list's current part. */
-    public static List<Key> nextKeys(Connection connection, CheckpointStore store, KeyList list, Position position)
+    public static List<Key> readNextKeys(Connection connection, CheckpointStore store, KeyList list, Position position)
             throws SQLException {
-        List<Key> keys = Key.decodedLines(store.readPart(connection, list.name(), place(position, 0)));
-        return keys.subList(place(position, 1), keys.size());
+        List<Key> keys =
+                Key.decodeLines(store.readKeyListPart(connection, list.name(), positionComponent(position, 0)));
+        return keys.subList(positionComponent(position, 1), keys.size());
     }
 
     /**
@@ -51,47 +52,47 @@ public final class KeyListChunker implements Chunker {
      *
      * @param half 0 for the number of the list's part, 1 for the index of the key in that part
      */
-    private static int place(Position position, int half) {
-        String at = position.at();
-        return at == null ? 0 : Integer.parseInt(Key.decoded(at).parts().get(half));
+    private static int positionComponent(Position position, int half) {
+        String at = position.doneTo();
+        return at == null ? 0 : Integer.parseInt(Key.decode(at).parts().get(half));
     }
 
     @Override
-    public Position begin() {
-        return rows == 0 ? Position.nothing() : Position.before("", rows);
+    public Position startPosition() {
+        return rows == 0 ? Position.ofEmptyJob() : Position.atStart("", rows);
     }
 
     @Override
-    public Position resume(Position earlier) {
+    public Position resumePosition(Position earlier) {
         rowsLeft = rows - earlier.seen();
         return earlier;
     }
 
     @Override
-    public Chunk next(Position before, int size) throws SQLException {
-        int part = place(before, 0);
-        int first = place(before, 1);
+    public Chunk nextChunk(Position before, int size) throws SQLException {
+        int part = positionComponent(before, 0);
+        int first = positionComponent(before, 1);
         if (part != openPart) {
-            openKeys = Key.decodedLines(
-                    transactions.read(Purpose.CHANGE, connection -> store.readPart(connection, list.name(), part)));
+            openKeys = Key.decodeLines(transactions.read(
+                    TransactionPurpose.CHANGE, connection -> store.readKeyListPart(connection, list.name(), part)));
             openPart = part;
         }
         int end = Math.min(openKeys.size(), first + size);
         boolean isEndOfPart = end == openKeys.size();
-        Position after = before.after(isEndOfPart ? (part + 1) + ",0" : part + "," + end, end - first);
+        Position after = before.afterChunk(isEndOfPart ? (part + 1) + ",0" : part + "," + end, end - first);
         return new Chunk(
-                new ChunkRows.Listed(openKeys.subList(first, end)),
+                new ChunkRows.ByKeys(openKeys.subList(first, end)),
                 end - first,
-                isEndOfPart && part + 1 == list.parts() ? after.finish() : after);
+                isEndOfPart && part + 1 == list.parts() ? after.asFinished() : after);
     }
 
     @Override
-    public @Nullable Long matchingRows() {
+    public @Nullable Long matchingRowCount() {
         return rowsLeft;
     }
 
     @Override
-    public String toText(String place) {
+    public String formatPosition(String place) {
         return "";
     }
 }

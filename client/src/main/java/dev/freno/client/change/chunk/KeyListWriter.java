@@ -1,11 +1,11 @@
 package dev.freno.client.change.chunk;
 
 import dev.freno.client.change.plan.ChangePlan;
-import dev.freno.client.change.plan.ChangePlan.Matching;
+import dev.freno.client.change.plan.ChangePlan.MatchingChange;
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.Key;
-import dev.freno.client.change.sql.Sessions.Purpose;
-import dev.freno.client.change.sql.Transactions;
+import dev.freno.client.change.sql.SessionSource.TransactionPurpose;
+import dev.freno.client.change.sql.TransactionRunner;
 import java.math.BigInteger;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -19,23 +19,27 @@ import java.util.Set;
  * <p>The difficult case is a listed row that no longer matches. The condition "the user has more than 200 logins"
  * becomes false because of the job's own deletes, and the row must still be deleted. The condition "the row duplicates
  * another row" becomes false because another session deleted the other row, and the row must stay. So such a row is
- * changed only if a {@link ReadChecksum} proves that no other session has written to the data that the condition reads.
+ * changed only if a {@link ConditionDataChecksum} proves that no other session has written to the data that the condition reads.
  * Otherwise the row is skipped and reported.
  */
 public final class KeyListWriter implements ChunkWriter {
-    private final Transactions transactions;
-    private final Matching matching;
+    private final TransactionRunner transactions;
+    private final MatchingChange matching;
     private final RowSelector selector;
     private final LockingWriter writer;
-    private final ReadChecksum checksums;
+    private final ConditionDataChecksum checksums;
 
     public KeyListWriter(
-            Transactions transactions, ChangePlan plan, Matching matching, RowSelector selector, LockingWriter writer) {
+            TransactionRunner transactions,
+            ChangePlan plan,
+            MatchingChange matching,
+            RowSelector selector,
+            LockingWriter writer) {
         this.transactions = transactions;
         this.matching = matching;
         this.selector = selector;
         this.writer = writer;
-        this.checksums = new ReadChecksum(transactions.dialect(), plan.key(), matching);
+        this.checksums = new ConditionDataChecksum(transactions.dialect(), plan.key(), matching);
     }
 
     /**
@@ -43,49 +47,49 @@ public final class KeyListWriter implements ChunkWriter {
      * differ only by the job's own changes.
      */
     @Override
-    public boolean needsOneSnapshot() {
-        return writer.needsOneSnapshot()
+    public boolean needsRepeatableRead() {
+        return writer.needsRepeatableRead()
                 || (matching.analysis().hasSideEffects()
-                        && !matching.analysis().watchedTables().isEmpty());
+                        && !matching.analysis().checksummedTables().isEmpty());
     }
 
     @Override
     public Result write(Connection connection, Request request) throws SQLException {
-        List<Key> locked = selector.lock(connection, "TRUE", request.rows());
+        List<Key> locked = selector.lockRows(connection, "TRUE", request.rows());
         // Use the longer timeout of a search, because the condition and the checksum can scan whole tables.
-        transactions.limitFor(Purpose.SEARCH);
-        List<Key> chosen = selector.select(connection, matching.where(), locked);
+        transactions.applyTimeouts(TransactionPurpose.SEARCH);
+        List<Key> chosen = selector.filterLockedRows(connection, matching.where(), locked);
         Set<Key> matches = new HashSet<>(chosen);
         List<Key> others = locked.stream().filter(key -> !matches.contains(key)).toList();
-        List<Key> doubtful = matching.analysis().isStable()
+        List<Key> unverifiedKeys = matching.analysis().isStable()
                 ? List.of()
-                : selector.select(connection, matching.analysis().stablePart(), others);
+                : selector.filterLockedRows(connection, matching.analysis().stableCondition(), others);
         BigInteger checksum = request.checksum();
-        if (checksum != null && !doubtful.isEmpty()) {
-            if (checksum.equals(checksums.ofAll(connection))) {
-                matches.addAll(doubtful);
+        if (checksum != null && !unverifiedKeys.isEmpty()) {
+            if (checksum.equals(checksums.computeForAllRows(connection))) {
+                matches.addAll(unverifiedKeys);
                 chosen = locked.stream().filter(matches::contains).toList();
-                doubtful = List.of();
+                unverifiedKeys = List.of();
             } else {
                 checksum = null;
             }
         }
         if (chosen.isEmpty()) {
-            return new Result(0, List.of(), 0, 0, doubtful, checksum, true);
+            return new Result(0, List.of(), 0, 0, unverifiedKeys, checksum, true);
         }
-        ChunkRows rows = new ChunkRows.Listed(chosen);
+        ChunkRows rows = new ChunkRows.ByKeys(chosen);
         if (checksum != null) {
-            checksum = checksum.subtract(checksums.ofAffected(connection, rows));
+            checksum = checksum.subtract(checksums.computeForAffectedRows(connection, rows));
         }
-        transactions.limitFor(Purpose.CHANGE);
-        Result result = writer.change(connection, chosen, request.size());
+        transactions.applyTimeouts(TransactionPurpose.CHANGE);
+        Result result = writer.changeLockedRows(connection, chosen, request.size());
         if (checksum != null) {
-            transactions.limitFor(Purpose.SEARCH);
-            checksum = checksum.add(checksums.ofAffected(connection, rows));
-            transactions.limitFor(Purpose.CHANGE);
+            transactions.applyTimeouts(TransactionPurpose.SEARCH);
+            checksum = checksum.add(checksums.computeForAffectedRows(connection, rows));
+            transactions.applyTimeouts(TransactionPurpose.CHANGE);
         }
         // An incomplete chunk is repeated, so report its skipped rows only when the chunk is complete.
-        List<Key> reported = result.isComplete() ? doubtful : List.of();
+        List<Key> reported = result.isComplete() ? unverifiedKeys : List.of();
         return new Result(
                 result.changed(),
                 result.tables(),

@@ -3,10 +3,10 @@ package dev.freno.client.change.chunk;
 import dev.freno.client.change.checkpoint.Position;
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.Key;
-import dev.freno.client.change.sql.Sessions.Purpose;
+import dev.freno.client.change.sql.SessionSource.TransactionPurpose;
+import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.TableKey;
-import dev.freno.client.change.sql.Template;
-import dev.freno.client.change.sql.Transactions;
+import dev.freno.client.change.sql.TransactionRunner;
 import java.math.BigInteger;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -31,9 +31,9 @@ public final class KeysetChunker implements Chunker {
      * The minimum key density (rows per key value) for calculating chunk boundaries. With sparser keys, a calculated
      * range could hold many more rows than intended.
      */
-    private static final double FEW_GAPS = 0.5;
+    private static final double MIN_KEY_DENSITY = 0.5;
 
-    private final Transactions transactions;
+    private final TransactionRunner transactions;
     private final TableKey key;
     private final boolean canStartOver;
 
@@ -43,24 +43,24 @@ public final class KeysetChunker implements Chunker {
      */
     private @Nullable String resumedAt;
 
-    private int ends;
-    private int guesses;
-    private double rowsPerNumber;
+    private int chunkCount;
+    private int calculatedEndsLeft;
+    private double keyDensity;
 
     /**
      * The upper boundary of a chunk.
      *
      * @param last the last key of the chunk; a row with that key need not exist
      * @param rows the estimated number of rows in the chunk
-     * @param most the maximum number of rows in the chunk
+     * @param maxRows the maximum number of rows in the chunk
      */
-    private record End(Key last, long rows, long most) {}
+    private record ChunkEnd(Key last, long rows, long maxRows) {}
 
-    public KeysetChunker(Transactions transactions, TableKey key, boolean canStartOver) {
-        if (!key.isOrdered()) {
+    public KeysetChunker(TransactionRunner transactions, TableKey key, boolean canStartOver) {
+        if (!key.supportsKeysetPagination()) {
             throw new IllegalArgumentException("rows of " + key.table()
                     + " are not in the order in which their keys compare, so a job cannot go along them with "
-                    + Template.CHUNK + ". --delete-from and --update can do it");
+                    + SqlTemplate.CHUNK + ". --delete-from and --update can do it");
         }
         this.transactions = transactions;
         this.key = key;
@@ -68,79 +68,83 @@ public final class KeysetChunker implements Chunker {
     }
 
     @Override
-    public Position begin() throws SQLException {
-        return transactions.read(Purpose.CHANGE, connection -> {
-            Key last = key.last(connection);
-            return last == null ? Position.nothing() : Position.before(last.encoded(), key.estimatedRows(connection));
+    public Position startPosition() throws SQLException {
+        return transactions.read(TransactionPurpose.CHANGE, connection -> {
+            Key last = key.queryLastKey(connection);
+            return last == null
+                    ? Position.ofEmptyJob()
+                    : Position.atStart(last.encode(), key.estimatedRows(connection));
         });
     }
 
     /** Resumes up to the table's current last key, so that rows inserted while the job was stopped are included. */
     @Override
-    public Position resume(Position earlier) throws SQLException {
-        Position fresh = begin();
+    public Position resumePosition(Position earlier) throws SQLException {
+        Position fresh = startPosition();
         if (fresh.finished()) {
-            return earlier.finish();
+            return earlier.asFinished();
         }
-        boolean startsOver = canStartOver && fresh.end().equals(earlier.at());
-        resumedAt = canStartOver && !startsOver ? earlier.at() : null;
-        return earlier.between(startsOver ? null : earlier.at(), fresh.end());
+        boolean startsOver = canStartOver && fresh.end().equals(earlier.doneTo());
+        resumedAt = canStartOver && !startsOver ? earlier.doneTo() : null;
+        return earlier.withRange(startsOver ? null : earlier.doneTo(), fresh.end());
     }
 
     @Override
-    public Chunk next(Position before, int rows) throws SQLException {
-        ChunkRows.Range ahead = range(before);
-        End end = end(ahead.after(), ahead.upTo(), rows);
-        Position after = before.after(end.last().encoded(), end.rows());
+    public Chunk nextChunk(Position before, int rows) throws SQLException {
+        ChunkRows.Range ahead = remainingRange(before);
+        ChunkEnd end = findChunkEnd(ahead.after(), ahead.upTo(), rows);
+        Position after = before.afterChunk(end.last().encode(), end.rows());
         if (end.last().equals(ahead.upTo())) {
             String resumed = resumedAt;
-            after = resumed == null || resumed.equals(before.end()) ? after.finish() : after.between(null, resumed);
+            after = resumed == null || resumed.equals(before.end())
+                    ? after.asFinished()
+                    : after.withRange(null, resumed);
         }
-        return new Chunk(new ChunkRows.Range(ahead.after(), end.last()), end.most(), after);
+        return new Chunk(new ChunkRows.Range(ahead.after(), end.last()), end.maxRows(), after);
     }
 
-    static ChunkRows.Range range(Position position) {
-        String at = position.at();
-        return new ChunkRows.Range(at == null ? null : Key.decoded(at), Key.decoded(position.end()));
+    static ChunkRows.Range remainingRange(Position position) {
+        String at = position.doneTo();
+        return new ChunkRows.Range(at == null ? null : Key.decode(at), Key.decode(position.end()));
     }
 
-    private End end(@Nullable Key after, Key last, int rows) throws SQLException {
-        ends++;
-        if (after != null && guesses > 0) {
-            guesses--;
-            BigInteger width = BigInteger.valueOf(Math.max(1, (long) (rows / rowsPerNumber)));
-            BigInteger guess = number(after).add(width);
-            if (guess.compareTo(number(last)) < 0) {
-                return new End(new Key(List.of(guess.toString())), rows, width.longValueExact());
+    private ChunkEnd findChunkEnd(@Nullable Key after, Key last, int rows) throws SQLException {
+        chunkCount++;
+        if (after != null && calculatedEndsLeft > 0) {
+            calculatedEndsLeft--;
+            BigInteger width = BigInteger.valueOf(Math.max(1, (long) (rows / keyDensity)));
+            BigInteger guess = integerValue(after).add(width);
+            if (guess.compareTo(integerValue(last)) < 0) {
+                return new ChunkEnd(new Key(List.of(guess.toString())), rows, width.longValueExact());
             }
         }
-        return transactions.read(Purpose.CHANGE, connection -> lookUpEnd(connection, after, last, rows));
+        return transactions.read(TransactionPurpose.CHANGE, connection -> queryChunkEnd(connection, after, last, rows));
     }
 
-    private End lookUpEnd(Connection connection, @Nullable Key after, Key last, int rows) throws SQLException {
-        Key next = key.next(connection, after, last, rows);
+    private ChunkEnd queryChunkEnd(Connection connection, @Nullable Key after, Key last, int rows) throws SQLException {
+        Key next = key.queryKeyAtOffset(connection, after, last, rows);
         if (next == null) {
-            long rest = key.count(connection, new ChunkRows.Range(after, last));
-            return new End(last, rest, rest);
+            long rest = key.countRows(connection, new ChunkRows.Range(after, last));
+            return new ChunkEnd(last, rest, rest);
         }
-        if (after != null && ends > LOOKED_UP_FIRST && key.isWholeNumber()) {
-            rowsPerNumber = rows / number(next).subtract(number(after)).doubleValue();
-            guesses = rowsPerNumber >= FEW_GAPS ? GUESSED_BETWEEN : 0;
+        if (after != null && chunkCount > LOOKED_UP_FIRST && key.isSingleIntegerColumn()) {
+            keyDensity = rows / integerValue(next).subtract(integerValue(after)).doubleValue();
+            calculatedEndsLeft = keyDensity >= MIN_KEY_DENSITY ? GUESSED_BETWEEN : 0;
         }
-        return new End(next, rows, rows);
+        return new ChunkEnd(next, rows, rows);
     }
 
-    private static BigInteger number(Key key) {
+    private static BigInteger integerValue(Key key) {
         return new BigInteger(key.parts().get(0));
     }
 
     @Override
-    public @Nullable ChunkRows rowsAhead(Position position) {
-        return resumedAt == null ? range(position) : null;
+    public @Nullable ChunkRows remainingRows(Position position) {
+        return resumedAt == null ? remainingRange(position) : null;
     }
 
     @Override
-    public String toText(String place) {
-        return Key.decoded(place).toString();
+    public String formatPosition(String place) {
+        return Key.decode(place).toString();
     }
 }

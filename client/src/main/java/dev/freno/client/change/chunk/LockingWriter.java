@@ -1,10 +1,10 @@
 package dev.freno.client.change.chunk;
 
-import dev.freno.client.change.family.FamilyDeleter;
-import dev.freno.client.change.family.FamilyTable;
+import dev.freno.client.change.family.ChildrenFirstDeleter;
+import dev.freno.client.change.family.TableTree;
 import dev.freno.client.change.plan.ChangePlan;
-import dev.freno.client.change.plan.ChangePlan.Matching;
-import dev.freno.client.change.plan.Move;
+import dev.freno.client.change.plan.ChangePlan.MatchingChange;
+import dev.freno.client.change.plan.MoveConstraints;
 import dev.freno.client.change.plan.UpdateMarker;
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.Dialect;
@@ -12,7 +12,7 @@ import dev.freno.client.change.sql.ForeignKey;
 import dev.freno.client.change.sql.Key;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.Sql.Condition;
-import dev.freno.client.change.sql.TableCount;
+import dev.freno.client.change.sql.TableRowCount;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -28,13 +28,13 @@ import org.jspecify.annotations.Nullable;
 public final class LockingWriter implements ChunkWriter {
     private final Dialect dialect;
     private final ChangePlan plan;
-    private final Matching matching;
+    private final MatchingChange matching;
     private final RowSelector selector;
     private final StatementWriter statements;
     private final String refusalIfStillMatching;
 
     /** Deletes rows together with their child rows; null unless the job runs with {@code --children-first}. */
-    private final @Nullable FamilyDeleter families;
+    private final @Nullable ChildrenFirstDeleter families;
 
     /**
      * Creates a writer that locks rows before changing them, without accessing the database yet.
@@ -43,22 +43,27 @@ public final class LockingWriter implements ChunkWriter {
      *     would update them twice; empty if updated rows may still match
      */
     public LockingWriter(
-            Dialect dialect, ChangePlan plan, Matching matching, RowSelector selector, String refusalIfStillMatching) {
+            Dialect dialect,
+            ChangePlan plan,
+            MatchingChange matching,
+            RowSelector selector,
+            String refusalIfStillMatching) {
         this.dialect = dialect;
         this.plan = plan;
         this.matching = matching;
         this.selector = selector;
-        this.statements = new StatementWriter(plan, matching.chosen());
+        this.statements = new StatementWriter(plan, matching.statementsWithoutCondition());
         this.refusalIfStillMatching = refusalIfStillMatching;
-        FamilyTable family = matching.family();
+        TableTree family = matching.childTables();
         this.families = family == null
                 ? null
-                : new FamilyDeleter(dialect, family, plan.key(), matching.from(), matching.alias(), matching.where());
+                : new ChildrenFirstDeleter(
+                        dialect, family, plan.key(), matching.from(), matching.alias(), matching.where());
     }
 
     @Override
-    public boolean needsOneSnapshot() {
-        FamilyTable family = matching.family();
+    public boolean needsRepeatableRead() {
+        TableTree family = matching.childTables();
         return !selector.canLock() || (family != null && !family.canLockAll());
     }
 
@@ -67,7 +72,7 @@ public final class LockingWriter implements ChunkWriter {
         long began = System.nanoTime();
         List<Key> keys = selector.lockMatching(connection, request.rows());
         long searchNanos = System.nanoTime() - began;
-        Result result = change(connection, keys, request.size());
+        Result result = changeLockedRows(connection, keys, request.size());
         return new Result(
                 result.changed(),
                 result.tables(),
@@ -83,18 +88,18 @@ public final class LockingWriter implements ChunkWriter {
      *
      * @param size the maximum number of rows that one transaction may delete, including child rows
      */
-    public Result change(Connection connection, List<Key> keys, int size) throws SQLException {
+    public Result changeLockedRows(Connection connection, List<Key> keys, int size) throws SQLException {
         if (keys.isEmpty()) {
             return Result.of(0, plan.zeroCounts(), 0);
         }
         if (families != null) {
-            return deleteFamilies(connection, families, keys, size);
+            return deleteWithChildren(connection, families, keys, size);
         }
-        ChunkRows rows = new ChunkRows.Listed(keys);
-        Move move = matching.move();
+        ChunkRows rows = new ChunkRows.ByKeys(keys);
+        MoveConstraints move = matching.move();
         long deletedBefore = 0;
         if (move != null) {
-            checkNoChildren(connection, move, rows);
+            requireNoCascadingChildren(connection, move, rows);
             deletedBefore = dialect.rowsDeletedBySession(connection);
         }
         Result result = statements.write(connection, new Request(rows, Long.MAX_VALUE, keys.size(), null));
@@ -107,30 +112,31 @@ public final class LockingWriter implements ChunkWriter {
         }
         // The DELETE can affect fewer rows than were locked: either ON DELETE CASCADE removed some of the rows first,
         // or a trigger or a row security policy kept them. Count the rows that remain.
-        long kept = matching.isGone() && affected < keys.size() ? plan.key().count(connection, rows) : 0;
+        long kept =
+                matching.deletesRows() && affected < keys.size() ? plan.key().countRows(connection, rows) : 0;
         if (move != null) {
             long deleted = dialect.rowsDeletedBySession(connection) - deletedBefore;
             // Subtract the archive rows that a REPLACE overwrote, which the server counts as deleted rows, too.
-            checkMove(connection, keys.size(), affected, deleted - (result.changed() - keys.size()));
+            verifyMovedRowCount(connection, keys.size(), affected, deleted - (result.changed() - keys.size()));
         }
         if (!refusalIfStillMatching.isEmpty()
-                && !selector.select(connection, UpdateMarker.condition(plan), keys)
+                && !selector.filterLockedRows(connection, UpdateMarker.doneMarkerCondition(plan), keys)
                         .isEmpty()) {
             throw new IllegalArgumentException(refusalIfStillMatching);
         }
         return new Result(result.changed(), result.tables(), result.nanos(), kept, List.of(), null, true);
     }
 
-    private Result deleteFamilies(Connection connection, FamilyDeleter deleter, List<Key> keys, int size)
+    private Result deleteWithChildren(Connection connection, ChildrenFirstDeleter deleter, List<Key> keys, int size)
             throws SQLException {
         long began = System.nanoTime();
-        FamilyDeleter.Deleted deleted = deleter.delete(connection, keys, size);
-        List<TableCount> counts = new ArrayList<>();
+        ChildrenFirstDeleter.DeletedRows deleted = deleter.delete(connection, keys, size);
+        List<TableRowCount> counts = new ArrayList<>();
         deleted.rowsByTable()
                 .forEach((table, rows) -> counts.add(
                         counts.isEmpty()
-                                ? plan.count(0, rows)
-                                : new TableCount(table, TableCount.Action.DELETED, rows)));
+                                ? plan.toTableCount(0, rows)
+                                : new TableRowCount(table, TableRowCount.Action.DELETED, rows)));
         return new Result(
                 counts.get(0).rows(), counts, System.nanoTime() - began, 0, List.of(), null, deleted.isFinished());
     }
@@ -139,13 +145,14 @@ public final class LockingWriter implements ChunkWriter {
      * Fails if moving these rows would delete child rows through {@code ON DELETE CASCADE}. The parent rows are locked,
      * so no child row can be inserted after this check.
      */
-    private void checkNoChildren(Connection connection, Move move, ChunkRows rows) throws SQLException {
-        Condition parents = plan.key().condition(rows);
+    private void requireNoCascadingChildren(Connection connection, MoveConstraints move, ChunkRows rows)
+            throws SQLException {
+        Condition parents = plan.key().chunkCondition(rows);
         for (ForeignKey key : move.cascades()) {
             String select = "SELECT 1 FROM " + key.child() + " WHERE (" + String.join(", ", key.columns())
                     + ") IN (SELECT " + String.join(", ", key.parentColumns()) + " FROM "
                     + plan.key().table() + " WHERE " + parents.sql() + ") LIMIT 1";
-            if (!Sql.text(connection, select, parents.values().toArray()).isEmpty()) {
+            if (!Sql.queryString(connection, select, parents.values().toArray()).isEmpty()) {
                 throw new IllegalStateException("rolled back, because the foreign key " + key.name()
                         + " would delete rows of " + key.child().replace("`", "")
                         + " without a copy. Move those rows first, and run the same command again");
@@ -160,7 +167,8 @@ public final class LockingWriter implements ChunkWriter {
      *
      * @param deletedInAll the number of deleted rows including those deleted by triggers, if the server counts them
      */
-    private void checkMove(Connection connection, int keys, long deleted, long deletedInAll) throws SQLException {
+    private void verifyMovedRowCount(Connection connection, int keys, long deleted, long deletedInAll)
+            throws SQLException {
         String table = plan.key().table().replace("`", "");
         if (deleted != keys) {
             throw new IllegalStateException("rolled back: " + keys + " rows of " + table + " were copied, but "
@@ -168,7 +176,9 @@ public final class LockingWriter implements ChunkWriter {
         }
         if (deletedInAll > deleted
                 && deletedInAll
-                        > deleted * dialect.deletesPerRow(connection, plan.key().table())) {
+                        > deleted
+                                * dialect.handlerDeletesPerRow(
+                                        connection, plan.key().table())) {
             throw new IllegalStateException("rolled back: a trigger deletes further rows when one of " + table
                     + " is moved, and these would have no copy");
         }

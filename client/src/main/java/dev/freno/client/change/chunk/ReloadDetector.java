@@ -2,7 +2,7 @@ package dev.freno.client.change.chunk;
 
 import dev.freno.client.change.checkpoint.TableSample;
 import dev.freno.client.change.plan.ChangePlan;
-import dev.freno.client.change.plan.ChangePlan.Matching;
+import dev.freno.client.change.plan.ChangePlan.MatchingChange;
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.Key;
@@ -54,50 +54,51 @@ public final class ReloadDetector {
     public ReloadDetector(Connection connection, Dialect dialect, ChangePlan plan) throws SQLException {
         this.dialect = dialect;
         this.plan = plan;
-        List<String> columns =
-                plan.tellingColumns(dialect.columns(connection, plan.key().table()));
+        List<String> columns = plan.progressColumns(
+                dialect.writableColumns(connection, plan.key().table()));
         // For a delete, or if the account may not read the updated columns, hash only the key. The sample then shows
         // only whether its rows exist.
         boolean isReadable = !plan.isDelete()
                 && !columns.isEmpty()
-                && Sql.isAllowed(
+                && Sql.isStatementAllowed(
                         connection,
                         "SELECT " + String.join(", ", columns) + " FROM "
                                 + plan.key().table() + " LIMIT 0");
-        this.hash = dialect.hash(isReadable ? columns : plan.key().names());
+        this.hash = dialect.hashExpression(isReadable ? columns : plan.key().columnNames());
     }
 
     /** Returns the empty sample with which a new job starts, including the identity of the table's storage. */
-    public TableSample begin(Connection connection) throws SQLException {
-        return new TableSample(dialect.identity(connection, plan.key().table()), List.of());
+    public TableSample initialSample(Connection connection) throws SQLException {
+        return new TableSample(dialect.tableStorageId(connection, plan.key().table()), List.of());
     }
 
     /** Returns whether rows of the chunk with this number should be added to the sample of changed rows. */
-    public boolean wantsRows(TableSample sample, long chunk) {
+    public boolean shouldSampleChunk(TableSample sample, long chunk) {
         return sample.rows().size() < SAMPLE_SIZE || chunk % CHUNKS_PER_RENEWAL == 0;
     }
 
     /** Reads the hashes of a few rows of a chunk, before the chunk is changed. */
-    public Map<Key, String> readBefore(Connection connection, ChunkRows rows) throws SQLException {
-        Matching matching = plan.matching();
+    public Map<Key, String> readHashesBeforeChange(Connection connection, ChunkRows rows) throws SQLException {
+        MatchingChange matching = plan.matching();
         boolean isCheap = matching != null
                 && matching.analysis().isStable()
                 && !matching.analysis().readsOtherRows();
         return matching != null && isCheap
-                ? read(connection, matching.from(), matching.alias(), matching.where(), rows, ROWS_PER_CHUNK)
-                : read(connection, plan.key().table(), "", "TRUE", rows, CANDIDATES);
+                ? readHashes(connection, matching.from(), matching.alias(), matching.where(), rows, ROWS_PER_CHUNK)
+                : readHashes(connection, plan.key().table(), "", "TRUE", rows, CANDIDATES);
     }
 
     /**
      * Adds rows that the current transaction has changed to the sample. If the sample is full, its oldest rows are
      * dropped, except for the rows of the first chunk.
      */
-    public TableSample extend(Connection connection, TableSample sample, Map<Key, String> before) throws SQLException {
+    public TableSample extendSample(Connection connection, TableSample sample, Map<Key, String> before)
+            throws SQLException {
         List<TableSample.Row> changed = new ArrayList<>();
         List<TableSample.Row> unchanged = new ArrayList<>();
-        Map<Key, String> after = read(connection, List.copyOf(before.keySet()));
+        Map<Key, String> after = readHashes(connection, List.copyOf(before.keySet()));
         before.forEach((key, hashBefore) -> {
-            TableSample.Row row = new TableSample.Row(key.encoded(), hashBefore, after.getOrDefault(key, DELETED));
+            TableSample.Row row = new TableSample.Row(key.encode(), hashBefore, after.getOrDefault(key, DELETED));
             if (row.key().length() <= LONGEST_KEY) {
                 (row.before().equals(row.after()) ? unchanged : changed).add(row);
             }
@@ -117,13 +118,13 @@ public final class ReloadDetector {
         if (hasSameStorage(connection, sample)) {
             return false;
         }
-        Map<Key, String> now = read(
+        Map<Key, String> now = readHashes(
                 connection,
-                sample.rows().stream().map(row -> Key.decoded(row.key())).toList());
+                sample.rows().stream().map(row -> Key.decode(row.key())).toList());
         int intact = 0;
         int reverted = 0;
         for (TableSample.Row row : sample.rows()) {
-            String value = now.getOrDefault(Key.decoded(row.key()), DELETED);
+            String value = now.getOrDefault(Key.decode(row.key()), DELETED);
             intact += row.after().equals(value) ? 1 : 0;
             reverted += row.before().equals(value) && !row.after().equals(value) ? 1 : 0;
         }
@@ -137,12 +138,12 @@ public final class ReloadDetector {
      * sample of a delete cannot reveal such a reload, because the sampled rows are deleted anyway.
      */
     public boolean hasLostListedRows(Connection connection, TableSample sample, List<Key> next) throws SQLException {
-        Matching matching = plan.matching();
+        MatchingChange matching = plan.matching();
         if (matching == null || next.size() < ROWS_PER_CHUNK || hasSameStorage(connection, sample)) {
             return false;
         }
         List<Key> examined = next.subList(0, Math.min(CANDIDATES, next.size()));
-        boolean isMostlyGone = 2 * read(connection, examined).size() < examined.size();
+        boolean isMostlyGone = 2 * readHashes(connection, examined).size() < examined.size();
         // The missing rows may have been deleted by cascades or triggers of the job's own deletes.
         return isMostlyGone && !plan.deletesOtherRowsOfItsTable(connection, dialect);
     }
@@ -152,29 +153,29 @@ public final class ReloadDetector {
      * for a partitioned table, whose relfilenode is always 0.
      */
     private boolean hasSameStorage(Connection connection, TableSample sample) throws SQLException {
-        String identity = dialect.identity(connection, plan.key().table());
+        String identity = dialect.tableStorageId(connection, plan.key().table());
         return !identity.isEmpty() && !identity.endsWith(".0") && identity.equals(sample.identity());
     }
 
-    private Map<Key, String> read(Connection connection, List<Key> keys) throws SQLException {
+    private Map<Key, String> readHashes(Connection connection, List<Key> keys) throws SQLException {
         return keys.isEmpty()
                 ? Map.of()
-                : read(connection, plan.key().table(), "", "TRUE", new ChunkRows.Listed(keys), keys.size());
+                : readHashes(connection, plan.key().table(), "", "TRUE", new ChunkRows.ByKeys(keys), keys.size());
     }
 
-    private Map<Key, String> read(
+    private Map<Key, String> readHashes(
             Connection connection, String from, String alias, String where, ChunkRows rows, int limit)
             throws SQLException {
         TableKey key = plan.key().of(alias);
-        Condition condition = key.condition(rows);
-        String select = "SELECT " + key.read() + ", " + hash + " FROM " + from + " WHERE (" + where + ") AND "
+        Condition condition = key.chunkCondition(rows);
+        String select = "SELECT " + key.selectList() + ", " + hash + " FROM " + from + " WHERE (" + where + ") AND "
                 + condition.sql() + " LIMIT " + limit;
         Map<Key, String> hashes = new LinkedHashMap<>();
         try (PreparedStatement statement =
                         Sql.prepare(connection, select, condition.values().toArray());
                 ResultSet row = statement.executeQuery()) {
             while (row.next()) {
-                hashes.put(key.key(row), row.getString(key.names().size() + 1));
+                hashes.put(key.readKey(row), row.getString(key.columnNames().size() + 1));
             }
         }
         return hashes;

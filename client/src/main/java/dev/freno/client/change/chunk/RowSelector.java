@@ -1,7 +1,7 @@
 package dev.freno.client.change.chunk;
 
 import dev.freno.client.change.plan.ChangePlan;
-import dev.freno.client.change.plan.ChangePlan.Matching;
+import dev.freno.client.change.plan.ChangePlan.MatchingChange;
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.Key;
 import dev.freno.client.change.sql.Sql;
@@ -25,7 +25,7 @@ import java.util.List;
  */
 public final class RowSelector {
     private final ChangePlan plan;
-    private final Matching matching;
+    private final MatchingChange matching;
     private final boolean canLock;
 
     /**
@@ -35,7 +35,7 @@ public final class RowSelector {
      *     {@code REPEATABLE READ}, in which PostgreSQL fails to change a row that another session has changed, or has
      *     inserted a child row for
      */
-    public RowSelector(ChangePlan plan, Matching matching, boolean canLock) {
+    public RowSelector(ChangePlan plan, MatchingChange matching, boolean canLock) {
         this.plan = plan;
         this.matching = matching;
         this.canLock = canLock;
@@ -48,38 +48,39 @@ public final class RowSelector {
     /** Locks the candidate rows that match the job's condition until the transaction ends, and returns their keys. */
     public List<Key> lockMatching(Connection connection, ChunkRows candidates) throws SQLException {
         if (!canLock || !matching.analysis().readsOtherRows()) {
-            return lock(connection, matching.where(), candidates);
+            return lockRows(connection, matching.where(), candidates);
         }
         // PostgreSQL writes each row lock to the row itself, so lock only rows that seem to match. On MySQL, lock all
         // candidates before any plain read, because the first read fixes the snapshot of the whole transaction.
         boolean isPostgres = plan.statements().get(0).syntax.isPostgres;
-        List<Key> locked = isPostgres && !(candidates instanceof ChunkRows.Listed)
-                ? lock(connection, matching.where(), candidates)
-                : lock(connection, "TRUE", candidates);
-        return select(connection, matching.where(), locked);
+        List<Key> locked = isPostgres && !(candidates instanceof ChunkRows.ByKeys)
+                ? lockRows(connection, matching.where(), candidates)
+                : lockRows(connection, "TRUE", candidates);
+        return filterLockedRows(connection, matching.where(), locked);
     }
 
     /** Locks the candidate rows that match a condition, and returns their keys. */
-    public List<Key> lock(Connection connection, String condition, ChunkRows candidates) throws SQLException {
-        return query(connection, condition, candidates, canLock ? " FOR UPDATE" : "");
+    public List<Key> lockRows(Connection connection, String condition, ChunkRows candidates) throws SQLException {
+        return selectKeys(connection, condition, candidates, canLock ? " FOR UPDATE" : "");
     }
 
     /** Returns the keys of those already locked rows that match a condition. */
-    public List<Key> select(Connection connection, String condition, List<Key> locked) throws SQLException {
-        return locked.isEmpty() ? locked : query(connection, condition, new ChunkRows.Listed(locked), "");
+    public List<Key> filterLockedRows(Connection connection, String condition, List<Key> locked) throws SQLException {
+        return locked.isEmpty() ? locked : selectKeys(connection, condition, new ChunkRows.ByKeys(locked), "");
     }
 
-    private List<Key> query(Connection connection, String condition, ChunkRows candidates, String lock)
+    private List<Key> selectKeys(Connection connection, String condition, ChunkRows candidates, String lock)
             throws SQLException {
-        Condition rows = plan.key().of(matching.alias()).condition(candidates);
+        Condition rows = plan.key().of(matching.alias()).chunkCondition(candidates);
         // The explicit LIMIT overrides MySQL's sql_select_limit, which would silently truncate the result.
-        String select = plan.selectKeys("(" + condition + ") AND " + rows.sql()) + " LIMIT " + Integer.MAX_VALUE + lock;
+        String select =
+                plan.selectKeysSql("(" + condition + ") AND " + rows.sql()) + " LIMIT " + Integer.MAX_VALUE + lock;
         List<Key> keys = new ArrayList<>();
         try (PreparedStatement statement =
                         Sql.prepare(connection, select, rows.values().toArray());
                 ResultSet row = statement.executeQuery()) {
             while (row.next()) {
-                keys.add(plan.key().key(row));
+                keys.add(plan.key().readKey(row));
             }
         }
         return keys;

@@ -1,12 +1,12 @@
 package dev.freno.client.change.chunk;
 
 import dev.freno.client.change.plan.ChangePlan;
-import dev.freno.client.change.plan.RowChange;
+import dev.freno.client.change.plan.SingleTableChange;
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.Query;
 import dev.freno.client.change.sql.SqlFailure;
-import dev.freno.client.change.sql.TableCount;
-import dev.freno.client.change.sql.Template;
+import dev.freno.client.change.sql.SqlTemplate;
+import dev.freno.client.change.sql.TableRowCount;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -26,8 +26,8 @@ public final class StatementWriter implements ChunkWriter {
     private static final Set<Integer> VALUE_CHANGED = Set.of(1048, 1263, 1264, 1265, 1366);
 
     private final ChangePlan plan;
-    private final List<Template> statements;
-    private final Map<Integer, @Nullable TargetCounts> targetCounts = new HashMap<>();
+    private final List<SqlTemplate> statements;
+    private final Map<Integer, @Nullable MultiTableRowCounter> targetCounts = new HashMap<>();
 
     /** The row count of the largest chunk so far that contained more rows than the chunker had expected. */
     private long largestChunk;
@@ -37,7 +37,7 @@ public final class StatementWriter implements ChunkWriter {
      *
      * @param statements the statements of the plan, with or without the user's condition
      */
-    public StatementWriter(ChangePlan plan, List<Template> statements) {
+    public StatementWriter(ChangePlan plan, List<SqlTemplate> statements) {
         this.plan = plan;
         this.statements = statements;
     }
@@ -47,35 +47,38 @@ public final class StatementWriter implements ChunkWriter {
      * limit, between an {@code INSERT … SELECT} and a {@code DELETE} would be deleted without a copy.
      */
     @Override
-    public boolean needsOneSnapshot() {
-        return statements.stream().filter(statement -> !statement.is(0, "SET")).count() > 1;
+    public boolean needsRepeatableRead() {
+        return statements.stream()
+                        .filter(statement -> !statement.isTokenAt(0, "SET"))
+                        .count()
+                > 1;
     }
 
     @Override
     public Result write(Connection connection, Request request) throws SQLException {
         long began = System.nanoTime();
-        List<TableCount> counts = new ArrayList<>();
+        List<TableRowCount> counts = new ArrayList<>();
         for (int i = 0; i < statements.size(); i++) {
-            Template statement = statements.get(i);
-            TargetCounts targets = targetCounts(connection, i);
+            SqlTemplate statement = statements.get(i);
+            MultiTableRowCounter targets = multiTableCounter(connection, i);
             if (targets != null) {
-                List<TableCount> before = targets.before(connection, plan.key(), request.rows());
-                counts.addAll(targets.after(before, execute(connection, statement, request.rows())));
+                List<TableRowCount> before = targets.countBeforeStatement(connection, plan.key(), request.rows());
+                counts.addAll(targets.splitTotal(before, execute(connection, statement, request.rows())));
                 continue;
             }
             int changed = execute(connection, statement, request.rows());
-            if (statement.is(0, "SET")) {
+            if (statement.isTokenAt(0, "SET")) {
                 continue;
             }
-            if (changed > Math.max(request.mostRows(), largestChunk) && plan.changesOnlyTheChunk(i)) {
-                rollBackOversized(connection, statement, request.rows(), changed);
+            if (changed > Math.max(request.maxRows(), largestChunk) && plan.changesOnlyTheChunk(i)) {
+                rollBackOversizedChunk(connection, statement, request.rows(), changed);
             }
             long copied = counts.isEmpty() ? changed : counts.get(0).rows();
-            if (copied < changed && RowChange.isMove(statements.get(0), statement)) {
+            if (copied < changed && SingleTableChange.isMove(statements.get(0), statement)) {
                 throw new IllegalStateException("rolled back: of " + changed + " rows that would be deleted, only "
                         + copied + " were copied. The others are in the new table already, or it does not accept them");
             }
-            counts.add(plan.count(i, changed));
+            counts.add(plan.toTableCount(i, changed));
         }
         return Result.of(counts.get(0).rows(), counts, System.nanoTime() - began);
     }
@@ -84,22 +87,22 @@ public final class StatementWriter implements ChunkWriter {
      * Returns the per-table row counter for a multi-table {@code DELETE} or {@code UPDATE}; null for any other
      * statement.
      */
-    private @Nullable TargetCounts targetCounts(Connection connection, int statement) throws SQLException {
+    private @Nullable MultiTableRowCounter multiTableCounter(Connection connection, int statement) throws SQLException {
         if (!targetCounts.containsKey(statement)) {
-            Template sql = statements.get(statement);
-            boolean hasSeveralTargets = (sql.is(0, "DELETE") || sql.is(0, "UPDATE"))
-                    && new Query(sql, 0).targets().size() > 1;
-            targetCounts.put(statement, hasSeveralTargets ? new TargetCounts(connection, sql) : null);
+            SqlTemplate sql = statements.get(statement);
+            boolean hasSeveralTargets = (sql.isTokenAt(0, "DELETE") || sql.isTokenAt(0, "UPDATE"))
+                    && new Query(sql, 0).changedTables().size() > 1;
+            targetCounts.put(statement, hasSeveralTargets ? new MultiTableRowCounter(connection, sql) : null);
         }
         return targetCounts.get(statement);
     }
 
-    private int execute(Connection connection, Template statement, ChunkRows rows) throws SQLException {
-        try (PreparedStatement prepared = plan.key().prepare(connection, "", statement, rows)) {
+    private int execute(Connection connection, SqlTemplate statement, ChunkRows rows) throws SQLException {
+        try (PreparedStatement prepared = plan.key().prepareForChunk(connection, "", statement, rows)) {
             if (!prepared.execute()) {
                 int changed = prepared.getUpdateCount();
-                if (plan.isDelete() && !statement.is(0, "DELETE") && !statement.syntax.isPostgres) {
-                    checkWarnings(prepared.getWarnings());
+                if (plan.isDelete() && !statement.isTokenAt(0, "DELETE") && !statement.syntax.isPostgres) {
+                    failOnTruncatedValues(prepared.getWarnings());
                 }
                 return changed;
             }
@@ -117,7 +120,7 @@ public final class StatementWriter implements ChunkWriter {
      * Fails if MySQL truncated a value while copying a row, as it does without strict mode. Deleting the original row
      * would make the loss permanent.
      */
-    private static void checkWarnings(@Nullable SQLWarning first) {
+    private static void failOnTruncatedValues(@Nullable SQLWarning first) {
         for (SQLWarning warning = first; warning != null; warning = warning.getNextWarning()) {
             if (VALUE_CHANGED.contains(warning.getErrorCode())) {
                 throw new IllegalStateException("rolled back, because a copy would differ from its row: "
@@ -133,15 +136,16 @@ public final class StatementWriter implements ChunkWriter {
      * @throws SQLTransientException if the chunk really contains that many rows, because other sessions have just
      *     inserted rows, or because several rows have the same key
      */
-    private void rollBackOversized(Connection connection, Template statement, ChunkRows rows, int changed)
+    private void rollBackOversizedChunk(Connection connection, SqlTemplate statement, ChunkRows rows, int changed)
             throws SQLException {
         connection.rollback();
-        long present = plan.key().count(connection, rows);
+        long present = plan.key().countRows(connection, rows);
         if (changed > present) {
             throw new IllegalStateException(
                     "rolled back, since this changed " + changed + " rows in a chunk of " + present + ": " + statement);
         }
         largestChunk = present;
-        throw new SQLTransientException("there are more rows in the chunk than before", SqlFailure.CHANGED);
+        throw new SQLTransientException(
+                "there are more rows in the chunk than before", SqlFailure.SERIALIZATION_FAILURE);
     }
 }

@@ -2,10 +2,10 @@ package dev.freno.client.change.family;
 
 import dev.freno.client.change.sql.Catalog;
 import dev.freno.client.change.sql.ForeignKey;
-import dev.freno.client.change.sql.ForeignKey.Rule;
-import dev.freno.client.change.sql.Sessions;
+import dev.freno.client.change.sql.ForeignKey.ReferentialAction;
+import dev.freno.client.change.sql.SessionSource;
 import dev.freno.client.change.sql.Sql;
-import dev.freno.client.change.sql.Transactions;
+import dev.freno.client.change.sql.TransactionRunner;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -25,21 +25,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CascadeReport {
     /** How many matching rows of the job's table are sampled to count their child rows. */
-    private static final int SAMPLED_PARENTS = 10_000;
+    private static final int MAX_SAMPLED_PARENTS = 10_000;
 
     /** The limit at which counting the rows of one child table stops. */
-    private static final int COUNTED_CHILDREN = 100_000;
+    private static final int MAX_COUNTED_CHILDREN = 100_000;
 
     /**
      * The chunk size assumed for the warning about large cascades. The real size depends on the server's speed, which
      * is not yet known.
      */
-    private static final int CHUNK_ROWS = 1_000;
+    private static final int TYPICAL_CHUNK_ROWS = 1_000;
 
     /** The time budget for counting child rows. Further child tables are reported without a count. */
     private static final Duration COUNTING_TIME = Duration.ofSeconds(3);
 
-    private final Transactions transactions;
+    private final TransactionRunner transactions;
     private final String table;
     private final boolean isChildrenFirst;
 
@@ -51,7 +51,7 @@ public final class CascadeReport {
      * @param isChildrenFirst whether the job runs with {@code --children-first}, and so also follows foreign keys
      *     without {@code ON DELETE CASCADE}
      */
-    public CascadeReport(Transactions transactions, String table, boolean isChildrenFirst) {
+    public CascadeReport(TransactionRunner transactions, String table, boolean isChildrenFirst) {
         this.transactions = transactions;
         this.table = table;
         this.isChildrenFirst = isChildrenFirst;
@@ -63,17 +63,17 @@ public final class CascadeReport {
      * @param from the table as the condition names it, such as {@code orders o}
      * @param alias the prefix of its columns, such as {@code o.}; empty if there is none
      */
-    public record Parents(String from, String alias, String where) {}
+    public record ParentRows(String from, String alias, String where) {}
 
     /**
      * The number of rows that one chain of foreign keys reaches from the sampled parent rows.
      *
      * @param parents how many parent rows were sampled
-     * @param largestFamily the highest number of rows reached from one parent row
+     * @param maxRowsPerParent the highest number of rows reached from one parent row
      */
-    private record Sample(long parents, long rows, long largestFamily) {
-        boolean isCut() {
-            return rows >= COUNTED_CHILDREN;
+    private record ChildRowCount(long parents, long rows, long maxRowsPerParent) {
+        boolean hasReachedLimit() {
+            return rows >= MAX_COUNTED_CHILDREN;
         }
     }
 
@@ -83,43 +83,48 @@ public final class CascadeReport {
      *
      * @param parents null if the job has no single condition; the child tables are then named without counts
      */
-    public List<String> describe(@Nullable Parents parents) throws SQLException {
+    public List<String> describe(@Nullable ParentRows parents) throws SQLException {
         long deadline = System.nanoTime() + COUNTING_TIME.toNanos();
-        List<List<ForeignKey>> chains = chains();
-        List<@Nullable Sample> samples = new ArrayList<>();
+        List<List<ForeignKey>> chains = foreignKeyChains();
+        List<@Nullable ChildRowCount> samples = new ArrayList<>();
         for (List<ForeignKey> chain : chains) {
-            samples.add(parents != null && System.nanoTime() - deadline < 0 ? sample(parents, chain) : null);
+            samples.add(parents != null && System.nanoTime() - deadline < 0 ? countChildRows(parents, chain) : null);
         }
         Set<String> undercounted = tablesReachedTwice(chains, samples);
         List<String> lines = new ArrayList<>();
-        List<Sample> serverSide = new ArrayList<>();
+        List<ChildRowCount> cascadeCounts = new ArrayList<>();
         boolean isComplete = true;
         for (int i = 0; i < chains.size(); i++) {
             List<ForeignKey> chain = chains.get(i);
             ForeignKey last = chain.get(chain.size() - 1);
-            Sample sample = samples.get(i);
+            ChildRowCount sample = samples.get(i);
             boolean isLowerBound = chain.stream().anyMatch(key -> undercounted.contains(key.parent()));
-            lines.add(plain(last.child()) + ": " + amount(sample, isLowerBound) + " " + effect(last) + " ("
-                    + reference(last) + ")");
-            if (!isChildrenFirst || last.onDelete() == Rule.SET_NULL) {
-                isComplete &= sample != null && sample.parents() < SAMPLED_PARENTS && !sample.isCut() && !isLowerBound;
-                if (sample != null && sample.largestFamily() > 0) {
-                    serverSide.add(sample);
+            lines.add(displayName(last.child()) + ": " + formatRowCount(sample, isLowerBound) + " "
+                    + describeAction(last) + " (" + describeForeignKey(last) + ")");
+            if (!isChildrenFirst || last.onDelete() == ReferentialAction.SET_NULL) {
+                isComplete &= sample != null
+                        && sample.parents() < MAX_SAMPLED_PARENTS
+                        && !sample.hasReachedLimit()
+                        && !isLowerBound;
+                if (sample != null && sample.maxRowsPerParent() > 0) {
+                    cascadeCounts.add(sample);
                 }
             }
         }
         transactions.connection().setAutoCommit(true);
-        long largest = serverSide.stream().mapToLong(Sample::largestFamily).sum();
+        long largest = cascadeCounts.stream()
+                .mapToLong(ChildRowCount::maxRowsPerParent)
+                .sum();
         String advice = isChildrenFirst || chains.stream().anyMatch(CascadeReport::isCycle)
                 ? ""
                 : " --children-first deletes child rows in chunks.";
-        if (largest > CHUNK_ROWS) {
-            boolean isCut = !undercounted.isEmpty() || serverSide.stream().anyMatch(Sample::isCut);
-            lines.add("Warning: deleting one row of " + plain(table) + " can change " + number(largest)
+        if (largest > TYPICAL_CHUNK_ROWS) {
+            boolean isCut = !undercounted.isEmpty() || cascadeCounts.stream().anyMatch(ChildRowCount::hasReachedLimit);
+            lines.add("Warning: deleting one row of " + displayName(table) + " can change " + number(largest)
                     + (isCut ? " or more" : "") + " other rows in one transaction, which freno cannot throttle."
                     + advice);
         } else if (!isComplete) {
-            lines.add("Not all child rows were counted. If a row of " + plain(table)
+            lines.add("Not all child rows were counted. If a row of " + displayName(table)
                     + " has many, the server changes them in one transaction." + advice);
         }
         return lines;
@@ -130,14 +135,15 @@ public final class CascadeReport {
      * cascades to itself. Only the first chain is followed further, so the counts for their child tables are lower
      * bounds.
      */
-    private static Set<String> tablesReachedTwice(List<List<ForeignKey>> chains, List<@Nullable Sample> samples) {
+    private static Set<String> tablesReachedTwice(
+            List<List<ForeignKey>> chains, List<@Nullable ChildRowCount> samples) {
         Set<String> reached = new HashSet<>();
         Set<String> reachedTwice = new HashSet<>();
         for (int i = 0; i < chains.size(); i++) {
             ForeignKey last = chains.get(i).get(chains.get(i).size() - 1);
-            Sample sample = samples.get(i);
+            ChildRowCount sample = samples.get(i);
             reached.add(last.parent());
-            if (last.onDelete() != Rule.SET_NULL
+            if (last.onDelete() != ReferentialAction.SET_NULL
                     && !reached.add(last.child())
                     && (sample == null || sample.rows() > 0)) {
                 reachedTwice.add(last.child());
@@ -148,7 +154,7 @@ public final class CascadeReport {
 
     private static boolean isCycle(List<ForeignKey> chain) {
         ForeignKey last = chain.get(chain.size() - 1);
-        return last.onDelete() != Rule.SET_NULL
+        return last.onDelete() != ReferentialAction.SET_NULL
                 && chain.stream().anyMatch(key -> key.parent().equals(last.child()));
     }
 
@@ -156,23 +162,24 @@ public final class CascadeReport {
      * Returns the chains of foreign keys from the job's table to each affected table, shortest first. A table's own
      * foreign keys are followed only once, so that cycles end and the list stays short.
      */
-    private List<List<ForeignKey>> chains() throws SQLException {
+    private List<List<ForeignKey>> foreignKeyChains() throws SQLException {
         Catalog ownDatabase = Catalog.of(transactions.connection(), transactions.dialect());
         Catalog catalog = isChildrenFirst ? ownDatabase.inAllDatabases() : ownDatabase;
         List<List<ForeignKey>> chains = new ArrayList<>();
-        Set<String> visited = new HashSet<>(Set.of(catalog.fullName(table)));
-        Deque<List<ForeignKey>> open = new ArrayDeque<>(List.of(List.of()));
-        while (!open.isEmpty()) {
-            List<ForeignKey> above = open.remove();
-            String parent =
-                    above.isEmpty() ? table : above.get(above.size() - 1).child();
+        Set<String> visited = new HashSet<>(Set.of(catalog.canonicalName(table)));
+        Deque<List<ForeignKey>> pendingChains = new ArrayDeque<>(List.of(List.of()));
+        while (!pendingChains.isEmpty()) {
+            List<ForeignKey> parentChain = pendingChains.remove();
+            String parent = parentChain.isEmpty()
+                    ? table
+                    : parentChain.get(parentChain.size() - 1).child();
             for (ForeignKey key : catalog.foreignKeysTo(parent)) {
-                if (isChildrenFirst || key.onDelete() != Rule.RESTRICT) {
-                    List<ForeignKey> chain = new ArrayList<>(above);
+                if (isChildrenFirst || key.onDelete() != ReferentialAction.RESTRICT) {
+                    List<ForeignKey> chain = new ArrayList<>(parentChain);
                     chain.add(key);
                     chains.add(chain);
-                    if (key.onDelete() != Rule.SET_NULL && visited.add(key.child())) {
-                        open.add(chain);
+                    if (key.onDelete() != ReferentialAction.SET_NULL && visited.add(key.child())) {
+                        pendingChains.add(chain);
                     }
                 }
             }
@@ -184,10 +191,10 @@ public final class CascadeReport {
      * Counts the rows that a chain of foreign keys reaches. Returns null if the query fails, for example by a timeout
      * or a missing privilege.
      */
-    private @Nullable Sample sample(Parents parents, List<ForeignKey> chain) throws SQLException {
+    private @Nullable ChildRowCount countChildRows(ParentRows parents, List<ForeignKey> chain) throws SQLException {
         List<String> referenced = chain.get(0).parentColumns();
-        String sampled = "(SELECT " + list(parents.alias(), referenced) + " FROM " + parents.from() + " WHERE ("
-                + parents.where() + ") LIMIT " + SAMPLED_PARENTS + ") t0";
+        String sampled = "(SELECT " + prefixedColumnList(parents.alias(), referenced) + " FROM " + parents.from()
+                + " WHERE (" + parents.where() + ") LIMIT " + MAX_SAMPLED_PARENTS + ") t0";
         StringBuilder joins = new StringBuilder(sampled);
         for (int level = 1; level <= chain.size(); level++) {
             ForeignKey key = chain.get(level - 1);
@@ -200,12 +207,14 @@ public final class CascadeReport {
         }
         String sql = "SELECT (SELECT COUNT(*) FROM " + sampled + ") AS parents, COALESCE(SUM(size), 0) AS total,"
                 + " COALESCE(MAX(size), 0) AS largest FROM (SELECT COUNT(*) AS size FROM (SELECT "
-                + list("t0.", referenced) + " FROM " + joins + " LIMIT " + COUNTED_CHILDREN + ") children GROUP BY "
-                + list("children.", referenced) + ") families";
+                + prefixedColumnList("t0.", referenced) + " FROM " + joins + " LIMIT " + MAX_COUNTED_CHILDREN
+                + ") children GROUP BY "
+                + prefixedColumnList("children.", referenced) + ") families";
         try {
-            transactions.begin(Sessions.Purpose.CHANGE, false);
-            Map<String, String> row = Sql.rows(transactions.connection(), sql).get(0);
-            return new Sample(number(row, "parents"), number(row, "total"), number(row, "largest"));
+            transactions.begin(SessionSource.TransactionPurpose.CHANGE, false);
+            Map<String, String> row =
+                    Sql.queryRows(transactions.connection(), sql).get(0);
+            return new ChildRowCount(number(row, "parents"), number(row, "total"), number(row, "largest"));
         } catch (SQLException failed) {
             return null;
         } finally {
@@ -213,35 +222,35 @@ public final class CascadeReport {
         }
     }
 
-    private static String amount(@Nullable Sample sample, boolean isLowerBound) {
+    private static String formatRowCount(@Nullable ChildRowCount sample, boolean isLowerBound) {
         if (sample == null) {
             return "an unknown number of rows";
         }
-        if (sample.isCut()) {
+        if (sample.hasReachedLimit()) {
             return "at least " + number(sample.rows()) + " rows";
         }
         String rows =
                 (isLowerBound ? "at least " : "") + number(sample.rows()) + (sample.rows() == 1 ? " row" : " rows");
-        return sample.parents() < SAMPLED_PARENTS
+        return sample.parents() < MAX_SAMPLED_PARENTS
                 ? rows
-                : rows + " for the first " + number(SAMPLED_PARENTS) + " matching rows";
+                : rows + " for the first " + number(MAX_SAMPLED_PARENTS) + " matching rows";
     }
 
-    private String effect(ForeignKey key) {
-        if (key.onDelete() == Rule.SET_NULL) {
+    private String describeAction(ForeignKey key) {
+        if (key.onDelete() == ReferentialAction.SET_NULL) {
             return "will be updated by ON DELETE SET NULL or SET DEFAULT";
         }
         return isChildrenFirst ? "will be deleted first" : "will be deleted by ON DELETE CASCADE";
     }
 
     /** Describes a foreign key for a message, such as {@code order_id refers to orders}. */
-    private String reference(ForeignKey key) throws SQLException {
+    private String describeForeignKey(ForeignKey key) throws SQLException {
         return String.join(", ", key.columns()).replace("`", "")
                 + (key.columns().size() == 1 ? " refers to " : " refer to ")
-                + plain(key.parent());
+                + displayName(key.parent());
     }
 
-    private static String list(String prefix, List<String> columns) {
+    private static String prefixedColumnList(String prefix, List<String> columns) {
         return columns.stream().map(column -> prefix + column).collect(Collectors.joining(", "));
     }
 
@@ -253,7 +262,7 @@ public final class CascadeReport {
         return String.format(Locale.ROOT, "%,d", value);
     }
 
-    private String plain(String quoted) throws SQLException {
-        return FamilyTable.nameOf(transactions.connection(), quoted);
+    private String displayName(String quoted) throws SQLException {
+        return TableTree.displayName(transactions.connection(), quoted);
     }
 }

@@ -3,7 +3,7 @@
  * a <em>family</em>.
  *
  * <p>{@link dev.freno.client.change.family.CascadeReport} tells the user before a delete which tables the server's own
- * cascades reach. {@link dev.freno.client.change.family.FamilyDeleter} implements {@code --children-first}. For
+ * cascades reach. {@link dev.freno.client.change.family.ChildrenFirstDeleter} implements {@code --children-first}. For
  * customers with orders that have items, one transaction reads from the top down, and deletes from the bottom up:
  *
  * <pre>

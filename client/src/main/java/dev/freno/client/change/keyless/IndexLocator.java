@@ -1,7 +1,7 @@
 package dev.freno.client.change.keyless;
 
 import dev.freno.client.change.sql.ChunkRows;
-import dev.freno.client.change.sql.ChunkRows.Selected;
+import dev.freno.client.change.sql.ChunkRows.ByCondition;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.Index;
 import dev.freno.client.change.sql.Key;
@@ -36,7 +36,7 @@ final class IndexLocator implements RowLocator {
     /**
      * Uses the first of the indexes for a new job.
      *
-     * @param indexes the {@link IndexPass#candidates}; can be empty
+     * @param indexes the {@link IndexScan#usableIndexes}; can be empty
      */
     IndexLocator(
             Dialect dialect, TableKey table, MatchingRows matching, List<Index> indexes, List<String> movedColumns) {
@@ -48,41 +48,41 @@ final class IndexLocator implements RowLocator {
     }
 
     @Override
-    public String end(Connection connection) throws SQLException {
+    public String scanEnd(Connection connection) throws SQLException {
         return indexes.isEmpty()
                 ? ""
-                : IndexPass.begin(connection, table, indexes.get(0)).encoded();
+                : IndexScan.begin(connection, table, indexes.get(0)).encoded();
     }
 
     @Override
-    public @Nullable Range range(Connection connection, @Nullable String after, String end, int size)
+    public @Nullable Range nextRange(Connection connection, @Nullable String after, String end, int size)
             throws SQLException {
-        IndexPass pass = IndexPass.decode(end, table, indexes);
-        Key last = pass == null ? null : pass.last();
+        IndexScan pass = IndexScan.decode(end, table, indexes);
+        Key last = pass == null ? null : pass.highestValue();
         if (pass == null || last == null) {
             return null;
         }
         // A range includes all rows with its last index value, so a quarter of the chunk is reserved for those
         // duplicates.
         int rows = Math.max(1, size * 3 / 4);
-        Key from = after == null ? null : Key.decoded(after);
-        Key next = pass.key().next(connection, from, last, rows);
+        Key from = after == null ? null : Key.decode(after);
+        Key next = pass.key().queryKeyAtOffset(connection, from, last, rows);
         ChunkRows.Range range = new ChunkRows.Range(from, next == null ? last : next);
         return new Range(
-                new Selected(alias -> pass.key().of(alias).condition(range), 0),
-                range.upTo().encoded(),
+                new ByCondition(alias -> pass.key().of(alias).chunkCondition(range), 0),
+                range.upTo().encode(),
                 next == null ? 0 : rows,
                 range.upTo().equals(last));
     }
 
     @Override
     public List<Column> locationColumns() {
-        return indexes.isEmpty() ? List.of() : indexes.get(0).rangeColumns();
+        return indexes.isEmpty() ? List.of() : indexes.get(0).paginationColumns();
     }
 
     @Override
-    public Selected at(List<List<@Nullable String>> locations) {
-        return new Selected(alias -> condition(alias, locations), 0);
+    public ByCondition rowsAt(List<List<@Nullable String>> locations) {
+        return new ByCondition(alias -> condition(alias, locations), 0);
     }
 
     /**
@@ -90,70 +90,75 @@ final class IndexLocator implements RowLocator {
      * columns.
      */
     private Condition condition(String alias, List<List<@Nullable String>> locations) {
-        List<Column> columns =
-                locationColumns().stream().map(column -> column.of(alias)).toList();
-        Map<List<Column>, List<Key>> byPresentColumns = new LinkedHashMap<>();
+        List<Column> columns = locationColumns().stream()
+                .map(column -> column.withAlias(alias))
+                .toList();
+        Map<List<Column>, List<Key>> valuesByNonNullColumns = new LinkedHashMap<>();
         for (List<@Nullable String> location : locations) {
-            List<Column> present = new ArrayList<>();
+            List<Column> nonNullColumns = new ArrayList<>();
             List<String> values = new ArrayList<>();
             for (int i = 0; i < columns.size(); i++) {
                 String value = location.get(i);
                 if (value != null) {
-                    present.add(columns.get(i));
+                    nonNullColumns.add(columns.get(i));
                     values.add(value);
                 }
             }
-            byPresentColumns.computeIfAbsent(present, key -> new ArrayList<>()).add(new Key(values));
+            valuesByNonNullColumns
+                    .computeIfAbsent(nonNullColumns, key -> new ArrayList<>())
+                    .add(new Key(values));
         }
         List<Condition> alternatives = new ArrayList<>();
-        byPresentColumns.forEach((present, keys) -> {
+        valuesByNonNullColumns.forEach((nonNullColumns, keys) -> {
             String nulls = columns.stream()
-                    .filter(column -> !present.contains(column))
+                    .filter(column -> !nonNullColumns.contains(column))
                     .map(column -> " AND " + column.name() + " IS NULL")
                     .collect(Collectors.joining());
-            Condition values = present.isEmpty() ? Condition.TRUE : dialect.listed(present, keys);
+            Condition values =
+                    nonNullColumns.isEmpty() ? Condition.TRUE : dialect.keyListCondition(nonNullColumns, keys);
             alternatives.add(new Condition(values.sql() + nulls, values.values()));
         });
         return Condition.anyOf(alternatives);
     }
 
     @Override
-    public Portion portion(Connection connection, Selected rows, int size) throws SQLException {
+    public RowSelection selectUpTo(Connection connection, ByCondition rows, int size) throws SQLException {
         if (movedColumns.isEmpty()) {
-            return new Portion(new Selected(rows.condition(), size), false);
+            return new RowSelection(new ByCondition(rows.condition(), size), false);
         }
-        long count = Sql.countUpTo(connection, matching.from(), matching.among(rows), size + 1L);
+        long count = Sql.countUpTo(connection, matching.from(), matching.conditionWithin(rows), size + 1L);
         return count <= size
-                ? new Portion(count == 0 ? null : rows, true)
-                : new Portion(byContent(connection, rows, size), false);
+                ? new RowSelection(count == 0 ? null : rows, true)
+                : new RowSelection(selectByRowHash(connection, rows, size), false);
     }
 
     /**
      * The {@code INSERT} and the {@code DELETE} of a move could choose different rows under a {@code LIMIT}. So a move
      * selects rows by a hash of their content, and uses a {@code LIMIT} only for rows that are equal in all columns.
      */
-    private @Nullable Selected byContent(Connection connection, Selected rows, int size) throws SQLException {
-        String hash = hash(matching.alias());
-        Condition all = matching.among(rows);
-        List<String> first = Sql.column(
+    private @Nullable ByCondition selectByRowHash(Connection connection, ByCondition rows, int size)
+            throws SQLException {
+        String hash = rowHashExpression(matching.alias());
+        Condition all = matching.conditionWithin(rows);
+        List<String> first = Sql.queryColumn(
                 connection,
                 "SELECT " + hash + " FROM " + matching.from() + " WHERE " + all.sql() + " LIMIT " + size,
                 all.values().toArray());
         if (first.isEmpty()) {
             return null;
         }
-        Condition withTwins = matching.among(withHashes(rows, first, 0));
+        Condition withDuplicates = matching.conditionWithin(withHashes(rows, first, 0));
         List<String> chosen = new ArrayList<>();
-        long room = size;
-        for (Map<String, String> group : Sql.rows(
+        long remainingRows = size;
+        for (Map<String, String> group : Sql.queryRows(
                 connection,
                 "SELECT " + hash + " AS freno_hash, COUNT(*) AS twins FROM " + matching.from() + " WHERE "
-                        + withTwins.sql() + " GROUP BY 1",
-                withTwins.values().toArray())) {
-            long twins = Long.parseLong(group.getOrDefault("twins", ""));
-            if (twins <= room) {
+                        + withDuplicates.sql() + " GROUP BY 1",
+                withDuplicates.values().toArray())) {
+            long duplicates = Long.parseLong(group.getOrDefault("twins", ""));
+            if (duplicates <= remainingRows) {
                 chosen.add(group.getOrDefault("freno_hash", ""));
-                room -= twins;
+                remainingRows -= duplicates;
             }
         }
         return chosen.isEmpty() ? withHashes(rows, first.subList(0, 1), size) : withHashes(rows, chosen, 0);
@@ -163,13 +168,14 @@ final class IndexLocator implements RowLocator {
      * Restricts rows to those with certain content hashes. The hashes are hexadecimal strings from the server, so they
      * are safe as SQL literals.
      */
-    private Selected withHashes(Selected rows, List<String> hashes, int limit) {
+    private ByCondition withHashes(ByCondition rows, List<String> hashes, int limit) {
         String list = hashes.stream().distinct().collect(Collectors.joining("', '", " IN ('", "')"));
-        return new Selected(
-                alias -> rows.condition().apply(alias).and(new Condition(hash(alias) + list, List.of())), limit);
+        return new ByCondition(
+                alias -> rows.condition().apply(alias).and(new Condition(rowHashExpression(alias) + list, List.of())),
+                limit);
     }
 
-    private String hash(String alias) {
+    private String rowHashExpression(String alias) {
         return movedColumns.stream()
                 .map(column -> "COALESCE(SHA2(CAST(" + alias + column + " AS BINARY), 224), '-')")
                 .collect(Collectors.joining(", ", "SHA2(CONCAT(", "), 224)"));

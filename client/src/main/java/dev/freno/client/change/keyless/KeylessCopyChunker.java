@@ -5,11 +5,11 @@ import dev.freno.client.change.chunk.Chunker;
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.Index;
 import dev.freno.client.change.sql.Key;
-import dev.freno.client.change.sql.Sessions.Purpose;
+import dev.freno.client.change.sql.SessionSource.TransactionPurpose;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.Sql.Condition;
 import dev.freno.client.change.sql.TableKey;
-import dev.freno.client.change.sql.Transactions;
+import dev.freno.client.change.sql.TransactionRunner;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -22,111 +22,116 @@ import java.util.stream.Collectors;
  */
 final class KeylessCopyChunker implements Chunker {
     /** The most rows that may share one index value, because they are all copied in one transaction. */
-    private static final int MOST_EQUAL_ROWS = 1_000;
+    private static final int MAX_ROWS_PER_INDEX_VALUE = 1_000;
 
-    private final Transactions transactions;
+    private final TransactionRunner transactions;
     private final TableKey table;
     private final List<Index> indexes;
 
     /**
      * Prepares the copy without querying the database.
      *
-     * @param indexes the {@link IndexPass#candidates}
+     * @param indexes the {@link IndexScan#usableIndexes}
      */
-    KeylessCopyChunker(Transactions transactions, TableKey table, List<Index> indexes) {
+    KeylessCopyChunker(TransactionRunner transactions, TableKey table, List<Index> indexes) {
         this.transactions = transactions;
         this.table = table;
         this.indexes = indexes;
     }
 
     @Override
-    public Position begin() throws SQLException {
-        return transactions.read(Purpose.SEARCH, this::chooseIndex);
+    public Position startPosition() throws SQLException {
+        return transactions.read(TransactionPurpose.SEARCH, this::chooseIndex);
     }
 
     private Position chooseIndex(Connection connection) throws SQLException {
         for (Index index : indexes) {
-            IndexPass pass = IndexPass.begin(connection, table, index);
-            if (hasSmallGroups(connection, pass.key())) {
-                return Position.before(pass.encoded(), table.estimatedRows(connection));
+            IndexScan pass = IndexScan.begin(connection, table, index);
+            if (hasFewRowsPerValue(connection, pass.key())) {
+                return Position.atStart(pass.encoded(), table.estimatedRows(connection));
             }
         }
         throw new IllegalArgumentException(
-                name() + " has no primary key, and in each of its indexes more than 1,000 rows"
+                tableName() + " has no primary key, and in each of its indexes more than 1,000 rows"
                         + " have the same value or NULL, so freno could not tell which of them it has copied."
                         + " Create an index on more columns first");
     }
 
     @Override
-    public Position resume(Position earlier) {
+    public Position resumePosition(Position earlier) {
         return earlier;
     }
 
-    private String name() {
+    private String tableName() {
         return table.table().replace("`", "");
     }
 
-    private boolean hasSmallGroups(Connection connection, TableKey key) throws SQLException {
-        String largeGroup = "SELECT 1 FROM " + table.table() + " GROUP BY " + String.join(", ", key.names())
-                + " HAVING COUNT(*) > " + MOST_EQUAL_ROWS + " LIMIT 1";
-        return Sql.countUpTo(connection, table.table(), withNull(key), MOST_EQUAL_ROWS + 1L) <= MOST_EQUAL_ROWS
-                && Sql.text(connection, largeGroup).isEmpty();
+    private boolean hasFewRowsPerValue(Connection connection, TableKey key) throws SQLException {
+        String largeGroup = "SELECT 1 FROM " + table.table() + " GROUP BY " + String.join(", ", key.columnNames())
+                + " HAVING COUNT(*) > " + MAX_ROWS_PER_INDEX_VALUE + " LIMIT 1";
+        return Sql.countUpTo(connection, table.table(), anyColumnIsNull(key), MAX_ROWS_PER_INDEX_VALUE + 1L)
+                        <= MAX_ROWS_PER_INDEX_VALUE
+                && Sql.queryString(connection, largeGroup).isEmpty();
     }
 
-    private Condition withNull(TableKey key) {
+    private Condition anyColumnIsNull(TableKey key) {
         return new Condition(
-                key.names().stream().map(transactions.dialect()::isNull).collect(Collectors.joining(" OR ", "(", ")")),
+                key.columnNames().stream()
+                        .map(transactions.dialect()::isNull)
+                        .collect(Collectors.joining(" OR ", "(", ")")),
                 List.of());
     }
 
-    private IndexPass pass(Position position) {
-        IndexPass pass = IndexPass.decode(position.end(), table, indexes);
+    private IndexScan decodeScan(Position position) {
+        IndexScan pass = IndexScan.decode(position.end(), table, indexes);
         if (pass == null) {
-            throw new IllegalStateException("the index of " + name() + " along which this copy has begun is gone."
+            throw new IllegalStateException("the index of " + tableName() + " along which this copy has begun is gone."
                     + " Create it again; then the same command continues");
         }
         return pass;
     }
 
     @Override
-    public String notice(Position position) {
-        String columns = String.join(", ", pass(position).key().names()).replace("`", "");
-        return name() + " has no primary key, so the copy goes along the index on (" + columns + "). If another session"
+    public String userNotice(Position position) {
+        String columns =
+                String.join(", ", decodeScan(position).key().columnNames()).replace("`", "");
+        return tableName() + " has no primary key, so the copy goes along the index on (" + columns
+                + "). If another session"
                 + " updates these columns meanwhile, the copy can miss that row, or contain it with both values.";
     }
 
     @Override
-    public Chunk next(Position before, int rows) throws SQLException {
-        return transactions.read(Purpose.CHANGE, connection -> next(connection, before, rows));
+    public Chunk nextChunk(Position before, int rows) throws SQLException {
+        return transactions.read(TransactionPurpose.CHANGE, connection -> next(connection, before, rows));
     }
 
     private Chunk next(Connection connection, Position before, int rows) throws SQLException {
-        IndexPass pass = pass(before);
+        IndexScan pass = decodeScan(before);
         TableKey key = pass.key();
-        Key last = pass.last();
-        String at = before.at();
-        Key after = at == null ? null : Key.decoded(at);
+        Key last = pass.highestValue();
+        String at = before.doneTo();
+        Key after = at == null ? null : Key.decode(at);
         if (last == null || last.equals(after)) {
-            ChunkRows nulls = new ChunkRows.Selected(alias -> withNull(key.of(alias)), 0);
-            long size = key.count(connection, nulls);
-            return new Chunk(nulls, size, before.after(at, size).finish());
+            ChunkRows nulls = new ChunkRows.ByCondition(alias -> anyColumnIsNull(key.of(alias)), 0);
+            long size = key.countRows(connection, nulls);
+            return new Chunk(nulls, size, before.afterChunk(at, size).asFinished());
         }
         // A range includes all rows with its last index value and can exceed the chunk size, so it is halved until it
         // fits.
         for (int offset = rows; ; offset /= 2) {
-            Key next = key.next(connection, after, last, offset);
+            Key next = key.queryKeyAtOffset(connection, after, last, offset);
             ChunkRows.Range range = new ChunkRows.Range(after, next == null ? last : next);
-            long size = key.count(connection, range);
+            long size = key.countRows(connection, range);
             if (size <= rows || offset == 1) {
                 ChunkRows selected =
-                        new ChunkRows.Selected(alias -> key.of(alias).condition(range), 0);
-                return new Chunk(selected, size, before.after(range.upTo().encoded(), size));
+                        new ChunkRows.ByCondition(alias -> key.of(alias).chunkCondition(range), 0);
+                return new Chunk(selected, size, before.afterChunk(range.upTo().encode(), size));
             }
         }
     }
 
     @Override
-    public String toText(String place) {
-        return Key.decoded(place).toString();
+    public String formatPosition(String place) {
+        return Key.decode(place).toString();
     }
 }

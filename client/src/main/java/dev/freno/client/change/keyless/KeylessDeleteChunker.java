@@ -3,8 +3,8 @@ package dev.freno.client.change.keyless;
 import dev.freno.client.change.checkpoint.Position;
 import dev.freno.client.change.chunk.Chunker;
 import dev.freno.client.change.sql.Key;
-import dev.freno.client.change.sql.Sessions.Purpose;
-import dev.freno.client.change.sql.Transactions;
+import dev.freno.client.change.sql.SessionSource.TransactionPurpose;
+import dev.freno.client.change.sql.TransactionRunner;
 import java.sql.SQLException;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,27 +23,27 @@ final class KeylessDeleteChunker implements Chunker {
     /**
      * The most row locations held in memory. If more rows match, the job deletes the listed rows, and searches again.
      */
-    private static final int MOST_LISTED = 50_000;
+    private static final int MAX_LISTED_ROWS = 50_000;
 
     /**
      * After this many searches whose rows could not all be deleted, the job ends and reports the remaining rows as
      * kept.
      */
-    private static final int MOST_MISSES = 8;
+    private static final int MAX_FAILED_SEARCHES = 8;
 
     /**
      * The prefix of a checkpoint's {@code end} field during the search phase. During the pass, that field has no
      * spaces.
      */
-    private static final String SEARCH = "search ";
+    private static final String SEARCH_PHASE_PREFIX = "search ";
 
-    private final Transactions transactions;
+    private final TransactionRunner transactions;
     private final RowLocator locator;
     private final MatchingRows matching;
-    private final boolean hasPass;
+    private final boolean scansTableFirst;
     private final long estimatedRows;
 
-    private Listing listing = new Listing(-1, List.of(), 0);
+    private SearchResult listing = new SearchResult(-1, List.of(), 0);
 
     /**
      * Whether this run has already repeated a search whose rows it had all deleted. One matching row count is weak
@@ -52,11 +52,15 @@ final class KeylessDeleteChunker implements Chunker {
     private boolean hasSearchedAgain;
 
     KeylessDeleteChunker(
-            Transactions transactions, RowLocator locator, MatchingRows matching, boolean hasPass, long estimatedRows) {
+            TransactionRunner transactions,
+            RowLocator locator,
+            MatchingRows matching,
+            boolean scansTableFirst,
+            long estimatedRows) {
         this.transactions = transactions;
         this.locator = locator;
         this.matching = matching;
-        this.hasPass = hasPass;
+        this.scansTableFirst = scansTableFirst;
         this.estimatedRows = estimatedRows;
     }
 
@@ -66,28 +70,31 @@ final class KeylessDeleteChunker implements Chunker {
      * @param id a random number that distinguishes this search from those of other runs of the same job
      * @param rows how many rows were found; several can share a location
      */
-    private record Listing(long id, List<List<@Nullable String>> locations, int rows) {
+    private record SearchResult(long id, List<List<@Nullable String>> locations, int rows) {
         boolean isComplete() {
-            return rows < MOST_LISTED;
+            return rows < MAX_LISTED_ROWS;
         }
     }
 
     /**
      * The job's progress during the search phase. The progress is stored in the checkpoint, so a rollback restores it.
      *
-     * @param listing the id of the current search; 0 before the first one
-     * @param done how many of the listed locations have been processed
+     * @param searchId the id of the current search; 0 before the first one
+     * @param processedLocations how many of the listed locations have been processed
      * @param deletedBefore how many rows the job had deleted at the time of the search
-     * @param misses how many earlier searches have listed rows that were not deleted afterwards
+     * @param failedSearches how many earlier searches have listed rows that were not deleted afterwards
      */
-    private record Progress(long listing, int done, long deletedBefore, int misses) {
+    private record SearchProgress(long searchId, int processedLocations, long deletedBefore, int failedSearches) {
         Position applyTo(Position position) {
-            return position.between(null, SEARCH + listing + " " + done + " " + deletedBefore + " " + misses);
+            return position.withRange(
+                    null,
+                    SEARCH_PHASE_PREFIX + searchId + " " + processedLocations + " " + deletedBefore + " "
+                            + failedSearches);
         }
 
-        static Progress of(Position position) {
+        static SearchProgress of(Position position) {
             String[] parts = position.end().split(" ", -1);
-            return new Progress(
+            return new SearchProgress(
                     Long.parseLong(parts[1]),
                     Integer.parseInt(parts[2]),
                     Long.parseLong(parts[3]),
@@ -96,79 +103,83 @@ final class KeylessDeleteChunker implements Chunker {
     }
 
     @Override
-    public Position begin() throws SQLException {
-        String end = hasPass ? transactions.read(Purpose.CHANGE, locator::end) : "";
-        return end.isEmpty() ? search(Position.before("", 0), 0) : Position.before(end, estimatedRows);
+    public Position startPosition() throws SQLException {
+        String end = scansTableFirst ? transactions.read(TransactionPurpose.CHANGE, locator::scanEnd) : "";
+        return end.isEmpty() ? searchMatchingRows(Position.atStart("", 0), 0) : Position.atStart(end, estimatedRows);
     }
 
     /**
      * Resumes the table scan at the checkpoint. The final search finds earlier rows that have begun to match meanwhile.
      */
     @Override
-    public Position resume(Position earlier) throws SQLException {
-        return earlier.end().startsWith(SEARCH) ? search(earlier, 0) : earlier;
+    public Position resumePosition(Position earlier) throws SQLException {
+        return earlier.end().startsWith(SEARCH_PHASE_PREFIX) ? searchMatchingRows(earlier, 0) : earlier;
     }
 
     @Override
-    public Chunk next(Position before, int rows) throws SQLException {
-        if (before.end().startsWith(SEARCH)) {
-            return nextListed(before, rows);
+    public Chunk nextChunk(Position before, int rows) throws SQLException {
+        if (before.end().startsWith(SEARCH_PHASE_PREFIX)) {
+            return nextChunkOfSearchResult(before, rows);
         }
         RowLocator.Range range = transactions.read(
-                Purpose.CHANGE, connection -> locator.range(connection, before.at(), before.end(), rows));
+                TransactionPurpose.CHANGE,
+                connection -> locator.nextRange(connection, before.doneTo(), before.end(), rows));
         if (range == null) {
-            return new Chunk(null, 0, search(before, 0));
+            return new Chunk(null, 0, searchMatchingRows(before, 0));
         }
-        Position after = before.after(range.last(), range.size());
-        return new Chunk(range.rows(), range.size(), range.isLast() ? new Progress(0, 0, 0, 0).applyTo(after) : after);
+        Position after = before.afterChunk(range.last(), range.size());
+        return new Chunk(
+                range.rows(), range.size(), range.isLast() ? new SearchProgress(0, 0, 0, 0).applyTo(after) : after);
     }
 
-    private Chunk nextListed(Position before, int rows) throws SQLException {
-        Progress progress = Progress.of(before);
-        if (progress.listing() != listing.id()) {
-            return new Chunk(null, 0, search(before, progress.misses()));
+    private Chunk nextChunkOfSearchResult(Position before, int rows) throws SQLException {
+        SearchProgress progress = SearchProgress.of(before);
+        if (progress.searchId() != listing.id()) {
+            return new Chunk(null, 0, searchMatchingRows(before, progress.failedSearches()));
         }
         int locations = listing.locations().size();
-        if (progress.done() < locations) {
-            long fitting = Math.max(1, (long) rows * locations / listing.rows());
-            int end = (int) Math.min(locations, progress.done() + fitting);
-            long size = (long) (end - progress.done()) * listing.rows() / locations;
-            Progress next = new Progress(listing.id(), end, progress.deletedBefore(), progress.misses());
+        if (progress.processedLocations() < locations) {
+            long locationsPerChunk = Math.max(1, (long) rows * locations / listing.rows());
+            int end = (int) Math.min(locations, progress.processedLocations() + locationsPerChunk);
+            long size = (long) (end - progress.processedLocations()) * listing.rows() / locations;
+            SearchProgress next =
+                    new SearchProgress(listing.id(), end, progress.deletedBefore(), progress.failedSearches());
             return new Chunk(
-                    locator.at(listing.locations().subList(progress.done(), end)),
+                    locator.rowsAt(listing.locations().subList(progress.processedLocations(), end)),
                     size,
-                    next.applyTo(before.after(null, size)));
+                    next.applyTo(before.afterChunk(null, size)));
         }
         long deleted = before.changed() - progress.deletedBefore();
         if (listing.isComplete() && deleted >= listing.rows()) {
-            Position after = hasSearchedAgain ? before.finish() : search(before, progress.misses());
+            Position after =
+                    hasSearchedAgain ? before.asFinished() : searchMatchingRows(before, progress.failedSearches());
             hasSearchedAgain = true;
             return new Chunk(null, 0, after);
         }
-        boolean isMiss = listing.isComplete() || deleted == 0;
-        return new Chunk(null, 0, search(before, progress.misses() + (isMiss ? 1 : 0)));
+        boolean hasSearchFailed = listing.isComplete() || deleted == 0;
+        return new Chunk(null, 0, searchMatchingRows(before, progress.failedSearches() + (hasSearchFailed ? 1 : 0)));
     }
 
-    private Position search(Position before, int misses) throws SQLException {
+    private Position searchMatchingRows(Position before, int failedSearches) throws SQLException {
         List<List<@Nullable String>> rows = transactions.read(
-                Purpose.SEARCH,
-                connection ->
-                        matching.read(connection, locator.locationColumns(), MatchingRows.WHOLE_TABLE, MOST_LISTED));
+                TransactionPurpose.SEARCH,
+                connection -> matching.readColumns(
+                        connection, locator.locationColumns(), MatchingRows.WHOLE_TABLE, MAX_LISTED_ROWS));
         long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
-        listing = new Listing(id, List.copyOf(new LinkedHashSet<>(rows)), rows.size());
-        Position after = new Progress(id, 0, before.changed(), misses).applyTo(before);
+        listing = new SearchResult(id, List.copyOf(new LinkedHashSet<>(rows)), rows.size());
+        Position after = new SearchProgress(id, 0, before.changed(), failedSearches).applyTo(before);
         if (rows.isEmpty()) {
-            return after.finish();
+            return after.asFinished();
         }
         // After too many failed attempts, the rows are reported as kept: a trigger cancels their deletion, or updates
         // keep moving them.
-        return misses < MOST_MISSES
+        return failedSearches < MAX_FAILED_SEARCHES
                 ? after
-                : after.counting(0, List.of(), rows.size()).finish();
+                : after.plusChunkCounts(0, List.of(), rows.size()).asFinished();
     }
 
     @Override
-    public String toText(String place) {
-        return Key.decoded(place).toString();
+    public String formatPosition(String place) {
+        return Key.decode(place).toString();
     }
 }

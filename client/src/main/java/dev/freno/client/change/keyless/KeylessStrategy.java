@@ -4,13 +4,13 @@ import dev.freno.client.change.chunk.ChunkWriter;
 import dev.freno.client.change.chunk.Chunker;
 import dev.freno.client.change.chunk.StatementWriter;
 import dev.freno.client.change.plan.ChangePlan;
-import dev.freno.client.change.plan.ChangePlan.Matching;
+import dev.freno.client.change.plan.ChangePlan.MatchingChange;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.Index;
 import dev.freno.client.change.sql.IndexAccess;
 import dev.freno.client.change.sql.PostgreSqlDialect;
 import dev.freno.client.change.sql.TableKey;
-import dev.freno.client.change.sql.Transactions;
+import dev.freno.client.change.sql.TransactionRunner;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -18,31 +18,31 @@ import java.util.List;
 /** The chunker and the writer for a table without a unique key. Confined to a thread. */
 public record KeylessStrategy(Chunker chunker, ChunkWriter writer) {
     /** The range-by-range scan is skipped if the table has at least this many times as many rows as an index finds. */
-    private static final int FEW = 4;
+    private static final int MIN_INDEX_SELECTIVITY = 4;
 
     /** Chooses how to find and change the rows, using the table's indexes and the query plan of the condition. */
-    public static KeylessStrategy of(Transactions transactions, ChangePlan plan) throws SQLException {
+    public static KeylessStrategy of(TransactionRunner transactions, ChangePlan plan) throws SQLException {
         Connection connection = transactions.connection();
         Dialect dialect = transactions.dialect();
         TableKey key = plan.key();
         String table = key.table();
-        List<Index> indexes = IndexPass.candidates(Index.readAll(connection, dialect, table));
-        Matching matching = plan.matching();
+        List<Index> indexes = IndexScan.usableIndexes(Index.readAll(connection, dialect, table));
+        MatchingChange matching = plan.matching();
         if (matching == null) {
             return new KeylessStrategy(
                     new KeylessCopyChunker(transactions, key, indexes), new StatementWriter(plan, plan.statements()));
         }
         MatchingRows rows = new MatchingRows(matching.from(), matching.alias(), matching.where());
-        List<String> movedColumns = matching.move() == null ? List.of() : dialect.columns(connection, table);
+        List<String> movedColumns = matching.move() == null ? List.of() : dialect.writableColumns(connection, table);
         RowLocator locator = dialect instanceof PostgreSqlDialect
-                ? new PageLocator(connection, dialect, table, rows)
+                ? new CtidLocator(connection, dialect, table, rows)
                 : new IndexLocator(dialect, key, rows, indexes, movedColumns);
         String select = "SELECT * FROM " + matching.from() + " WHERE (" + matching.where() + ")";
-        IndexAccess access = dialect.indexAccess(connection, table, matching.alias(), select);
+        IndexAccess access = dialect.explainIndexAccess(connection, table, matching.alias(), select);
         long tableRows = key.estimatedRows(connection);
-        boolean hasPass = access == null || access.estimatedRows() > tableRows / FEW;
+        boolean scansTableFirst = access == null || access.estimatedRows() > tableRows / MIN_INDEX_SELECTIVITY;
         return new KeylessStrategy(
-                new KeylessDeleteChunker(transactions, locator, rows, hasPass, tableRows),
+                new KeylessDeleteChunker(transactions, locator, rows, scansTableFirst, tableRows),
                 new KeylessWriter(dialect, plan, matching, locator));
     }
 }

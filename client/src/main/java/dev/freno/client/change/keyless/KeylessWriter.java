@@ -3,8 +3,8 @@ package dev.freno.client.change.keyless;
 import dev.freno.client.change.chunk.ChunkWriter;
 import dev.freno.client.change.chunk.StatementWriter;
 import dev.freno.client.change.plan.ChangePlan;
-import dev.freno.client.change.plan.ChangePlan.Matching;
-import dev.freno.client.change.sql.ChunkRows.Selected;
+import dev.freno.client.change.plan.ChangePlan.MatchingChange;
+import dev.freno.client.change.sql.ChunkRows.ByCondition;
 import dev.freno.client.change.sql.Dialect;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -17,11 +17,11 @@ import java.util.List;
 final class KeylessWriter implements ChunkWriter {
     private final Dialect dialect;
     private final ChangePlan plan;
-    private final Matching matching;
+    private final MatchingChange matching;
     private final RowLocator locator;
     private final StatementWriter statements;
 
-    KeylessWriter(Dialect dialect, ChangePlan plan, Matching matching, RowLocator locator) {
+    KeylessWriter(Dialect dialect, ChangePlan plan, MatchingChange matching, RowLocator locator) {
         this.dialect = dialect;
         this.plan = plan;
         this.matching = matching;
@@ -34,7 +34,7 @@ final class KeylessWriter implements ChunkWriter {
      * requires it if a cascade could delete a child row that was added after the condition was tested.
      */
     @Override
-    public boolean needsOneSnapshot() {
+    public boolean needsRepeatableRead() {
         return matching.move() != null
                 || (matching.hasChildren() && matching.analysis().readsOtherRows());
     }
@@ -42,15 +42,15 @@ final class KeylessWriter implements ChunkWriter {
     @Override
     public Result write(Connection connection, Request request) throws SQLException {
         long began = System.nanoTime();
-        RowLocator.Portion portion = locator.portion(connection, (Selected) request.rows(), request.size());
-        Selected chosen = portion.rows();
+        RowLocator.RowSelection portion = locator.selectUpTo(connection, (ByCondition) request.rows(), request.size());
+        ByCondition chosen = portion.rows();
         if (chosen == null) {
             return Result.of(0, plan.zeroCounts(), System.nanoTime() - began);
         }
         Request exact = new Request(chosen, Long.MAX_VALUE, request.size(), null);
         Result result = matching.move() == null ? statements.write(connection, exact) : move(connection, exact);
         // If a trigger cancels all deletes, repeating the range would never end. The final search reports those rows.
-        boolean isComplete = portion.isAll() || result.changed() == 0 || result.changed() < chosen.limit();
+        boolean isComplete = portion.coversAllMatches() || result.changed() == 0 || result.changed() < chosen.limit();
         return new Result(result.changed(), result.tables(), System.nanoTime() - began, 0, List.of(), null, isComplete);
     }
 
@@ -65,7 +65,7 @@ final class KeylessWriter implements ChunkWriter {
                     + " were copied, but " + deleted + " deleted. A trigger or row level security keeps the others");
         }
         long deletedInAll = dialect.rowsDeletedBySession(connection) - deletedBefore;
-        if (deletedInAll > deleted && deletedInAll > deleted * dialect.deletesPerRow(connection, table)) {
+        if (deletedInAll > deleted && deletedInAll > deleted * dialect.handlerDeletesPerRow(connection, table)) {
             throw new IllegalStateException("rolled back: a trigger deletes further rows when one of "
                     + table.replace("`", "") + " is moved, and these would have no copy");
         }

@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  * @param alias the prefix of its columns, such as {@code o.}; empty if there is none
  */
 record MatchingRows(String from, String alias, String where) {
-    static final ChunkRows.Selected WHOLE_TABLE = new ChunkRows.Selected(alias -> Condition.TRUE, 0);
+    static final ChunkRows.ByCondition WHOLE_TABLE = new ChunkRows.ByCondition(alias -> Condition.TRUE, 0);
 
     /** Combines the job's condition with the condition of a range or of a list of locations. */
-    Condition among(ChunkRows.Selected rows) {
+    Condition conditionWithin(ChunkRows.ByCondition rows) {
         return new Condition("(" + where + ")", List.of()).and(rows.condition().apply(alias));
     }
 
@@ -33,11 +33,13 @@ record MatchingRows(String from, String alias, String where) {
      * Reads the given columns of up to {@code limit} matching rows. With no columns, each row is returned as an empty
      * list.
      */
-    List<List<@Nullable String>> read(Connection connection, List<Column> columns, ChunkRows.Selected rows, int limit)
-            throws SQLException {
-        Condition condition = among(rows);
+    List<List<@Nullable String>> readColumns(
+            Connection connection, List<Column> columns, ChunkRows.ByCondition rows, int limit) throws SQLException {
+        Condition condition = conditionWithin(rows);
         String sql = "SELECT 1"
-                + columns.stream().map(column -> ", " + column.of(alias).read()).collect(Collectors.joining())
+                + columns.stream()
+                        .map(column -> ", " + column.withAlias(alias).selectExpression())
+                        .collect(Collectors.joining())
                 + " FROM " + from + " WHERE " + condition.sql() + " LIMIT " + limit;
         List<List<@Nullable String>> found = new ArrayList<>();
         try (PreparedStatement statement =
@@ -46,7 +48,7 @@ record MatchingRows(String from, String alias, String where) {
             while (row.next()) {
                 List<@Nullable String> values = new ArrayList<>(columns.size());
                 for (Column column : columns) {
-                    values.add(column.value(row, values.size() + 2));
+                    values.add(column.readValue(row, values.size() + 2));
                 }
                 found.add(values);
             }

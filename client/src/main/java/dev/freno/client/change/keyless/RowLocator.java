@@ -1,6 +1,6 @@
 package dev.freno.client.change.keyless;
 
-import dev.freno.client.change.sql.ChunkRows.Selected;
+import dev.freno.client.change.sql.ChunkRows.ByCondition;
 import dev.freno.client.change.sql.TableKey.Column;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -20,19 +20,19 @@ interface RowLocator {
      * @param size about how many rows are in the range
      * @param isLast whether the pass ends with this range
      */
-    record Range(Selected rows, String last, long size, boolean isLast) {}
+    record Range(ByCondition rows, String last, long size, boolean isLast) {}
 
     /**
      * A selection of matching rows that is small enough for one transaction.
      *
      * @param rows null if no row matches
-     * @param isAll whether the selection is known to contain all matching candidates. With a {@code LIMIT}, only the
+     * @param coversAllMatches whether the selection is known to contain all matching candidates. With a {@code LIMIT}, only the
      *     number of deleted rows shows that
      */
-    record Portion(@Nullable Selected rows, boolean isAll) {}
+    record RowSelection(@Nullable ByCondition rows, boolean coversAllMatches) {}
 
     /** Returns the end of the table scan for the checkpoint, as a text without spaces; empty if the scan is skipped. */
-    String end(Connection connection) throws SQLException;
+    String scanEnd(Connection connection) throws SQLException;
 
     /**
      * Returns the next range of the table scan, with about {@code size} rows.
@@ -40,14 +40,14 @@ interface RowLocator {
      * @param after the end of the previous range; null at the beginning
      * @return null if the scan cannot continue, because its index was dropped
      */
-    @Nullable Range range(Connection connection, @Nullable String after, String end, int size) throws SQLException;
+    @Nullable Range nextRange(Connection connection, @Nullable String after, String end, int size) throws SQLException;
 
     /** Returns the columns that locate a row: {@code tableoid} and {@code ctid}, or the columns of an index. */
     List<Column> locationColumns();
 
     /** Builds the condition for the rows at these locations. The list must not be empty. */
-    Selected at(List<List<@Nullable String>> locations);
+    ByCondition rowsAt(List<List<@Nullable String>> locations);
 
     /** Narrows a selection of rows down until at most {@code size} of them match the job's condition. */
-    Portion portion(Connection connection, Selected rows, int size) throws SQLException;
+    RowSelection selectUpTo(Connection connection, ByCondition rows, int size) throws SQLException;
 }

@@ -43,60 +43,60 @@ final class ArchiveColumns {
      */
     static String copyStatement(Connection connection, Dialect dialect, String table, String archive)
             throws SQLException {
-        List<String> writable = dialect.columns(connection, archive);
+        List<String> writable = dialect.writableColumns(connection, archive);
         if (writable.isEmpty()) {
             throw new IllegalArgumentException("there is no table " + archive + ". Create it like " + table + " first");
         }
         String lostColumn = dialect instanceof PostgreSqlDialect
-                ? Sql.text(connection, COLUMN_OF_INHERITING_TABLE, table, table)
+                ? Sql.queryString(connection, COLUMN_OF_INHERITING_TABLE, table, table)
                 : "";
         if (!lostColumn.isEmpty()) {
             throw new IllegalArgumentException("a move from " + table + " also deletes rows of the tables that inherit"
                     + " from it, and would lose " + lostColumn + ". Move each of these tables in a job of its own");
         }
         // SELECT * omits invisible columns, so the columns from the catalog are added to the list.
-        Map<String, ColumnType> types = Sql.resultColumns(connection, table);
+        Map<String, ColumnType> types = Sql.readColumnTypes(connection, table);
         Map<String, ColumnType> archiveTypes = archiveTypes(connection, dialect, archive);
-        List<String> stored = dialect.columns(connection, table);
+        List<String> stored = dialect.writableColumns(connection, table);
         Set<String> columns = new LinkedHashSet<>(types.keySet());
         stored.stream()
-                .filter(invisible -> find(dialect, types.keySet(), invisible) == null)
+                .filter(invisible -> findColumn(dialect, types.keySet(), invisible) == null)
                 .forEach(columns::add);
 
         List<String> copied = new ArrayList<>();
         List<String> missing = new ArrayList<>();
         for (String column : columns) {
-            if (find(dialect, writable, column) != null) {
+            if (findColumn(dialect, writable, column) != null) {
                 copied.add(column);
-                String target = find(dialect, archiveTypes.keySet(), column);
+                String target = findColumn(dialect, archiveTypes.keySet(), column);
                 checkPrecision(archive, column, types.get(column), target == null ? null : archiveTypes.get(target));
-            } else if (find(dialect, stored, column) != null) { // a generated column can be computed again
-                missing.add(shown(column));
+            } else if (findColumn(dialect, stored, column) != null) { // a generated column can be computed again
+                missing.add(unquote(column));
             }
         }
         if (!missing.isEmpty()) {
             throw new IllegalArgumentException(archive + " has no column " + String.join(", ", missing) + ", which "
-                    + shown(table) + " has. Add it first: nothing was changed");
+                    + unquote(table) + " has. Add it first: nothing was changed");
         }
         String names = String.join(", ", copied);
-        return "INSERT INTO " + dialect.quoted(connection, archive) + " (" + names + ")" + dialect.overriding()
-                + " SELECT " + names + " FROM " + table;
+        return "INSERT INTO " + dialect.quotedName(connection, archive) + " (" + names + ")"
+                + dialect.identityOverrideClause() + " SELECT " + names + " FROM " + table;
     }
 
     /** Returns the archive table's column types; empty if the account has no {@code SELECT} privilege on that table. */
     private static Map<String, ColumnType> archiveTypes(Connection connection, Dialect dialect, String archive)
             throws SQLException {
-        String name = dialect.quoted(connection, archive);
-        return Sql.isAllowed(connection, "SELECT * FROM " + name + " LIMIT 0")
-                ? Sql.resultColumns(connection, name)
+        String name = dialect.quotedName(connection, archive);
+        return Sql.isStatementAllowed(connection, "SELECT * FROM " + name + " LIMIT 0")
+                ? Sql.readColumnTypes(connection, name)
                 : Map.of();
     }
 
     /** MySQL and MariaDB compare the names of columns without regard to case. */
-    private static @Nullable String find(Dialect dialect, Collection<String> columns, String column) {
+    private static @Nullable String findColumn(Dialect dialect, Collection<String> columns, String column) {
         return columns.stream()
                 .filter(other -> dialect instanceof PostgreSqlDialect
-                        ? shown(other).equals(shown(column))
+                        ? unquote(other).equals(unquote(column))
                         : other.equalsIgnoreCase(column))
                 .findFirst()
                 .orElse(null);
@@ -111,14 +111,14 @@ final class ArchiveColumns {
         if (source != null
                 && target != null
                 && decimalPlaces(target) < decimalPlaces(source)
-                && rounds(source, target)) {
-            throw new IllegalArgumentException("the column " + shown(column) + " of " + archive
+                && areBothNumbersOrTimes(source, target)) {
+            throw new IllegalArgumentException("the column " + unquote(column) + " of " + archive
                     + " would round the values that it gets. Give it the type of the original first:"
                     + " nothing was changed");
         }
     }
 
-    private static boolean rounds(ColumnType source, ColumnType target) {
+    private static boolean areBothNumbersOrTimes(ColumnType source, ColumnType target) {
         return decimalPlaces(source) != Integer.MAX_VALUE && decimalPlaces(target) != Integer.MAX_VALUE;
     }
 
@@ -134,7 +134,7 @@ final class ArchiveColumns {
         };
     }
 
-    private static String shown(String name) {
+    private static String unquote(String name) {
         return name.replaceAll("[`\"]", "");
     }
 }

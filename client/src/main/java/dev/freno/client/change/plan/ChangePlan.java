@@ -1,14 +1,14 @@
 package dev.freno.client.change.plan;
 
-import dev.freno.client.change.family.FamilyTable;
-import dev.freno.client.change.plan.SideEffects.Effect;
+import dev.freno.client.change.family.TableTree;
+import dev.freno.client.change.plan.SideEffects.TableChange;
 import dev.freno.client.change.sql.Catalog;
-import dev.freno.client.change.sql.Catalog.Event;
+import dev.freno.client.change.sql.Catalog.TriggerEvent;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.ForeignKey;
-import dev.freno.client.change.sql.TableCount;
+import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.TableKey;
-import dev.freno.client.change.sql.Template;
+import dev.freno.client.change.sql.TableRowCount;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record ChangePlan(
         TableKey key,
-        List<Template> statements,
+        List<SqlTemplate> statements,
         List<String> tables,
-        @Nullable Matching matching) {
+        @Nullable MatchingChange matching) {
 
     /**
      * A {@code DELETE}, {@code UPDATE} or move of the rows that match one condition.
@@ -41,28 +41,28 @@ public record ChangePlan(
      * @param from the table with its alias, such as {@code orders o}
      * @param alias the prefix of the table's columns, such as {@code o.}; empty if the table has no alias
      * @param where the user's condition
-     * @param chosen the {@link #statements} without the condition, for rows that are already locked and known to match
-     * @param assigned the columns that an {@code UPDATE} assigns, in lower case; empty for a {@code DELETE}
+     * @param statementsWithoutCondition the {@link #statements} without the condition, for rows that are already locked and known to match
+     * @param assignedColumns the columns that an {@code UPDATE} assigns, in lower case; empty for a {@code DELETE}
      * @param isIdempotent whether running the statements twice has the same result as running them once
      * @param hasChildren whether the job deletes from a table that foreign keys refer to
      * @param move null unless the rows are copied before they are deleted
-     * @param family the tree of child tables if the job runs with {@code --children-first}; otherwise null
+     * @param childTables the tree of child tables if the job runs with {@code --children-first}; otherwise null
      */
-    public record Matching(
+    public record MatchingChange(
             String from,
             String alias,
             String where,
-            List<Template> chosen,
-            Set<String> assigned,
+            List<SqlTemplate> statementsWithoutCondition,
+            Set<String> assignedColumns,
             ConditionAnalysis analysis,
             boolean isIdempotent,
             boolean hasChildren,
-            @Nullable Move move,
-            @Nullable FamilyTable family) {
+            @Nullable MoveConstraints move,
+            @Nullable TableTree childTables) {
 
         /** Whether the job deletes or moves the matching rows, as opposed to updating them. */
-        public boolean isGone() {
-            return assigned.isEmpty();
+        public boolean deletesRows() {
+            return assignedColumns.isEmpty();
         }
     }
 
@@ -72,33 +72,34 @@ public record ChangePlan(
      * @throws IllegalArgumentException if the task cannot be done in chunks
      */
     public static ChangePlan of(Connection connection, Dialect dialect, Task task) throws SQLException {
-        ChangePlan plan = unchecked(connection, dialect, task);
+        ChangePlan plan = planTask(connection, dialect, task);
         if (!plan.key.isUnique()) {
             new KeylessCheck(connection, dialect, plan).check();
         }
         return plan;
     }
 
-    private static ChangePlan unchecked(Connection connection, Dialect dialect, Task task) throws SQLException {
-        if (task instanceof Task.Statements own) {
-            return StatementPlanner.plan(connection, dialect, own);
+    private static ChangePlan planTask(Connection connection, Dialect dialect, Task task) throws SQLException {
+        if (task instanceof Task.Statements statementsTask) {
+            return StatementPlanner.plan(connection, dialect, statementsTask);
         }
         if (task instanceof Task.Update update) {
             TableKey key = TableKey.of(connection, dialect, update.table());
-            String change = "UPDATE " + key.table() + " SET " + Template.condition(connection, update.set());
-            RowChange rows = new RowChange(change, key.table(), "", update.where(), update.set());
+            String change = "UPDATE " + key.table() + " SET " + SqlTemplate.validateCondition(connection, update.set());
+            SingleTableChange rows = new SingleTableChange(change, key.table(), "", update.where(), update.set());
             return of(connection, dialect, key, List.of(), List.of(key.table()), rows);
         }
         Task.Delete delete = (Task.Delete) task;
         TableKey key = TableKey.of(connection, dialect, delete.table());
         String table = key.table();
         String archive = delete.archive();
-        RowChange rows = new RowChange("DELETE FROM " + table, table, "", delete.where(), null);
+        SingleTableChange rows = new SingleTableChange("DELETE FROM " + table, table, "", delete.where(), null);
         if (archive == null) {
             return of(connection, dialect, key, List.of(), List.of(table), rows);
         }
         String copy = ArchiveColumns.copyStatement(connection, dialect, table, archive);
-        return of(connection, dialect, key, List.of(copy), List.of(dialect.quoted(connection, archive), table), rows);
+        return of(
+                connection, dialect, key, List.of(copy), List.of(dialect.quotedName(connection, archive), table), rows);
     }
 
     /**
@@ -112,33 +113,33 @@ public record ChangePlan(
             TableKey key,
             List<String> copies,
             List<String> tables,
-            RowChange rows)
+            SingleTableChange rows)
             throws SQLException {
-        String where = Template.condition(connection, rows.where());
-        Template condition = Template.of(connection, where);
+        String where = SqlTemplate.validateCondition(connection, rows.where());
+        SqlTemplate condition = SqlTemplate.of(connection, where);
         List<String> changes = new ArrayList<>(copies);
-        changes.add(rows.change());
-        String chunk = rows.alias() + Template.CHUNK;
-        List<Template> statements = changes.stream()
+        changes.add(rows.statementHead());
+        String chunk = rows.alias() + SqlTemplate.CHUNK;
+        List<SqlTemplate> statements = changes.stream()
                 .map(change -> condition.of(change + " WHERE (" + where + ") AND " + chunk))
                 .toList();
-        List<Template> chosen = changes.stream()
+        List<SqlTemplate> chosen = changes.stream()
                 .map(change -> condition.of(change + " WHERE " + chunk))
                 .toList();
 
-        Dependencies dependencies = new Dependencies(connection, dialect);
+        DependencyAnalyzer dependencies = new DependencyAnalyzer(connection, dialect);
         Catalog catalog = dependencies.catalog();
         String table = key.table();
         String set = rows.set();
         Set<String> assigned = set == null ? Set.of() : assignedColumns(chosen.get(0));
-        List<Effect> effects = set == null
-                ? SideEffects.of(catalog, table, Event.DELETE, null)
-                : SideEffects.of(catalog, table, Event.UPDATE, assigned);
-        Move move = null;
+        List<TableChange> effects = set == null
+                ? SideEffects.of(catalog, table, TriggerEvent.DELETE, null)
+                : SideEffects.of(catalog, table, TriggerEvent.UPDATE, assigned);
+        MoveConstraints move = null;
         boolean hasKnownValues = set != null
                 && TableReads.of(catalog, condition.of(set)).hiddenFunction().isEmpty();
         if (set != null) {
-            new StatementCheck(connection, dialect, key).checkKey(statements.get(0));
+            new StatementCheck(connection, dialect, key).refuseKeyUpdate(statements.get(0));
             ReadWriteOverlap overlap = new ReadWriteOverlap(dependencies);
             overlap.addWrites(chosen.get(0));
             overlap.addFunctionReads(set);
@@ -150,23 +151,24 @@ public record ChangePlan(
             if (!copies.isEmpty()) {
                 move = new MoveCheck(connection, dialect, dependencies).check(table, rows.from(), condition);
                 String archive = tables.get(0);
-                effects.add(new Effect(catalog.family(archive), Event.INSERT, null, "the job", null));
-                effects.addAll(SideEffects.of(catalog, archive, Event.INSERT, null));
+                effects.add(
+                        new TableChange(catalog.partitionRoot(archive), TriggerEvent.INSERT, null, "the job", null));
+                effects.addAll(SideEffects.of(catalog, archive, TriggerEvent.INSERT, null));
             }
-            dependencies.checkClearing(table, effects);
+            dependencies.refuseTriggersOnSetNull(table, effects);
         }
-        ConditionAnalysis analysis = dependencies.analyse(key, rows.alias(), condition, effects);
+        ConditionAnalysis analysis = dependencies.analyseCondition(key, rows.alias(), condition, effects);
         boolean isIdempotent = analysis.isStable()
                 && (set == null
                         || (hasKnownValues
                                 && !readsWhatItAssigns(condition.of("UPDATE t SET " + set), assigned)
-                                && catalog.triggers(table, Event.UPDATE).isEmpty()));
+                                && catalog.triggers(table, TriggerEvent.UPDATE).isEmpty()));
         boolean hasChildren = set == null && !catalog.foreignKeysTo(table).isEmpty();
         return new ChangePlan(
                 key,
                 statements,
                 tables,
-                new Matching(
+                new MatchingChange(
                         rows.from(),
                         rows.alias(),
                         where,
@@ -186,28 +188,28 @@ public record ChangePlan(
      * @throws IllegalArgumentException if the child rows cannot be deleted safely in chunks
      */
     public ChangePlan withChildrenFirst(Connection connection, Dialect dialect) throws SQLException {
-        Dependencies dependencies = new Dependencies(connection, dialect);
+        DependencyAnalyzer dependencies = new DependencyAnalyzer(connection, dialect);
         Catalog catalog = dependencies.catalog().inAllDatabases();
         if (!isDelete()
                 || catalog.foreignKeysTo(key.table()).stream()
-                        .allMatch(foreignKey -> foreignKey.onDelete() == ForeignKey.Rule.SET_NULL)) {
+                        .allMatch(foreignKey -> foreignKey.onDelete() == ForeignKey.ReferentialAction.SET_NULL)) {
             return this;
         }
-        Matching rows = FamilyCheck.requirePlainDelete(this);
-        FamilyTable family = FamilyTable.read(connection, dialect, key.table());
-        Template condition = Template.of(connection, rows.where());
-        new FamilyCheck(catalog, key, dialect.columns(connection, key.table()), condition).check(family);
-        ConditionAnalysis analysis = dependencies.analyse(
-                key, rows.alias(), condition, SideEffects.ofDeletingFamilies(catalog, key.table()));
+        MatchingChange rows = ChildrenFirstCheck.requirePlainDelete(this);
+        TableTree family = TableTree.read(connection, dialect, key.table());
+        SqlTemplate condition = SqlTemplate.of(connection, rows.where());
+        new ChildrenFirstCheck(catalog, key, dialect.writableColumns(connection, key.table()), condition).check(family);
+        ConditionAnalysis analysis = dependencies.analyseCondition(
+                key, rows.alias(), condition, SideEffects.ofChildrenFirstDelete(catalog, key.table()));
         return new ChangePlan(
                 key,
                 statements,
                 tables,
-                new Matching(
+                new MatchingChange(
                         rows.from(),
                         rows.alias(),
                         rows.where(),
-                        rows.chosen(),
+                        rows.statementsWithoutCondition(),
                         Set.of(),
                         analysis,
                         analysis.isStable(),
@@ -220,51 +222,53 @@ public record ChangePlan(
      * Returns the tables that subqueries in an {@code UPDATE}'s {@code SET} clause read, except for reads that earlier
      * chunks cannot affect.
      */
-    private static List<String> tablesOfNewValues(Connection connection, Dialect dialect, Template update, TableKey key)
-            throws SQLException {
-        Joins joins = Joins.of(connection, dialect, update, key);
+    private static List<String> tablesOfNewValues(
+            Connection connection, Dialect dialect, SqlTemplate update, TableKey key) throws SQLException {
+        JoinAnalysis joins = JoinAnalysis.of(connection, dialect, update, key);
         List<String> tables = new ArrayList<>();
-        for (Template.Use use : update.tables()) {
-            if (use.query() > 0 && (joins == null || !joins.isUnaffectedByEarlierChunks(use))) {
+        for (SqlTemplate.TableReference use : update.tableReferences()) {
+            if (use.enclosingQueryStart() > 0 && (joins == null || !joins.isUnaffectedByEarlierChunks(use))) {
                 tables.add(use.table());
             }
         }
         return tables;
     }
 
-    static Set<String> assignedColumns(Template update) {
+    static Set<String> assignedColumns(SqlTemplate update) {
         Set<String> columns = new TreeSet<>();
-        for (int at : update.assigned()) {
-            List<String> name = update.name(at);
+        for (int at : update.assignedColumnIndexes()) {
+            List<String> name = update.qualifiedNameAt(at);
             // PostgreSQL assigns a field of a column as column.field, and MySQL names a column as table.column.
-            columns.add(SqlWords.name(name.get(update.syntax.isPostgres ? 0 : name.size() - 1)));
+            columns.add(SqlTextSearch.normalizeName(name.get(update.syntax.isPostgres ? 0 : name.size() - 1)));
         }
         return columns;
     }
 
     /** Whether repeating an {@code UPDATE} can give other values, as with {@code SET n = n + 1} or {@code random()}. */
-    private static boolean readsWhatItAssigns(Template update, Set<String> assigned) {
+    private static boolean readsWhatItAssigns(SqlTemplate update, Set<String> assigned) {
         long mentions = IntStream.range(0, update.tokens.size())
-                .mapToObj(update::name)
-                .filter(name -> !name.isEmpty() && assigned.contains(SqlWords.name(name.get(0))))
+                .mapToObj(update::qualifiedNameAt)
+                .filter(name -> !name.isEmpty() && assigned.contains(SqlTextSearch.normalizeName(name.get(0))))
                 .count();
-        return mentions > update.assigned().size() || SqlWords.usesChance(update.toString());
+        return mentions > update.assignedColumnIndexes().size() || SqlTextSearch.isNondeterministic(update.toString());
     }
 
     /** Refuses statements that copy and delete rows if deleting a row changes other rows of its table. */
     public static void checkCopies(Connection connection, Dialect dialect, String table) throws SQLException {
-        new MoveCheck(connection, dialect, new Dependencies(connection, dialect)).checkOwnTable(table);
+        new MoveCheck(connection, dialect, new DependencyAnalyzer(connection, dialect)).refuseChangesToOwnTable(table);
     }
 
     /** Explains why the job must list the keys of all matching rows before its first change; empty if it need not. */
-    public String reason() {
+    public String keyListReason() {
         return matching == null ? "" : matching.analysis().keyListReason();
     }
 
     /** Whether running the job twice has the same result as running it once. */
     public boolean isIdempotent() {
         return matching == null
-                ? statements.stream().allMatch(sql -> sql.is(0, "DELETE") && !SqlWords.usesChance(sql.toString()))
+                ? statements.stream()
+                        .allMatch(
+                                sql -> sql.isTokenAt(0, "DELETE") && !SqlTextSearch.isNondeterministic(sql.toString()))
                 : matching.isIdempotent();
     }
 
@@ -275,77 +279,79 @@ public record ChangePlan(
 
     /** Whether the job's last statement deletes the processed rows, so that no row can be processed twice. */
     public boolean isDelete() {
-        Template last = statements.get(statements.size() - 1);
-        return last.is(0, "DELETE")
-                || (last.is(0, "WITH")
-                        && last.has(Set.of("DELETE"))
-                        && last.assigned().isEmpty());
+        SqlTemplate last = statements.get(statements.size() - 1);
+        return last.isTokenAt(0, "DELETE")
+                || (last.isTokenAt(0, "WITH")
+                        && last.containsKeyword(Set.of("DELETE"))
+                        && last.assignedColumnIndexes().isEmpty());
     }
 
     /** Whether deleting a row can delete further rows of the job's table, through cascades or triggers. */
     public boolean deletesOtherRowsOfItsTable(Connection connection, Dialect dialect) throws SQLException {
         Catalog catalog = Catalog.of(connection, dialect);
-        String family = catalog.family(key.table());
-        return SideEffects.of(catalog, key.table(), Event.DELETE, null).stream()
-                .anyMatch(effect ->
-                        effect.family() == null || (effect.event() == Event.DELETE && family.equals(effect.family())));
+        String family = catalog.partitionRoot(key.table());
+        return SideEffects.of(catalog, key.table(), TriggerEvent.DELETE, null).stream()
+                .anyMatch(effect -> effect.rootTable() == null
+                        || (effect.event() == TriggerEvent.DELETE && family.equals(effect.rootTable())));
     }
 
     /** Whether a statement can change only rows of the chunk, each of them once. */
     public boolean changesOnlyTheChunk(int statement) {
-        return !statements.get(statement).is(0, "INSERT")
+        return !statements.get(statement).isTokenAt(0, "INSERT")
                 && tables.get(statement).equals(key.table());
     }
 
     /** Labels the number of rows that a statement has changed with that statement's table and action. */
-    public TableCount count(int statement, long rows) {
-        Template sql = statements.get(statement);
-        int verb = sql.find(0, "INSERT", "REPLACE", "UPDATE", "DELETE", "MERGE");
-        TableCount.Action action = TableCount.Action.UPDATED;
-        if (sql.is(verb, "INSERT") || sql.is(verb, "REPLACE")) {
-            action = TableCount.Action.INSERTED;
-        } else if (sql.is(verb, "DELETE") || (verb == sql.tokens.size() && sql.has(Set.of("DELETE")))) {
-            action = TableCount.Action.DELETED;
+    public TableRowCount toTableCount(int statement, long rows) {
+        SqlTemplate sql = statements.get(statement);
+        int verb = sql.findKeyword(0, "INSERT", "REPLACE", "UPDATE", "DELETE", "MERGE");
+        TableRowCount.Action action = TableRowCount.Action.UPDATED;
+        if (sql.isTokenAt(verb, "INSERT") || sql.isTokenAt(verb, "REPLACE")) {
+            action = TableRowCount.Action.INSERTED;
+        } else if (sql.isTokenAt(verb, "DELETE")
+                || (verb == sql.tokens.size() && sql.containsKeyword(Set.of("DELETE")))) {
+            action = TableRowCount.Action.DELETED;
         }
-        return new TableCount(tables.get(statement).replace("`", ""), action, rows);
+        return new TableRowCount(tables.get(statement).replace("`", ""), action, rows);
     }
 
     /** Returns a row count of zero for each table that the job changes. */
-    public List<TableCount> zeroCounts() {
-        return TableCount.sum(
+    public List<TableRowCount> zeroCounts() {
+        return TableRowCount.sum(
                 List.of(),
                 IntStream.range(0, statements.size())
-                        .filter(i -> !statements.get(i).is(0, "SET"))
-                        .mapToObj(i -> count(i, 0))
+                        .filter(i -> !statements.get(i).isTokenAt(0, "SET"))
+                        .mapToObj(i -> toTableCount(i, 0))
                         .toList());
     }
 
     /**
      * Selects the columns whose values show whether the job has processed a row, such as an update's assigned columns.
      */
-    public List<String> tellingColumns(List<String> columns) {
+    public List<String> progressColumns(List<String> columns) {
         if (matching == null && statements.stream().anyMatch(ChangePlan::selectsAllColumns)) {
             return columns;
         }
-        Set<String> names = matching == null
-                ? SqlWords.words(String.join(
-                        " ", statements.stream().map(Template::toString).toList()))
-                : matching.assigned();
+        Set<String> mentionedNames = matching == null
+                ? SqlTextSearch.findWords(String.join(
+                        " ", statements.stream().map(SqlTemplate::toString).toList()))
+                : matching.assignedColumns();
         return columns.stream()
-                .filter(column -> names.contains(SqlWords.name(column)))
+                .filter(column -> mentionedNames.contains(SqlTextSearch.normalizeName(column)))
                 .toList();
     }
 
-    private static boolean selectsAllColumns(Template statement) {
+    private static boolean selectsAllColumns(SqlTemplate statement) {
         return IntStream.range(0, statement.tokens.size())
-                .anyMatch(i -> statement.is(i, "*") && (statement.is(i - 1, "SELECT") || statement.is(i - 1, ".")));
+                .anyMatch(i -> statement.isTokenAt(i, "*")
+                        && (statement.isTokenAt(i - 1, "SELECT") || statement.isTokenAt(i - 1, ".")));
     }
 
     /** Builds a {@code SELECT} for the keys of the rows that match a condition. */
-    public String selectKeys(String condition) {
+    public String selectKeysSql(String condition) {
         if (matching == null) {
             throw new IllegalStateException("only the statements say which rows they change");
         }
-        return "SELECT " + key.of(matching.alias()).read() + " FROM " + matching.from() + " WHERE " + condition;
+        return "SELECT " + key.of(matching.alias()).selectList() + " FROM " + matching.from() + " WHERE " + condition;
     }
 }

@@ -12,7 +12,7 @@ public final class ChildrenWithoutCopy extends IllegalArgumentException {
     }
 
     /** Returns the child table whose rows would be lost. */
-    public String table() {
+    public String childTable() {
         return table;
     }
 }

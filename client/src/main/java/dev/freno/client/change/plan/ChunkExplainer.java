@@ -2,8 +2,8 @@ package dev.freno.client.change.plan;
 
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.Sql;
+import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.TableKey;
-import dev.freno.client.change.sql.Template;
 import java.io.StringReader;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -23,14 +23,14 @@ final class ChunkExplainer {
      * An XPath for PostgreSQL's XML plan that finds table scans, ignoring those below a {@code One-Time Filter: false}
      * and those in an {@code InitPlan} or {@code SubPlan}.
      */
-    private static final String READING = """
+    private static final String TABLE_SCAN_XPATH = """
             boolean(//Plan[contains(Node-Type, 'Scan') and Node-Type != 'Subquery Scan']
               [Node-Type != 'CTE Scan' or //Plan[starts-with(Subplan-Name, 'CTE ') and Node-Type != 'ModifyTable']]
               [not(ancestor-or-self::Plan[One-Time-Filter = 'false' or Node-Type != 'ModifyTable'
                 and (Parent-Relationship = 'InitPlan' or Parent-Relationship = 'SubPlan')])])""";
 
     /** The values of {@code select_type} in the plans of MySQL and MariaDB for steps outside of subqueries. */
-    private static final Set<String> OUTER =
+    private static final Set<String> OUTER_SELECT_TYPES =
             Set.of("SIMPLE", "PRIMARY", "UNION", "INSERT", "REPLACE", "UPDATE", "DELETE");
 
     private final Connection connection;
@@ -48,20 +48,20 @@ final class ChunkExplainer {
      *
      * @param chunk the index of one {@code {chunk}} that is replaced by {@code TRUE} instead; -1 for none
      */
-    boolean readsRows(Template statement, int chunk) throws SQLException {
+    boolean readsRows(SqlTemplate statement, int chunk) throws SQLException {
         AtomicInteger next = new AtomicInteger();
         // The key's columns are named so that the database reports an ambiguous or unknown one.
-        String sql = statement.with(alias -> key.of(alias).names().stream()
+        String sql = statement.replacePlaceholders(alias -> key.of(alias).columnNames().stream()
                 .map(name -> name + " = " + name)
                 .collect(Collectors.joining(
                         " AND ", next.getAndIncrement() == chunk ? "(TRUE OR " : "(FALSE AND ", ")")));
         if (statement.syntax.isPostgres) {
-            String plan = Sql.text(connection, "EXPLAIN (VERBOSE, COSTS OFF, FORMAT XML) " + sql);
+            String plan = Sql.queryString(connection, "EXPLAIN (VERBOSE, COSTS OFF, FORMAT XML) " + sql);
             try {
                 return XPathFactory.newInstance()
                         .newXPath()
                         .evaluate(
-                                READING,
+                                TABLE_SCAN_XPATH,
                                 new InputSource(new StringReader(plan.replaceFirst(" xmlns=\"[^\"]*\"", "")
                                         .replaceAll("\\p{Cntrl}", " "))))
                         .equals("true");
@@ -71,14 +71,15 @@ final class ChunkExplainer {
         }
         // MariaDB reports "Impossible WHERE" for a condition with a subquery only in a SELECT, so a SELECT is
         // explained.
-        Template full = statement.of(sql);
-        int where = full.find(0, "WHERE");
-        boolean isChange = (full.is(0, "DELETE") || full.is(0, "UPDATE")) && where < full.tokens.size();
+        SqlTemplate full = statement.of(sql);
+        int where = full.findKeyword(0, "WHERE");
+        boolean isChange = (full.isTokenAt(0, "DELETE") || full.isTokenAt(0, "UPDATE")) && where < full.tokens.size();
         String query = isChange
-                ? "SELECT 1 FROM " + RowChange.from(full) + " " + full.text(where, full.find(where, "RETURNING"))
+                ? "SELECT 1 FROM " + SingleTableChange.from(full) + " "
+                        + full.textOfRange(where, full.findKeyword(where, "RETURNING"))
                 : sql;
-        return Sql.rows(connection, dialect.explain() + query).stream()
-                .anyMatch(step -> OUTER.contains(step.getOrDefault("select_type", ""))
+        return Sql.queryRows(connection, dialect.explainPrefix() + query).stream()
+                .anyMatch(step -> OUTER_SELECT_TYPES.contains(step.getOrDefault("select_type", ""))
                         && !"Impossible WHERE".equals(step.get("extra")));
     }
 }

@@ -8,28 +8,28 @@ import java.util.List;
  * <p>Immutable.
  *
  * @param keyListReason a message that explains how the job can change which rows match; empty if the job cannot
- * @param stablePart the {@code AND} terms of the condition whose value the job cannot change. If these terms are false
+ * @param stableCondition the {@code AND} terms of the condition whose value the job cannot change. If these terms are false
  *     for a row of the key list, another session has changed the row, and the job skips it
  * @param readsOtherRows whether the condition has a subquery, or calls a function that reads tables
  * @param readsOwnTable whether a subquery reads the job's table, which MySQL refuses in a {@code DELETE}
- * @param usesChance whether the condition is nondeterministic, as with {@code random()}
- * @param watchedTables the tables that the other terms read, beginning with the job's table; empty if they are unknown
+ * @param isNondeterministic whether the condition is nondeterministic, as with {@code random()}
+ * @param checksummedTables the tables that the other terms read, beginning with the job's table; empty if they are unknown
  * @param hasSideEffects whether a chunk can change rows of the watched tables other than the chunk's own rows
  */
 public record ConditionAnalysis(
         String keyListReason,
-        String stablePart,
+        String stableCondition,
         boolean readsOtherRows,
         boolean readsOwnTable,
-        boolean usesChance,
-        List<WatchedTable> watchedTables,
+        boolean isNondeterministic,
+        List<ChecksummedTable> checksummedTables,
         boolean hasSideEffects) {
 
     /** The columns of a table or view on which the condition depends. */
-    public record WatchedTable(String name, List<String> columns) {}
+    public record ChecksummedTable(String name, List<String> columns) {}
 
     /** Whether a matching row keeps matching the condition unless another session writes. */
     public boolean isStable() {
-        return keyListReason.isEmpty() && !usesChance;
+        return keyListReason.isEmpty() && !isNondeterministic;
     }
 }

@@ -1,6 +1,6 @@
 package dev.freno.client.change.plan;
 
-import dev.freno.client.change.sql.Template;
+import dev.freno.client.change.sql.SqlTemplate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -9,12 +9,12 @@ import java.util.Set;
 final class Conjuncts {
     private Conjuncts() {}
 
-    static List<String> of(Template condition) {
+    static List<String> of(SqlTemplate condition) {
         return of(condition, 0, condition.tokens.size());
     }
 
     /** Splits the condition between the token positions {@code from} (inclusive) and {@code to} (exclusive). */
-    static List<String> of(Template sql, int from, int to) {
+    static List<String> of(SqlTemplate sql, int from, int to) {
         if (from >= to) {
             return List.of();
         }
@@ -22,19 +22,20 @@ final class Conjuncts {
         List<Integer> ends = new ArrayList<>();
         int openCases = 0;
         boolean isInBetween = false;
-        boolean isEnclosed = sql.is(from, "(") && !sql.isKeyword(from + 1, Set.of("SELECT", "WITH", "TABLE", "VALUES"));
+        boolean isEnclosed =
+                sql.isTokenAt(from, "(") && !sql.isKeyword(from + 1, Set.of("SELECT", "WITH", "TABLE", "VALUES"));
         for (int i = from; i < to; i++) {
             if (sql.tokens.get(i).group() != group) {
                 continue;
             }
-            isEnclosed &= i == from || (i == to - 1 && sql.is(i, ")"));
+            isEnclosed &= i == from || (i == to - 1 && sql.isTokenAt(i, ")"));
             openCases +=
                     sql.isKeyword(i, Set.of("CASE")) ? 1 : sql.isKeyword(i, Set.of("END")) && openCases > 0 ? -1 : 0;
             if (openCases > 0) {
                 continue;
             }
-            if (sql.isKeyword(i, Set.of("OR", "XOR")) || (sql.is(i, "|") && !sql.syntax.isPostgres)) {
-                return List.of(sql.text(from, to));
+            if (sql.isKeyword(i, Set.of("OR", "XOR")) || (sql.isTokenAt(i, "|") && !sql.syntax.isPostgres)) {
+                return List.of(sql.textOfRange(from, to));
             }
             if (sql.isKeyword(i, Set.of("AND")) && !isInBetween) {
                 ends.add(i);
@@ -43,7 +44,7 @@ final class Conjuncts {
             }
         }
         if (ends.isEmpty()) {
-            return isEnclosed ? of(sql, from + 1, to - 1) : List.of(sql.text(from, to));
+            return isEnclosed ? of(sql, from + 1, to - 1) : List.of(sql.textOfRange(from, to));
         }
         ends.add(to);
         List<String> parts = new ArrayList<>();

@@ -6,7 +6,7 @@ import dev.freno.client.change.sql.Index;
 import dev.freno.client.change.sql.PostgreSqlDialect;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.Sql.Condition;
-import dev.freno.client.change.sql.Template;
+import dev.freno.client.change.sql.SqlTemplate;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -18,14 +18,14 @@ import java.util.Set;
  */
 final class KeylessCheck {
     /** On MySQL, a table with up to this many rows needs no index: scanning it once for each chunk is acceptable. */
-    private static final int SMALL_TABLE = 100_000;
+    private static final int MAX_ROWS_WITHOUT_INDEX = 100_000;
 
     /**
      * On MySQL, a move accepts an index with up to this many rows per value, since each chunk reads those rows again.
      */
-    private static final int SMALL_GROUP = 10_000;
+    private static final int MAX_ROWS_PER_INDEX_VALUE = 10_000;
 
-    private static final String ADD_KEY = "Add a primary key, or a unique key whose columns are NOT NULL";
+    private static final String ADD_KEY_ADVICE = "Add a primary key, or a unique key whose columns are NOT NULL";
 
     private final Connection connection;
     private final Dialect dialect;
@@ -51,47 +51,51 @@ final class KeylessCheck {
                     table.replace("`", "") + " is a view, which has no key. Name the table whose rows are to change");
         }
         List<Index> indexes = Index.readAll(connection, dialect, table).stream()
-                .filter(index -> !index.rangeColumns().isEmpty())
+                .filter(index -> !index.paginationColumns().isEmpty())
                 .toList();
-        ChangePlan.Matching matching = plan.matching();
+        ChangePlan.MatchingChange matching = plan.matching();
         if (matching == null) {
             checkCopy(indexes);
             return;
         }
-        if (!matching.isGone()) {
-            throw refusal("freno could not tell which rows it has updated", ADD_KEY);
+        if (!matching.deletesRows()) {
+            throw refusal("freno could not tell which rows it has updated", ADD_KEY_ADVICE);
         }
-        if (!plan.reason().isEmpty()) {
-            throw refusal("freno cannot list the rows that match, which it must because " + plan.reason(), ADD_KEY);
-        }
-        if (matching.analysis().readsOwnTable() || matching.analysis().usesChance()) {
-            String cause = matching.analysis().usesChance() ? "depends on chance" : "reads the table a second time";
+        if (!plan.keyListReason().isEmpty()) {
             throw refusal(
-                    "freno cannot list the rows that match, which it must because the condition " + cause, ADD_KEY);
+                    "freno cannot list the rows that match, which it must because " + plan.keyListReason(),
+                    ADD_KEY_ADVICE);
         }
-        Move move = matching.move();
+        if (matching.analysis().readsOwnTable() || matching.analysis().isNondeterministic()) {
+            String cause =
+                    matching.analysis().isNondeterministic() ? "depends on chance" : "reads the table a second time";
+            throw refusal(
+                    "freno cannot list the rows that match, which it must because the condition " + cause,
+                    ADD_KEY_ADVICE);
+        }
+        MoveConstraints move = matching.move();
         if (move != null && !move.cascades().isEmpty()) {
-            throw refusal("freno cannot make sure that a moved row has no children", ADD_KEY);
+            throw refusal("freno cannot make sure that a moved row has no children", ADD_KEY_ADVICE);
         }
         if (!(dialect instanceof PostgreSqlDialect)) {
-            checkLimit();
-            checkCost(indexes, matching);
+            checkDeleteAllowsLimit();
+            checkHasUsableIndex(indexes, matching);
         }
     }
 
     private void checkCopy(List<Index> indexes) {
-        Template first = plan.statements().get(0);
+        SqlTemplate first = plan.statements().get(0);
         boolean isCopy = plan.statements().size() == 1
-                && first.parts().size() == 1
-                && first.changed().isEmpty()
-                && first.chunks().stream()
+                && first.splitStatements().size() == 1
+                && first.changedTables().isEmpty()
+                && first.chunkPlaceholderIndexes().stream()
                         .allMatch(chunk -> first.tokens.get(chunk).group() < 0)
-                && first.has(Set.of("INSERT", "REPLACE"));
+                && first.containsKeyword(Set.of("INSERT", "REPLACE"));
         if (!isCopy) {
             throw refusal(
                     "freno can only run a DELETE of its rows, a move, or one INSERT … SELECT with {chunk} in its"
                             + " outermost query",
-                    ADD_KEY);
+                    ADD_KEY_ADVICE);
         }
         if (indexes.isEmpty()) {
             throw refusal(
@@ -103,28 +107,28 @@ final class KeylessCheck {
     /**
      * Refuses MySQL's multi-table {@code DELETE} syntax, which does not allow the {@code LIMIT} that each chunk needs.
      */
-    private void checkLimit() {
-        Template delete = plan.statements().get(plan.statements().size() - 1);
-        int from = delete.find(0, "FROM");
+    private void checkDeleteAllowsLimit() {
+        SqlTemplate delete = plan.statements().get(plan.statements().size() - 1);
+        int from = delete.findKeyword(0, "FROM");
         boolean namesTargets = from > 1 && !delete.isKeyword(from - 1, Set.of("LOW_PRIORITY", "QUICK", "IGNORE"));
-        if (namesTargets || delete.find(0, "USING") < delete.tokens.size()) {
+        if (namesTargets || delete.findKeyword(0, "USING") < delete.tokens.size()) {
             throw refusal(
                     "freno must add a LIMIT, which this form of DELETE does not allow",
                     "Begin the statement with DELETE FROM " + table.replace("`", "") + " WHERE");
         }
     }
 
-    private void checkCost(List<Index> indexes, ChangePlan.Matching matching) throws SQLException {
+    private void checkHasUsableIndex(List<Index> indexes, ChangePlan.MatchingChange matching) throws SQLException {
         boolean isMove = matching.move() != null;
         long values = indexes.stream().mapToLong(Index::distinctValues).max().orElse(0);
         if (isMove
-                ? dialect.estimatedRows(connection, table) / Math.max(1, values) <= SMALL_GROUP
+                ? dialect.estimatedRows(connection, table) / Math.max(1, values) <= MAX_ROWS_PER_INDEX_VALUE
                 : !indexes.isEmpty()) {
             return;
         }
         String matchingRows = "SELECT * FROM " + matching.from() + " WHERE (" + matching.where() + ")";
-        if (Sql.countUpTo(connection, table, Condition.TRUE, SMALL_TABLE + 1L) > SMALL_TABLE
-                && (isMove || dialect.indexAccess(connection, table, matching.alias(), matchingRows) == null)) {
+        if (Sql.countUpTo(connection, table, Condition.TRUE, MAX_ROWS_WITHOUT_INDEX + 1L) > MAX_ROWS_WITHOUT_INDEX
+                && (isMove || dialect.explainIndexAccess(connection, table, matching.alias(), matchingRows) == null)) {
             throw refusal(
                     "freno must go along an index, and it has none that divides its rows into small groups",
                     "Create an index, at best on the columns of the condition");

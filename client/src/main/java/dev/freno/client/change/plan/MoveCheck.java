@@ -1,13 +1,13 @@
 package dev.freno.client.change.plan;
 
-import dev.freno.client.change.plan.SideEffects.Effect;
+import dev.freno.client.change.plan.SideEffects.TableChange;
 import dev.freno.client.change.sql.Catalog;
-import dev.freno.client.change.sql.Catalog.Event;
+import dev.freno.client.change.sql.Catalog.TriggerEvent;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.ForeignKey;
 import dev.freno.client.change.sql.PostgreSqlDialect;
 import dev.freno.client.change.sql.Sql;
-import dev.freno.client.change.sql.Template;
+import dev.freno.client.change.sql.SqlTemplate;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -26,15 +26,15 @@ final class MoveCheck {
     /**
      * How many matching rows are checked for child rows before the job starts. Later, each chunk checks its own rows.
      */
-    private static final int EXAMINED_PARENTS = 100_000;
+    private static final int MAX_CHECKED_PARENTS = 100_000;
 
     private final Connection connection;
     private final Dialect dialect;
-    private final Dependencies dependencies;
+    private final DependencyAnalyzer dependencies;
     private final Catalog catalog;
     private final boolean isPostgres;
 
-    MoveCheck(Connection connection, Dialect dialect, Dependencies dependencies) {
+    MoveCheck(Connection connection, Dialect dialect, DependencyAnalyzer dependencies) {
         this.connection = connection;
         this.dialect = dialect;
         this.dependencies = dependencies;
@@ -48,11 +48,11 @@ final class MoveCheck {
      * @param from the table with its alias, as the condition names it
      * @throws IllegalArgumentException if rows would be lost, or if the account cannot see all foreign keys
      */
-    Move check(String table, String from, Template condition) throws SQLException {
-        checkOwnTable(table);
-        String name = dependencies.shown(table);
-        for (Effect effect : SideEffects.of(catalog, table, Event.DELETE, null)) {
-            if (effect.isOfTrigger() && effect.event() == Event.DELETE) {
+    MoveConstraints check(String table, String from, SqlTemplate condition) throws SQLException {
+        refuseChangesToOwnTable(table);
+        String name = dependencies.displayName(table);
+        for (TableChange effect : SideEffects.of(catalog, table, TriggerEvent.DELETE, null)) {
+            if (effect.isCausedByTrigger() && effect.event() == TriggerEvent.DELETE) {
                 throw new IllegalArgumentException(effect.cause() + " deletes further rows when one of " + name
                         + " is deleted, and these would have no copy. There is no command that moves them, too");
             }
@@ -62,42 +62,43 @@ final class MoveCheck {
             throw new IllegalArgumentException("the account cannot see whether a foreign key of another table deletes"
                     + " its rows together with those of " + name + ". Run first: " + grant);
         }
-        List<ForeignKey> cascades = cascades(table);
+        List<ForeignKey> cascades = cascadingForeignKeys(table);
         for (ForeignKey key : cascades) {
-            if (dialect.hidesRows(connection, key.child())) {
+            if (dialect.hasRowLevelSecurity(connection, key.child())) {
                 throw new IllegalArgumentException("row level security can hide rows of " + key.child()
                         + ", which would be deleted without a copy. Move " + name + " as a role that sees all of them");
             }
             if (hasChildren(key, from, condition.toString())) {
                 throw new ChildrenWithoutCopy(
-                        "the foreign key " + key.name() + " would delete rows of " + dependencies.shown(key.child())
-                                + " without a copy. " + advice(table, from, condition),
+                        "the foreign key " + key.name() + " would delete rows of "
+                                + dependencies.displayName(key.child()) + " without a copy. "
+                                + moveChildrenAdvice(table, from, condition),
                         key.child());
             }
         }
-        return new Move(cascades);
+        return new MoveConstraints(cascades);
     }
 
     /**
      * Refuses a move if deleting one row changes other rows of the same table, which a later chunk would then copy in
      * their changed state.
      */
-    void checkOwnTable(String table) throws SQLException {
-        String family = catalog.family(table);
-        for (Effect effect : SideEffects.of(dependencies.catalog(), table, Event.DELETE, null)) {
-            boolean isDirect = effect.foreignKey() != null || effect.isOfTrigger();
-            if (isDirect && (effect.family() == null ? isPostgres : family.equals(effect.family()))) {
+    void refuseChangesToOwnTable(String table) throws SQLException {
+        String rootTable = catalog.partitionRoot(table);
+        for (TableChange effect : SideEffects.of(dependencies.catalog(), table, TriggerEvent.DELETE, null)) {
+            boolean isDirect = effect.foreignKey() != null || effect.isCausedByTrigger();
+            if (isDirect && (effect.rootTable() == null ? isPostgres : rootTable.equals(effect.rootTable()))) {
                 throw new IllegalArgumentException(effect.cause() + " can change or delete other rows of "
-                        + dependencies.shown(table)
+                        + dependencies.displayName(table)
                         + " when some are deleted, and these would not be copied as they are now. First copy all rows"
                         + " in a job of its own, with INSERT … SELECT, and then delete them");
             }
         }
     }
 
-    private List<ForeignKey> cascades(String table) throws SQLException {
+    private List<ForeignKey> cascadingForeignKeys(String table) throws SQLException {
         return catalog.foreignKeysTo(table).stream()
-                .filter(key -> key.onDelete() == ForeignKey.Rule.CASCADE)
+                .filter(key -> key.onDelete() == ForeignKey.ReferentialAction.CASCADE)
                 .toList();
     }
 
@@ -106,26 +107,27 @@ final class MoveCheck {
                 .mapToObj(i -> "child." + key.columns().get(i) + " = parent."
                         + key.parentColumns().get(i))
                 .collect(Collectors.joining(" AND "));
-        String parents = parents(key, from, where) + " LIMIT " + EXAMINED_PARENTS;
-        return !Sql.text(
+        String parents = selectParentsSql(key, from, where) + " LIMIT " + MAX_CHECKED_PARENTS;
+        return !Sql.queryString(
                         connection,
                         "SELECT 1 FROM (" + parents + ") parent JOIN " + key.child() + " child ON " + join + " LIMIT 1")
                 .isEmpty();
     }
 
-    private static String parents(ForeignKey key, String from, String where) {
+    private static String selectParentsSql(ForeignKey key, String from, String where) {
         return "SELECT " + String.join(", ", key.parentColumns()) + " FROM " + from + " WHERE (" + where + ")";
     }
 
     /** Builds the advice for the error message: the commands that move the child rows first, deepest table first. */
-    private String advice(String table, String from, Template condition) throws SQLException {
+    private String moveChildrenAdvice(String table, String from, SqlTemplate condition) throws SQLException {
         Set<String> children = new LinkedHashSet<>();
         List<String> moves = new ArrayList<>();
-        Set<String> path = new HashSet<>(Set.of(catalog.family(table)));
+        Set<String> path = new HashSet<>(Set.of(catalog.partitionRoot(table)));
         TableReads reads = TableReads.of(catalog, condition);
-        boolean isPossible = !reads.usesChance() && addMoves(table, from, condition.toString(), path, children, moves);
+        boolean isPossible = !reads.isNondeterministic()
+                && addMoveCommands(table, from, condition.toString(), path, children, moves);
         for (String child : children) {
-            isPossible &= !reads.mayRead(catalog.family(child));
+            isPossible &= !reads.mayRead(catalog.partitionRoot(child));
         }
         if (!isPossible) {
             return "Moving the children first is not possible, because the condition depends on them, or the foreign"
@@ -134,7 +136,7 @@ final class MoveCheck {
         List<String> lines = new ArrayList<>();
         for (String child : children) {
             String like = isPostgres ? " (LIKE " + child + ");" : " LIKE " + child + ";";
-            lines.add("CREATE TABLE IF NOT EXISTS " + archive(child) + like);
+            lines.add("CREATE TABLE IF NOT EXISTS " + archiveTableName(child) + like);
         }
         lines.add("and then, each with the same --database:");
         lines.addAll(moves);
@@ -145,32 +147,34 @@ final class MoveCheck {
      * Appends a move command for each child table that has affected rows. Returns false if the foreign keys form a
      * cycle.
      */
-    private boolean addMoves(
+    private boolean addMoveCommands(
             String table, String from, String where, Set<String> path, Set<String> children, List<String> moves)
             throws SQLException {
-        for (ForeignKey key : cascades(table)) {
+        for (ForeignKey key : cascadingForeignKeys(table)) {
             if (!hasChildren(key, from, where)) {
                 continue;
             }
             String child = key.child();
-            String ofParents = "(" + String.join(", ", key.columns()) + ") IN (" + parents(key, from, where) + ")";
-            if (!path.add(catalog.family(child)) || !addMoves(child, child, ofParents, path, children, moves)) {
+            String ofParents =
+                    "(" + String.join(", ", key.columns()) + ") IN (" + selectParentsSql(key, from, where) + ")";
+            if (!path.add(catalog.partitionRoot(child))
+                    || !addMoveCommands(child, child, ofParents, path, children, moves)) {
                 return false;
             }
-            path.remove(catalog.family(child));
+            path.remove(catalog.partitionRoot(child));
             children.add(child);
-            moves.add("freno change --delete-from " + forShell(child) + " --move-to " + forShell(archive(child))
-                    + " --where " + forShell(ofParents));
+            moves.add("freno change --delete-from " + shellQuote(child) + " --move-to "
+                    + shellQuote(archiveTableName(child)) + " --where " + shellQuote(ofParents));
         }
         return true;
     }
 
     /** Proposes a name for a table's archive, such as {@code old_items} for {@code items}, in the same schema. */
-    private static String archive(String table) {
+    private static String archiveTableName(String table) {
         return table.replaceFirst("((?:[`\"])(?=[^`\"]*[`\"]$)|(?=[^.`\"]+$))", "$1old_");
     }
 
-    private static String forShell(String argument) {
+    private static String shellQuote(String argument) {
         return argument.matches("[\\w.]+") ? argument : "'" + argument.replace("'", "'\\''") + "'";
     }
 }

@@ -1,10 +1,10 @@
 package dev.freno.client.change.plan;
 
-import dev.freno.client.change.plan.SideEffects.Effect;
+import dev.freno.client.change.plan.SideEffects.TableChange;
 import dev.freno.client.change.sql.Catalog;
-import dev.freno.client.change.sql.Catalog.Event;
+import dev.freno.client.change.sql.Catalog.TriggerEvent;
 import dev.freno.client.change.sql.Query;
-import dev.freno.client.change.sql.Template;
+import dev.freno.client.change.sql.SqlTemplate;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -21,44 +21,49 @@ import org.jspecify.annotations.Nullable;
  * such a condition safe; see {@link ConditionAnalysis}. Confined to a thread.
  */
 final class ReadWriteOverlap {
-    private static final String STORE_VALUES = "For new values, first write them into a table of their own";
-    private static final String STORE_KEYS = "First write the keys of the rows into a table of their own";
+    private static final String STORE_VALUES_ADVICE = "For new values, first write them into a table of their own";
+    private static final String STORE_KEYS_ADVICE = "First write the keys of the rows into a table of their own";
 
     /**
      * A change to a table, made by a statement or by one of the statement's cascades or triggers.
      *
      * @param target the table that the statement itself changes, as the statement names it
      */
-    private record Write(Template statement, String target, Effect effect) {}
+    private record Write(SqlTemplate statement, String target, TableChange effect) {}
 
     /**
      * A table that a statement reads.
      *
      * @param name the table's name for the error message
-     * @param family the table's {@link Catalog#family}; null for a hidden view, which can read any table
+     * @param rootTable the table's {@link Catalog#partitionRoot}; null for a hidden view, which can read any table
      * @param isAffectedBy whether a write to this table can change the result of the read in a later chunk
      */
-    private record Read(String name, @Nullable String family, Predicate<Write> isAffectedBy, String advice) {}
+    private record Read(String name, @Nullable String rootTable, Predicate<Write> isAffectedBy, String advice) {}
 
-    private final Dependencies dependencies;
+    private final DependencyAnalyzer dependencies;
     private final Catalog catalog;
     private final List<Write> writes = new ArrayList<>();
     private final List<Read> reads = new ArrayList<>();
 
-    ReadWriteOverlap(Dependencies dependencies) {
+    ReadWriteOverlap(DependencyAnalyzer dependencies) {
         this.dependencies = dependencies;
         this.catalog = dependencies.catalog();
     }
 
     /** Adds the rows that a statement updates or deletes. Inserted rows are not compared with any read. */
-    void addWrites(Template statement) throws SQLException {
-        for (Template.Use target : statement.changed()) {
-            Event event = statement.is(target.query(), "DELETE") ? Event.DELETE : Event.UPDATE;
+    void addWrites(SqlTemplate statement) throws SQLException {
+        for (SqlTemplate.TableReference target : statement.changedTables()) {
+            TriggerEvent event = statement.isTokenAt(target.enclosingQueryStart(), "DELETE")
+                    ? TriggerEvent.DELETE
+                    : TriggerEvent.UPDATE;
             // A MERGE can also insert and delete, so it can change any column.
-            Set<String> columns = statement.is(target.query(), "UPDATE") ? ChangePlan.assignedColumns(statement) : null;
+            Set<String> columns = statement.isTokenAt(target.enclosingQueryStart(), "UPDATE")
+                    ? ChangePlan.assignedColumns(statement)
+                    : null;
             String table = target.table();
-            writes.add(new Write(statement, table, new Effect(catalog.family(table), event, columns, "the job", null)));
-            for (Effect effect : SideEffects.of(catalog, table, event, columns)) {
+            writes.add(new Write(
+                    statement, table, new TableChange(catalog.partitionRoot(table), event, columns, "the job", null)));
+            for (TableChange effect : SideEffects.of(catalog, table, event, columns)) {
                 writes.add(new Write(statement, table, effect));
             }
         }
@@ -69,19 +74,20 @@ final class ReadWriteOverlap {
      * read, because a join with a child table is how a job copies the children of its chunk before deleting them.
      */
     void addTableRead(String table) throws SQLException {
-        String fullName = catalog.fullName(table);
+        String fullName = catalog.canonicalName(table);
         if (fullName.isEmpty()) {
             return; // the name of a WITH query
         }
         TableReads tables = TableReads.ofTable(catalog, fullName);
-        Predicate<Write> isAffectedBy = write -> !write.effect().isOfForeignKey()
+        Predicate<Write> isAffectedBy = write -> !write.effect().isCausedByForeignKey()
                 // MySQL can hide a trigger's body from the account, which is no sign that the trigger changes this
                 // table.
-                && (write.effect().family() != null || write.statement().isPostgres());
-        if (!tables.isComplete()) {
-            reads.add(new Read(table, null, isAffectedBy, STORE_VALUES));
+                && (write.effect().rootTable() != null || write.statement().isPostgres());
+        if (!tables.areAllTablesKnown()) {
+            reads.add(new Read(table, null, isAffectedBy, STORE_VALUES_ADVICE));
         }
-        tables.tables().forEach(read -> reads.add(new Read(table, read.family(), isAffectedBy, STORE_VALUES)));
+        tables.tables()
+                .forEach(read -> reads.add(new Read(table, read.rootTable(), isAffectedBy, STORE_VALUES_ADVICE)));
     }
 
     /** Adds the tables that the stored functions in a piece of SQL read. */
@@ -89,13 +95,13 @@ final class ReadWriteOverlap {
         TableReads tables = TableReads.ofFunctions(catalog, sql);
         Predicate<Write> isAffectedBy = write -> {
             Set<String> columns = write.effect().columns();
-            return write.effect().family() != null
-                    && !write.effect().isOfForeignKey()
+            return write.effect().rootTable() != null
+                    && !write.effect().isCausedByForeignKey()
                     && (columns == null || !Collections.disjoint(columns, tables.wordsOfFunctions()));
         };
         for (TableReads.Read read : tables.tables()) {
-            String name = dependencies.shown(read.table()) + " in a function";
-            reads.add(new Read(name, read.family(), isAffectedBy, STORE_VALUES));
+            String name = dependencies.displayName(read.table()) + " in a function";
+            reads.add(new Read(name, read.rootTable(), isAffectedBy, STORE_VALUES_ADVICE));
         }
     }
 
@@ -103,23 +109,23 @@ final class ReadWriteOverlap {
      * Adds the subqueries of a statement's conditions, which must not read what cascades change. The exception is a
      * subquery that reads only the children of the tested row.
      */
-    void addConditionReads(Template statement, Set<Template.Use> chunkTables) throws SQLException {
-        if (statement.is(0, "DELETE")) {
+    void addConditionReads(SqlTemplate statement, Set<SqlTemplate.TableReference> chunkTables) throws SQLException {
+        if (statement.isTokenAt(0, "DELETE")) {
             Query delete = new Query(statement, 0);
-            for (Query.Source target : delete.targets()) {
+            for (Query.FromItem target : delete.changedTables()) {
                 addSubqueries(
                         delete,
                         target,
                         write -> write.statement().equals(statement)
                                 && write.target().equals(target.table())
-                                && (write.effect().isOfForeignKey()
-                                        || write.effect().isOfTrigger()));
+                                && (write.effect().isCausedByForeignKey()
+                                        || write.effect().isCausedByTrigger()));
             }
         }
-        for (Template.Use use : chunkTables) {
-            if (!statement.is(use.query(), "MERGE")) {
-                Query query = new Query(statement, use.query());
-                for (Query.Source source : query.sources) {
+        for (SqlTemplate.TableReference use : chunkTables) {
+            if (!statement.isTokenAt(use.enclosingQueryStart(), "MERGE")) {
+                Query query = new Query(statement, use.enclosingQueryStart());
+                for (Query.FromItem source : query.sources) {
                     if (source.start() <= use.at()
                             && use.at() < source.end()
                             && !source.table().isEmpty()) {
@@ -127,28 +133,30 @@ final class ReadWriteOverlap {
                                 query,
                                 source,
                                 write -> !write.statement().equals(statement)
-                                        && write.effect().isOfForeignKey());
+                                        && write.effect().isCausedByForeignKey());
                     }
                 }
             }
         }
     }
 
-    private void addSubqueries(Query query, Query.Source tested, Predicate<Write> isCompared) throws SQLException {
-        Template condition = query.sql.of(query.sql.of(query.condition()).with(alias -> "TRUE"));
-        if (condition.tables().isEmpty()) {
+    private void addSubqueries(Query query, Query.FromItem tested, Predicate<Write> isCompared) throws SQLException {
+        SqlTemplate condition =
+                query.sql.of(query.sql.of(query.whereCondition()).replacePlaceholders(alias -> "TRUE"));
+        if (condition.tableReferences().isEmpty()) {
             return;
         }
-        List<String> qualifier = condition.of(tested.qualifier()).name(0);
+        List<String> qualifier = condition.of(tested.qualifier()).qualifiedNameAt(0);
         for (String text : Conjuncts.of(condition)) {
-            Template conjunct = condition.of(text);
-            Correlation correlation = new Correlation(conjunct, qualifier.get(qualifier.size() - 1));
+            SqlTemplate conjunct = condition.of(text);
+            CorrelatedSubqueries correlation = new CorrelatedSubqueries(conjunct, qualifier.get(qualifier.size() - 1));
             for (TableReads.Read read : TableReads.of(catalog, conjunct).tables()) {
-                Predicate<Write> isAffectedBy = write -> write.effect().family() != null
+                Predicate<Write> isAffectedBy = write -> write.effect().rootTable() != null
                         && isCompared.test(write)
                         && !correlation.readsOwnChildren(
                                 read.use(), write.effect().foreignKey());
-                reads.add(new Read(dependencies.shown(read.table()), read.family(), isAffectedBy, STORE_KEYS));
+                reads.add(new Read(
+                        dependencies.displayName(read.table()), read.rootTable(), isAffectedBy, STORE_KEYS_ADVICE));
             }
         }
     }
@@ -157,8 +165,9 @@ final class ReadWriteOverlap {
     void check() {
         for (Read read : reads) {
             for (Write write : writes) {
-                String written = write.effect().family();
-                boolean mayBeSameTable = written == null || read.family() == null || written.equals(read.family());
+                String written = write.effect().rootTable();
+                boolean mayBeSameTable =
+                        written == null || read.rootTable() == null || written.equals(read.rootTable());
                 if (mayBeSameTable && read.isAffectedBy().test(write)) {
                     throw new IllegalArgumentException("this reads " + read.name() + ", which "
                             + write.effect().cause()

@@ -1,8 +1,8 @@
 package dev.freno.client.change.plan;
 
 import dev.freno.client.change.sql.Catalog;
-import dev.freno.client.change.sql.Catalog.Event;
 import dev.freno.client.change.sql.Catalog.Routine;
+import dev.freno.client.change.sql.Catalog.TriggerEvent;
 import dev.freno.client.change.sql.ForeignKey;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -22,37 +22,37 @@ final class SideEffects {
     /**
      * A change to a table that results from the job's statement.
      *
-     * @param family the changed table's {@link Catalog#family}; null if the table is unknown, as with dynamic SQL in a
+     * @param rootTable the changed table's {@link Catalog#partitionRoot}; null if the table is unknown, as with dynamic SQL in a
      *     trigger
      * @param columns the columns that an update assigns, in lower case; null if they are unknown
      * @param cause the origin of the change for messages, such as {@code the trigger count_replies}
      * @param foreignKey the foreign key that causes the change, if that key refers directly to the job's table;
      *     otherwise null
      */
-    record Effect(
-            @Nullable String family,
-            Event event,
+    record TableChange(
+            @Nullable String rootTable,
+            TriggerEvent event,
             @Nullable Set<String> columns,
             String cause,
             @Nullable ForeignKey foreignKey) {
 
-        boolean isOfTrigger() {
-            return cause.startsWith(TRIGGER);
+        boolean isCausedByTrigger() {
+            return cause.startsWith(TRIGGER_PREFIX);
         }
 
-        boolean isOfForeignKey() {
-            return cause.startsWith(FOREIGN_KEY);
+        boolean isCausedByForeignKey() {
+            return cause.startsWith(FOREIGN_KEY_PREFIX);
         }
     }
 
-    private static final String TRIGGER = "the trigger ";
-    private static final String FOREIGN_KEY = "the foreign key ";
+    private static final String TRIGGER_PREFIX = "the trigger ";
+    private static final String FOREIGN_KEY_PREFIX = "the foreign key ";
 
     private final Catalog catalog;
-    private final List<Effect> effects = new ArrayList<>();
+    private final List<TableChange> effects = new ArrayList<>();
 
     /** The changes and routines already visited, so that cycles of foreign keys or triggers end the search. */
-    private final Set<String> followed = new HashSet<>();
+    private final Set<String> visited = new HashSet<>();
 
     /** Whether the job itself deletes the children of foreign keys without {@code ON DELETE CASCADE}. */
     private final boolean deletesChildren;
@@ -67,17 +67,17 @@ final class SideEffects {
      *
      * @param columns the columns that an {@code UPDATE} assigns, in lower case; null if they are unknown
      */
-    static List<Effect> of(Catalog catalog, String table, Event event, @Nullable Set<String> columns)
+    static List<TableChange> of(Catalog catalog, String table, TriggerEvent event, @Nullable Set<String> columns)
             throws SQLException {
         SideEffects search = new SideEffects(catalog, false);
-        search.follow(table, event, columns, "");
+        search.followTableChange(table, event, columns, "");
         return search.effects;
     }
 
     /** Finds the effects of a {@code DELETE} with {@code --children-first}. */
-    static List<Effect> ofDeletingFamilies(Catalog catalog, String table) throws SQLException {
+    static List<TableChange> ofChildrenFirstDelete(Catalog catalog, String table) throws SQLException {
         SideEffects search = new SideEffects(catalog, true);
-        search.follow(table, Event.DELETE, null, "");
+        search.followTableChange(table, TriggerEvent.DELETE, null, "");
         return search.effects;
     }
 
@@ -86,53 +86,55 @@ final class SideEffects {
      *
      * @param cause the foreign key or trigger that began this chain of changes; empty for the job's own statement
      */
-    private void follow(String table, Event event, @Nullable Set<String> columns, String cause) throws SQLException {
-        if (!followed.add(catalog.family(table) + " " + event + " " + columns)) {
+    private void followTableChange(String table, TriggerEvent event, @Nullable Set<String> columns, String cause)
+            throws SQLException {
+        if (!visited.add(catalog.partitionRoot(table) + " " + event + " " + columns)) {
             return;
         }
-        for (ForeignKey key : event == Event.INSERT ? List.<ForeignKey>of() : catalog.foreignKeysTo(table)) {
-            ForeignKey.Rule rule = event == Event.DELETE ? key.onDelete() : key.onUpdate();
-            if (deletesChildren && event == Event.DELETE && rule == ForeignKey.Rule.RESTRICT) {
-                rule = ForeignKey.Rule.CASCADE;
+        for (ForeignKey key : event == TriggerEvent.INSERT ? List.<ForeignKey>of() : catalog.foreignKeysTo(table)) {
+            ForeignKey.ReferentialAction rule = event == TriggerEvent.DELETE ? key.onDelete() : key.onUpdate();
+            if (deletesChildren && event == TriggerEvent.DELETE && rule == ForeignKey.ReferentialAction.RESTRICT) {
+                rule = ForeignKey.ReferentialAction.CASCADE;
             }
-            boolean isKeyChanged = event == Event.DELETE
+            boolean isKeyChanged = event == TriggerEvent.DELETE
                     || columns == null
-                    || !Collections.disjoint(columns, SqlWords.names(key.parentColumns()));
-            if (rule != ForeignKey.Rule.RESTRICT && isKeyChanged) {
-                boolean deletes = event == Event.DELETE && rule == ForeignKey.Rule.CASCADE;
-                add(
+                    || !Collections.disjoint(columns, SqlTextSearch.normalizeNames(key.parentColumns()));
+            if (rule != ForeignKey.ReferentialAction.RESTRICT && isKeyChanged) {
+                boolean deletes = event == TriggerEvent.DELETE && rule == ForeignKey.ReferentialAction.CASCADE;
+                addChange(
                         key.child(),
-                        deletes ? Event.DELETE : Event.UPDATE,
-                        deletes ? null : SqlWords.names(key.columns()),
-                        cause.isEmpty() ? FOREIGN_KEY + key.name() : cause,
+                        deletes ? TriggerEvent.DELETE : TriggerEvent.UPDATE,
+                        deletes ? null : SqlTextSearch.normalizeNames(key.columns()),
+                        cause.isEmpty() ? FOREIGN_KEY_PREFIX + key.name() : cause,
                         cause.isEmpty() ? key : null);
             }
         }
         for (Routine trigger : catalog.triggers(table, event)) {
-            followRoutine(trigger, cause.isEmpty() ? TRIGGER + trigger.name() : cause);
+            followRoutine(trigger, cause.isEmpty() ? TRIGGER_PREFIX + trigger.name() : cause);
         }
     }
 
-    private void add(String table, Event event, @Nullable Set<String> columns, String cause, @Nullable ForeignKey key)
+    private void addChange(
+            String table, TriggerEvent event, @Nullable Set<String> columns, String cause, @Nullable ForeignKey key)
             throws SQLException {
-        effects.add(new Effect(catalog.family(table), event, columns, cause, key));
-        follow(table, event, columns, cause);
+        effects.add(new TableChange(catalog.partitionRoot(table), event, columns, cause, key));
+        followTableChange(table, event, columns, cause);
     }
 
     private void followRoutine(Routine routine, String cause) throws SQLException {
         String source = routine.source();
-        if (source == null || SqlWords.executesText(source)) {
-            effects.add(new Effect(null, Event.UPDATE, null, cause, null));
+        if (source == null || SqlTextSearch.usesDynamicSql(source)) {
+            effects.add(new TableChange(null, TriggerEvent.UPDATE, null, cause, null));
         }
-        if (source == null || !followed.add(source)) {
+        if (source == null || !visited.add(source)) {
             return;
         }
-        for (SqlWords.Write write : SqlWords.writes(source)) {
+        for (SqlTextSearch.Write write : SqlTextSearch.findWrites(source)) {
             for (String table : catalog.tablesNamed(write.table())) {
-                add(table, write.event(), null, cause, null);
+                addChange(table, write.event(), null, cause, null);
             }
         }
-        for (Routine called : catalog.routines(SqlWords.calls(source))) {
+        for (Routine called : catalog.routines(SqlTextSearch.findCalledRoutines(source))) {
             followRoutine(called, cause);
         }
     }

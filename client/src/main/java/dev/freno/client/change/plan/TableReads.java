@@ -2,7 +2,7 @@ package dev.freno.client.change.plan;
 
 import dev.freno.client.change.sql.Catalog;
 import dev.freno.client.change.sql.Catalog.Routine;
-import dev.freno.client.change.sql.Template;
+import dev.freno.client.change.sql.SqlTemplate;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -21,87 +21,87 @@ public final class TableReads {
      *
      * @param use the table's position in the expression; null if a view or function reads the table
      */
-    public record Read(String table, String family, Template.@Nullable Use use) {}
+    public record Read(String table, String rootTable, SqlTemplate.@Nullable TableReference use) {}
 
     private final Catalog catalog;
     private final List<Read> reads = new ArrayList<>();
     private final List<String> hiddenViews = new ArrayList<>();
-    private final Set<String> followed = new HashSet<>();
+    private final Set<String> visited = new HashSet<>();
     private final Set<String> wordsOfFunctions = new HashSet<>();
     private String hiddenFunction = "";
-    private boolean usesChance;
+    private boolean isNondeterministic;
 
     private TableReads(Catalog catalog) {
         this.catalog = catalog;
     }
 
-    public static TableReads of(Catalog catalog, Template expression) throws SQLException {
+    public static TableReads of(Catalog catalog, SqlTemplate expression) throws SQLException {
         TableReads found = new TableReads(catalog);
-        for (Template.Use use : expression.tables()) {
+        for (SqlTemplate.TableReference use : expression.tableReferences()) {
             // Not a table: the name of a WITH query, or the column in EXTRACT(YEAR FROM created).
-            String table = use.query() < 0 ? "" : catalog.fullName(use.table());
+            String table = use.enclosingQueryStart() < 0 ? "" : catalog.canonicalName(use.table());
             if (!table.isEmpty()) {
-                found.add(table, use);
+                found.addTableOrView(table, use);
             }
         }
-        if (expression.has(Set.of("TABLE"))) {
-            found.addNamedIn(expression.toString());
+        if (expression.containsKeyword(Set.of("TABLE"))) {
+            found.addTablesNamedIn(expression.toString());
         }
-        found.addCalledIn(expression.toString());
+        found.addTablesOfCalledFunctions(expression.toString());
         return found;
     }
 
     /** Finds the base tables behind a view; for an ordinary table, returns that table. */
     static TableReads ofTable(Catalog catalog, String table) throws SQLException {
         TableReads found = new TableReads(catalog);
-        found.add(table, null);
+        found.addTableOrView(table, null);
         return found;
     }
 
     /** Finds only the tables that the stored functions in a piece of SQL read. */
     static TableReads ofFunctions(Catalog catalog, String sql) throws SQLException {
         TableReads found = new TableReads(catalog);
-        found.addCalledIn(sql);
+        found.addTablesOfCalledFunctions(sql);
         return found;
     }
 
-    private void add(String table, Template.@Nullable Use use) throws SQLException {
+    private void addTableOrView(String table, SqlTemplate.@Nullable TableReference use) throws SQLException {
         if (!catalog.isView(table)) {
-            reads.add(new Read(table, catalog.family(table), use));
-        } else if (followed.add(table)) {
+            reads.add(new Read(table, catalog.partitionRoot(table), use));
+        } else if (visited.add(table)) {
             String definition = catalog.viewDefinition(table);
             if (definition == null) {
                 hiddenViews.add(table);
             } else {
-                addNamedIn(definition);
-                addCalledIn(definition);
+                addTablesNamedIn(definition);
+                addTablesOfCalledFunctions(definition);
             }
         }
     }
 
-    private void addNamedIn(String sql) throws SQLException {
-        for (String name : SqlWords.reads(sql)) {
+    private void addTablesNamedIn(String sql) throws SQLException {
+        for (String name : SqlTextSearch.findReadTables(sql)) {
             for (String table : catalog.tablesNamed(name)) {
-                add(table, null);
+                addTableOrView(table, null);
             }
         }
     }
 
-    private void addCalledIn(String sql) throws SQLException {
-        usesChance |= SqlWords.usesChance(sql);
-        Set<String> calls = SqlWords.calls(sql);
+    private void addTablesOfCalledFunctions(String sql) throws SQLException {
+        isNondeterministic |= SqlTextSearch.isNondeterministic(sql);
+        Set<String> calls = SqlTextSearch.findCalledRoutines(sql);
         calls.removeAll(Set.of("and", "or", "not", "in", "exists", "where", "from", "select", "on", "any"));
         for (Routine function : catalog.routines(calls)) {
             String source = function.source();
             if (function.isPure()) {
                 continue;
             }
-            if (source == null || SqlWords.executesText(source)) {
+            if (source == null || SqlTextSearch.usesDynamicSql(source)) {
                 hiddenFunction = function.name();
-            } else if (followed.add(source)) {
-                wordsOfFunctions.addAll(SqlWords.words(source));
-                addNamedIn(source);
-                addCalledIn(source);
+            } else if (visited.add(source)) {
+                wordsOfFunctions.addAll(SqlTextSearch.findWords(source));
+                addTablesNamedIn(source);
+                addTablesOfCalledFunctions(source);
             }
         }
     }
@@ -123,13 +123,14 @@ public final class TableReads {
     }
 
     /** Whether all tables that the expression reads are known, because no view or function is hidden. */
-    public boolean isComplete() {
+    public boolean areAllTablesKnown() {
         return hiddenViews.isEmpty() && hiddenFunction.isEmpty();
     }
 
-    /** Whether the expression may read a table, or one of its partitions, given the table's {@link Catalog#family}. */
-    public boolean mayRead(String family) {
-        return !isComplete() || reads.stream().anyMatch(read -> read.family().equals(family));
+    /** Whether the expression may read a table, or one of its partitions, given the table's {@link Catalog#partitionRoot}. */
+    public boolean mayRead(String rootTable) {
+        return !areAllTablesKnown()
+                || reads.stream().anyMatch(read -> read.rootTable().equals(rootTable));
     }
 
     /**
@@ -141,11 +142,11 @@ public final class TableReads {
     }
 
     boolean isEmpty() {
-        return reads.isEmpty() && isComplete();
+        return reads.isEmpty() && areAllTablesKnown();
     }
 
     /** Whether the expression can have another value each time for the same rows, as with {@code random()}. */
-    boolean usesChance() {
-        return usesChance;
+    boolean isNondeterministic() {
+        return isNondeterministic;
     }
 }

@@ -1,6 +1,6 @@
 package dev.freno.client.change.plan;
 
-import dev.freno.client.change.sql.Template;
+import dev.freno.client.change.sql.SqlTemplate;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +24,7 @@ public sealed interface Task {
     record Delete(String table, String where, @Nullable String archive) implements Task {
         @Override
         public List<String> text() {
-            String delete = "DELETE FROM " + table + " WHERE (" + where + ") AND " + Template.CHUNK;
+            String delete = "DELETE FROM " + table + " WHERE (" + where + ") AND " + SqlTemplate.CHUNK;
             return archive == null ? List.of(delete) : List.of("INSERT INTO " + archive, delete);
         }
     }
@@ -33,7 +33,7 @@ public sealed interface Task {
     record Update(String table, String set, String where) implements Task {
         @Override
         public List<String> text() {
-            return List.of("UPDATE " + table + " SET " + set + " WHERE (" + where + ") AND " + Template.CHUNK);
+            return List.of("UPDATE " + table + " SET " + set + " WHERE (" + where + ") AND " + SqlTemplate.CHUNK);
         }
     }
 

@@ -1,7 +1,7 @@
 package dev.freno.client.change.plan;
 
-import dev.freno.client.change.plan.ChangePlan.Matching;
-import dev.freno.client.change.sql.Template;
+import dev.freno.client.change.plan.ChangePlan.MatchingChange;
+import dev.freno.client.change.sql.SqlTemplate;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -39,21 +39,21 @@ public final class UpdateMarker {
      * Returns the terms of the condition that have the same value for all updated rows, joined by {@code AND}; empty if
      * there are none.
      */
-    public static String condition(ChangePlan plan) {
-        Matching matching = plan.matching();
-        if (matching == null || matching.isGone() || !matching.analysis().isStable()) {
+    public static String doneMarkerCondition(ChangePlan plan) {
+        MatchingChange matching = plan.matching();
+        if (matching == null || matching.deletesRows() || !matching.analysis().isStable()) {
             return "";
         }
-        Template update = matching.chosen().get(0);
-        List<Template> conjuncts = Conjuncts.of(update.of(matching.where())).stream()
+        SqlTemplate update = matching.statementsWithoutCondition().get(0);
+        List<SqlTemplate> conjuncts = Conjuncts.of(update.of(matching.where())).stream()
                 .map(update::of)
-                .filter(conjunct -> !conjunct.has(Set.of("SELECT", "TABLE")))
+                .filter(conjunct -> !conjunct.containsKeyword(Set.of("SELECT", "TABLE")))
                 .toList();
         return conjuncts.stream()
-                .filter(conjunct -> !columns(conjunct).isEmpty()
-                        && columns(conjunct).stream()
-                                .allMatch(column -> matching.assigned().contains(column)
-                                        && getsOneValue(update, column, conjunct, conjuncts)))
+                .filter(conjunct -> !referencedColumns(conjunct).isEmpty()
+                        && referencedColumns(conjunct).stream()
+                                .allMatch(column -> matching.assignedColumns().contains(column)
+                                        && assignsConstant(update, column, conjunct, conjuncts)))
                 .map(conjunct -> "(" + conjunct + ")")
                 .collect(Collectors.joining(" AND "));
     }
@@ -62,27 +62,29 @@ public final class UpdateMarker {
      * Whether an {@code UPDATE} assigns one value to a column in all rows. Random values count as one value if {@code
      * tested} is {@code IS NULL}.
      */
-    private static boolean getsOneValue(Template update, String column, Template tested, List<Template> conjuncts) {
+    private static boolean assignsConstant(
+            SqlTemplate update, String column, SqlTemplate tested, List<SqlTemplate> conjuncts) {
         // With WHERE n = 0, even SET n = n + 1 assigns a constant.
         Set<String> constants =
                 conjuncts.stream().anyMatch(conjunct -> isEquality(conjunct, column)) ? Set.of(column) : Set.of();
-        for (int at : update.assigned()) {
-            List<String> name = update.name(at);
-            if (!SqlWords.names(name).contains(column)) {
+        for (int at : update.assignedColumnIndexes()) {
+            List<String> name = update.qualifiedNameAt(at);
+            if (!SqlTextSearch.normalizeNames(name).contains(column)) {
                 continue;
             }
             int equalsSign = at + 2 * name.size() - 1;
             int end = equalsSign;
-            int where = update.find(at, "WHERE");
+            int where = update.findKeyword(at, "WHERE");
             while (end < where
-                    && !(update.is(end, ",") && update.tokens.get(end).group() < 0)) {
+                    && !(update.isTokenAt(end, ",") && update.tokens.get(end).group() < 0)) {
                 end++;
             }
-            Template value = update.of(update.is(equalsSign, "=") ? update.text(equalsSign + 1, end) : "");
+            SqlTemplate value =
+                    update.of(update.isTokenAt(equalsSign, "=") ? update.textOfRange(equalsSign + 1, end) : "");
             if (value.tokens.isEmpty()
-                    || value.has(Set.of("SELECT", "TABLE"))
-                    || !constants.containsAll(columns(value))
-                    || (SqlWords.usesChance(value.toString()) && !isNullTest(tested))) {
+                    || value.containsKeyword(Set.of("SELECT", "TABLE"))
+                    || !constants.containsAll(referencedColumns(value))
+                    || (SqlTextSearch.isNondeterministic(value.toString()) && !isNullTest(tested))) {
                 return false;
             }
         }
@@ -90,32 +92,32 @@ public final class UpdateMarker {
     }
 
     /** Whether a conjunct is {@code column = literal}. */
-    private static boolean isEquality(Template conjunct, String column) {
-        int equalsSign = 2 * conjunct.name(0).size() - 1;
-        return conjunct.is(equalsSign, "=")
+    private static boolean isEquality(SqlTemplate conjunct, String column) {
+        int equalsSign = 2 * conjunct.qualifiedNameAt(0).size() - 1;
+        return conjunct.isTokenAt(equalsSign, "=")
                 && conjunct.tokens.size() == equalsSign + 2
-                && conjunct.tokens.get(equalsSign + 1).isValue()
-                && columns(conjunct).equals(Set.of(column));
+                && conjunct.tokens.get(equalsSign + 1).isLiteral()
+                && referencedColumns(conjunct).equals(Set.of(column));
     }
 
     /** Whether a conjunct is {@code column IS NULL}. */
-    private static boolean isNullTest(Template conjunct) {
-        int afterName = 2 * conjunct.name(0).size() - 1;
-        return conjunct.is(afterName, "IS")
-                && conjunct.is(afterName + 1, "NULL")
+    private static boolean isNullTest(SqlTemplate conjunct) {
+        int afterName = 2 * conjunct.qualifiedNameAt(0).size() - 1;
+        return conjunct.isTokenAt(afterName, "IS")
+                && conjunct.isTokenAt(afterName + 1, "NULL")
                 && conjunct.tokens.size() == afterName + 2;
     }
 
-    private static Set<String> columns(Template expression) {
+    private static Set<String> referencedColumns(SqlTemplate expression) {
         Set<String> columns = new HashSet<>();
         for (int i = 0; i < expression.tokens.size(); i++) {
-            List<String> name = expression.name(i);
+            List<String> name = expression.qualifiedNameAt(i);
             if (!name.isEmpty()
-                    && !expression.tokens.get(i).isValue()
+                    && !expression.tokens.get(i).isLiteral()
                     && !expression.isKeyword(i, KEYWORDS)
-                    && !expression.is(i + 1, ".")
-                    && !expression.is(i + 1, "(")) {
-                columns.add(SqlWords.name(name.get(0)));
+                    && !expression.isTokenAt(i + 1, ".")
+                    && !expression.isTokenAt(i + 1, "(")) {
+                columns.add(SqlTextSearch.normalizeName(name.get(0)));
             }
         }
         return columns;

@@ -1,9 +1,9 @@
 package dev.freno.client.change.plan;
 
 import dev.freno.client.change.sql.Query;
+import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.SqlTokenizer.Token;
 import dev.freno.client.change.sql.TableKey;
-import dev.freno.client.change.sql.Template;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -17,13 +17,13 @@ import java.util.stream.IntStream;
  */
 final class WholeTableClauses {
     /** Keywords that make a statement skip rows of its chunk, which the job would never visit again. */
-    private static final Set<String> LIMITS = Set.of("LIMIT", "FETCH", "SKIP");
+    private static final Set<String> LIMIT_KEYWORDS = Set.of("LIMIT", "FETCH", "SKIP");
 
     /** Keywords whose result for the whole table is not the union of their results for its chunks. */
-    private static final Set<String> WHOLE =
+    private static final Set<String> WHOLE_TABLE_KEYWORDS =
             Set.of("GROUP", "DISTINCT", "DISTINCTROW", "HAVING", "OVER", "UNION", "EXCEPT", "INTERSECT", "RECURSIVE");
 
-    private static final Pattern AGGREGATE =
+    private static final Pattern AGGREGATE_FUNCTION =
             Pattern.compile("(?i)ANY_VALUE|AVG|\\w*AGG|(BIT|BOOL)_(AND|OR|XOR)|CORR|COUNT|COVAR_\\w+|EVERY|GROUP_CONCAT"
                     + "|MAX|MIN|MODE|PERCENTILE_\\w+|REGR_\\w+|ST_COLLECT|STD\\w*|SUM|VAR\\w*");
 
@@ -38,42 +38,50 @@ final class WholeTableClauses {
     private WholeTableClauses() {}
 
     /** Refuses a statement that applies such a clause to the rows of its chunk. */
-    static void check(Template statement, TableKey key) {
-        List<String> whole = IntStream.range(0, statement.tokens.size())
+    static void check(SqlTemplate statement, TableKey key) {
+        List<String> wholeTableKeywords = IntStream.range(0, statement.tokens.size())
                 .filter(i -> needsWholeTable(statement, i)
-                        && isAroundChunk(statement, i)
-                        && !isOfGroupsByKey(statement, i, key))
+                        && isInQueryAroundChunk(statement, i)
+                        && !isGroupingByKey(statement, i, key))
                 .mapToObj(i -> statement.tokens.get(i).text().toUpperCase(Locale.ROOT))
                 .toList();
-        if (!whole.isEmpty() && !addsUp(statement)) {
-            String why = LIMITS.contains(whole.get(0))
+        if (!wholeTableKeywords.isEmpty() && !isAdditiveUpsert(statement)) {
+            String why = LIMIT_KEYWORDS.contains(wholeTableKeywords.get(0))
                     ? " would leave out rows of the chunk. Remove it"
                     : " would return something else for a chunk than for the whole table";
-            throw StatementCheck.refusal(statement, whole.get(0) + why);
+            throw StatementCheck.refusal(statement, wholeTableKeywords.get(0) + why);
         }
     }
 
-    static boolean needsWholeTable(Template statement, int i) {
-        return (statement.isKeyword(i, WHOLE) && !(statement.is(i, "UNION") && statement.is(i + 1, "ALL")))
-                || (statement.isKeyword(i, LIMITS) && (!statement.is(i, "SKIP") || statement.is(i + 1, "LOCKED")))
-                || (statement.is(i + 1, "(")
-                        && AGGREGATE.matcher(statement.tokens.get(i).text()).matches());
+    static boolean needsWholeTable(SqlTemplate statement, int i) {
+        return (statement.isKeyword(i, WHOLE_TABLE_KEYWORDS)
+                        && !(statement.isTokenAt(i, "UNION") && statement.isTokenAt(i + 1, "ALL")))
+                || (statement.isKeyword(i, LIMIT_KEYWORDS)
+                        && (!statement.isTokenAt(i, "SKIP") || statement.isTokenAt(i + 1, "LOCKED")))
+                || (statement.isTokenAt(i + 1, "(")
+                        && AGGREGATE_FUNCTION
+                                .matcher(statement.tokens.get(i).text())
+                                .matches());
     }
 
     /**
      * Whether a token belongs to the query that contains {@code {chunk}}, or to an enclosing query. In a statement with
      * {@code WITH}, all queries count, except for the subqueries of the query with {@code {chunk}}.
      */
-    private static boolean isAroundChunk(Template statement, int i) {
-        int query = statement.query(i);
-        int first = statement.query(statement.chunks().get(0));
-        boolean isInSubquery = statement.chunks().size() == 1
+    private static boolean isInQueryAroundChunk(SqlTemplate statement, int i) {
+        int query = statement.enclosingQueryStart(i);
+        int first = statement.enclosingQueryStart(
+                statement.chunkPlaceholderIndexes().get(0));
+        boolean isInSubquery = statement.chunkPlaceholderIndexes().size() == 1
                 && query > first
-                && IntStream.iterate(query, verb -> verb >= 0, statement::query).anyMatch(verb -> verb == first);
-        return (statement.find(0, "WITH") < statement.tokens.size() && !isInSubquery)
-                || statement.chunks().stream()
-                        .flatMapToInt(
-                                chunk -> IntStream.iterate(statement.query(chunk), verb -> verb >= 0, statement::query))
+                && IntStream.iterate(query, verb -> verb >= 0, statement::enclosingQueryStart)
+                        .anyMatch(verb -> verb == first);
+        return (statement.findKeyword(0, "WITH") < statement.tokens.size() && !isInSubquery)
+                || statement.chunkPlaceholderIndexes().stream()
+                        .flatMapToInt(chunk -> IntStream.iterate(
+                                statement.enclosingQueryStart(chunk),
+                                verb -> verb >= 0,
+                                statement::enclosingQueryStart))
                         .anyMatch(verb -> verb == query);
     }
 
@@ -81,35 +89,38 @@ final class WholeTableClauses {
      * Whether a grouping keyword or aggregate is harmless because its query groups by the chunked table's key, so that
      * no group spans two chunks.
      */
-    private static boolean isOfGroupsByKey(Template statement, int i, TableKey key) {
-        int chunk = statement.chunks().get(0);
+    private static boolean isGroupingByKey(SqlTemplate statement, int i, TableKey key) {
+        int chunk = statement.chunkPlaceholderIndexes().get(0);
         boolean isGrouping = statement.isKeyword(i, Set.of("GROUP", "HAVING"))
-                || (statement.is(i + 1, "(")
-                        && AGGREGATE.matcher(statement.text(i, i + 1)).matches())
-                || (statement.is(i, "DISTINCT") && statement.is(i - 1, "("));
+                || (statement.isTokenAt(i + 1, "(")
+                        && AGGREGATE_FUNCTION
+                                .matcher(statement.textOfRange(i, i + 1))
+                                .matches())
+                || (statement.isTokenAt(i, "DISTINCT") && statement.isTokenAt(i - 1, "("));
         if (!isGrouping
                 || !key.isUnique()
-                || !statement.is(statement.query(i), "SELECT")
-                || statement.query(i) != statement.query(chunk)
-                || statement.has(Set.of("ROLLUP", "CUBE", "GROUPING"))) {
+                || !statement.isTokenAt(statement.enclosingQueryStart(i), "SELECT")
+                || statement.enclosingQueryStart(i) != statement.enclosingQueryStart(chunk)
+                || statement.containsKeyword(Set.of("ROLLUP", "CUBE", "GROUPING"))) {
             return false;
         }
-        Query query = new Query(statement, statement.query(i));
-        Query.Span list = new Query.Span(query.tail + 2, query.find(query.tail, query.end, "HAVING", "ORDER", "ON"));
-        List<String> groups = !statement.is(query.tail, "GROUP")
+        Query query = new Query(statement, statement.enclosingQueryStart(i));
+        Query.TokenRange list =
+                new Query.TokenRange(query.tail + 2, query.findKeyword(query.tail, query.end, "HAVING", "ORDER", "ON"));
+        List<String> groups = !statement.isTokenAt(query.tail, "GROUP")
                 ? List.of()
-                : query.items(list).stream()
-                        .map(group -> comparable(statement.text(group.start(), group.end())))
+                : query.splitAtCommas(list).stream()
+                        .map(group -> normalizeColumn(statement.textOfRange(group.start(), group.end())))
                         .toList();
-        return key.of(statement.tokens.get(chunk).alias()).names().stream()
-                .allMatch(column -> groups.contains(comparable(column)));
+        return key.of(statement.tokens.get(chunk).aliasPrefix()).columnNames().stream()
+                .allMatch(column -> groups.contains(normalizeColumn(column)));
     }
 
-    private static String comparable(String column) {
+    private static String normalizeColumn(String column) {
         return column.replaceAll("[`\"]", "").toLowerCase(Locale.ROOT);
     }
 
-    private static boolean addsUp(Template statement) {
+    private static boolean isAdditiveUpsert(SqlTemplate statement) {
         String text = statement.tokens.stream().map(Token::text).collect(Collectors.joining());
         return ADDING_UPSERT.matcher(text.replaceAll("[`\"]", "")).matches()
                 && IntStream.range(0, statement.tokens.size())

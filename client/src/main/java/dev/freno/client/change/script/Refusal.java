@@ -18,7 +18,7 @@ public final class Refusal extends IllegalArgumentException {
 
     /**
      * Returns the statements that the user can run instead of the whole input; empty if there is no suggestion. If
-     * {@link Script#check} threw this exception, the suggested statements have already passed the same checks.
+     * {@link Script#validate} threw this exception, the suggested statements have already passed the same checks.
      */
     public List<String> advice() {
         return List.of(advice);

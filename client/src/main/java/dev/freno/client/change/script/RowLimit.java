@@ -3,10 +3,10 @@ package dev.freno.client.change.script;
 import dev.freno.client.change.plan.Task;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.Query;
-import dev.freno.client.change.sql.Query.Source;
-import dev.freno.client.change.sql.Sessions;
+import dev.freno.client.change.sql.Query.FromItem;
+import dev.freno.client.change.sql.SessionSource;
 import dev.freno.client.change.sql.Sql;
-import dev.freno.client.change.sql.Template;
+import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.UniqueKey;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -18,16 +18,17 @@ final class RowLimit {
     private RowLimit() {}
 
     /** Returns whether any statement of a task matches more rows than the limit, summed over its target tables. */
-    static boolean isExceeded(Task task, Sessions sessions, long limit) throws SQLException {
+    static boolean isExceeded(Task task, SessionSource sessions, long limit) throws SQLException {
         try (Connection connection = sessions.open()) {
             connection.setAutoCommit(false);
-            sessions.begin(connection, Sessions.Purpose.SEARCH);
+            sessions.prepareTransaction(connection, SessionSource.TransactionPurpose.SEARCH);
             boolean isExceeded = false;
-            for (List<String> selects : selects(connection, task)) {
+            for (List<String> selects : buildMatchingRowQueries(connection, task)) {
                 long rows = 0;
                 for (String select : selects) {
                     String limited = select + " LIMIT " + Math.max(limit, limit + 1);
-                    rows += Long.parseLong(Sql.text(connection, "SELECT COUNT(*) FROM (" + limited + ") AS found"));
+                    rows += Long.parseLong(
+                            Sql.queryString(connection, "SELECT COUNT(*) FROM (" + limited + ") AS found"));
                 }
                 isExceeded |= rows > limit;
             }
@@ -37,40 +38,42 @@ final class RowLimit {
     }
 
     /** Builds the queries that select the matching rows: for each statement, one query per target table. */
-    private static List<List<String>> selects(Connection connection, Task task) throws SQLException {
+    private static List<List<String>> buildMatchingRowQueries(Connection connection, Task task) throws SQLException {
         Dialect dialect = Dialect.of(connection);
         if (!(task instanceof Task.Statements)) {
             String table = task instanceof Task.Update update ? update.table() : ((Task.Delete) task).table();
             String where = task instanceof Task.Update update ? update.where() : ((Task.Delete) task).where();
-            return List.of(List.of("SELECT 1 AS one FROM " + dialect.quoted(connection, table) + " WHERE ("
-                    + Template.condition(connection, where) + ")"));
+            return List.of(List.of("SELECT 1 AS one FROM " + dialect.quotedName(connection, table) + " WHERE ("
+                    + SqlTemplate.validateCondition(connection, where) + ")"));
         }
         List<List<String>> selects = new ArrayList<>();
         for (String text : task.text()) {
-            for (Template part : Template.of(connection, text).parts()) {
-                if (Guards.changesRows(part)) {
-                    selects.add(selects(connection, dialect, part.of(part.with(alias -> "TRUE"))));
+            for (SqlTemplate part : SqlTemplate.of(connection, text).splitStatements()) {
+                if (StatementGuards.changesRows(part)) {
+                    selects.add(buildMatchingRowQueries(
+                            connection, dialect, part.of(part.replacePlaceholders(alias -> "TRUE"))));
                 }
             }
         }
         return selects;
     }
 
-    private static List<String> selects(Connection connection, Dialect dialect, Template statement)
+    private static List<String> buildMatchingRowQueries(Connection connection, Dialect dialect, SqlTemplate statement)
             throws SQLException {
-        Query query = StatementSplitter.drivingQuery(WithQueries.inline(statement));
+        Query query = StatementSplitter.findMainQuery(CteInliner.inline(statement));
         if (query == null
-                || query.sql.is(query.tail, "UNION")
-                || (!query.is("SELECT") && query.targets().isEmpty())) {
-            throw new Refusal(Statements.cause("--at-most cannot count the rows of this", statement), List.of());
+                || query.sql.isTokenAt(query.tail, "UNION")
+                || (!query.hasVerb("SELECT") && query.changedTables().isEmpty())) {
+            throw new Refusal(
+                    ScriptStatements.formatRefusal("--at-most cannot count the rows of this", statement), List.of());
         }
-        String rows = " FROM " + query.from() + (query.hasWhere() ? " WHERE " + query.condition() : "");
-        if (query.is("SELECT") || query.sources.size() == 1) {
+        String rows = " FROM " + query.fromClause() + (query.hasWhere() ? " WHERE " + query.whereCondition() : "");
+        if (query.hasVerb("SELECT") || query.sources.size() == 1) {
             return List.of("SELECT 1 AS one" + rows);
         }
         List<String> selects = new ArrayList<>();
-        for (Source target : query.targets()) {
-            List<String> key = UniqueKey.columns(connection, dialect, target.table()).stream()
+        for (FromItem target : query.changedTables()) {
+            List<String> key = UniqueKey.findColumns(connection, dialect, target.table()).stream()
                     .map(column -> target.qualifier() + "." + column)
                     .toList();
             selects.add(

@@ -1,8 +1,8 @@
 package dev.freno.client.change.script;
 
 import dev.freno.client.change.plan.Task;
-import dev.freno.client.change.sql.Sessions;
-import dev.freno.client.change.sql.Template;
+import dev.freno.client.change.sql.SessionSource;
+import dev.freno.client.change.sql.SqlTemplate;
 import java.sql.SQLException;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,7 +21,7 @@ public record Script(List<Job> jobs, List<String> notices, List<String> firstVal
      * The maximum number of times that suggested SQL is checked and corrected again. For example, a first correction
      * removes a {@code LIMIT}, and a second correction adds a missing {@code WHERE}.
      */
-    private static final int MOST_ROUNDS = 20;
+    private static final int MAX_ADVICE_ROUNDS = 20;
 
     /**
      * One job of a script: a single statement, a move (copy and delete), or all statements that contain
@@ -34,7 +34,7 @@ public record Script(List<Job> jobs, List<String> notices, List<String> firstVal
      * @param sql the job's statements, abbreviated for messages
      * @param warnings warnings for the user, such as a table scan in every chunk
      */
-    public record Job(Task task, List<Template> settings, String identity, String sql, List<String> warnings) {}
+    public record Job(Task task, List<SqlTemplate> settings, String identity, String sql, List<String> warnings) {}
 
     /**
      * Validates the whole input without changing any row. If the input is refused, any suggested replacement is
@@ -45,24 +45,24 @@ public record Script(List<Job> jobs, List<String> notices, List<String> firstVal
      * @throws Refusal if the input cannot run in chunks
      * @throws SQLException if the database rejects a statement as written
      */
-    public static Script check(Task input, Sessions sessions) throws SQLException {
-        return check(input, false, sessions);
+    public static Script validate(Task input, SessionSource sessions) throws SQLException {
+        return validate(input, false, sessions);
     }
 
     /** Validates the whole input without changing any row, optionally for {@code --children-first}. */
-    public static Script check(Task input, boolean childrenFirst, Sessions sessions) throws SQLException {
+    public static Script validate(Task input, boolean childrenFirst, SessionSource sessions) throws SQLException {
         try {
             return new ScriptPlanner(sessions, childrenFirst, false).plan(input);
         } catch (Refusal refusal) {
-            throw withCheckedAdvice(refusal, childrenFirst, sessions);
+            throw withValidatedAdvice(refusal, childrenFirst, sessions);
         }
     }
 
-    private static Refusal withCheckedAdvice(Refusal refusal, boolean childrenFirst, Sessions sessions)
+    private static Refusal withValidatedAdvice(Refusal refusal, boolean childrenFirst, SessionSource sessions)
             throws SQLException {
         Set<String> causes = new LinkedHashSet<>(List.of(String.valueOf(refusal.getMessage())));
         List<String> advice = refusal.advice();
-        for (int round = 0; round < MOST_ROUNDS && !advice.isEmpty(); round++) {
+        for (int round = 0; round < MAX_ADVICE_ROUNDS && !advice.isEmpty(); round++) {
             try {
                 new ScriptPlanner(sessions, childrenFirst, true).plan(new Task.Statements(null, advice));
                 return new Refusal(String.join("\n", causes), advice);
@@ -70,7 +70,7 @@ public record Script(List<Job> jobs, List<String> notices, List<String> firstVal
                 causes.add(String.valueOf(next.getMessage()));
                 advice = next.advice().equals(advice) ? List.of() : next.advice();
             } catch (SQLException refused) {
-                StatementSplitter.throwUnlessFinal(refused);
+                StatementSplitter.rethrowIfRetryable(refused);
                 causes.add(String.valueOf(refused.getMessage()));
                 break;
             }

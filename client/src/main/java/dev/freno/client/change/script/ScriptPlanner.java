@@ -8,10 +8,10 @@ import dev.freno.client.change.plan.UpdateMarker;
 import dev.freno.client.change.script.Script.Job;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.Query;
-import dev.freno.client.change.sql.Sessions;
+import dev.freno.client.change.sql.SessionSource;
 import dev.freno.client.change.sql.SqlFailure;
+import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.SqlTokenizer;
-import dev.freno.client.change.sql.Template;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -33,16 +33,16 @@ final class ScriptPlanner {
     private static final Pattern CLOCK =
             Pattern.compile("(?i)\\b(NOW\\(|UNIX_TIMESTAMP\\(\\)|(CURRENT_|UTC_|LOCAL)TIMESTAMP\\b)");
 
-    private final Sessions sessions;
+    private final SessionSource sessions;
     private final boolean childrenFirst;
     private final boolean isAdvice;
     private final List<Job> jobs = new ArrayList<>();
-    private final CopiedTables copies = new CopiedTables();
+    private final CopyBeforeDeleteCheck copies = new CopyBeforeDeleteCheck();
 
     /** The tables from which the script's earlier jobs delete rows. */
     private final List<String> purgedTables = new ArrayList<>();
 
-    private List<Template> statements = List.of();
+    private List<SqlTemplate> statements = List.of();
     private SessionSettings settings = SessionSettings.NONE;
     private List<String> firstValues = List.of();
     private String identity = "";
@@ -56,7 +56,7 @@ final class ScriptPlanner {
      *
      * @param isAdvice whether the input is SQL that freno is about to suggest, which must be certain to be accepted
      */
-    ScriptPlanner(Sessions sessions, boolean childrenFirst, boolean isAdvice) {
+    ScriptPlanner(SessionSource sessions, boolean childrenFirst, boolean isAdvice) {
         this.isAdvice = isAdvice;
         this.childrenFirst = childrenFirst;
         this.sessions = sessions;
@@ -81,7 +81,7 @@ final class ScriptPlanner {
 
     private List<String> notices() {
         List<String> notices = new ArrayList<>();
-        if (statements.stream().anyMatch(Statements::isBegin)) {
+        if (statements.stream().anyMatch(ScriptStatements::isBegin)) {
             notices.add("The script has a transaction, but each chunk is committed by itself.");
         }
         long readersOfClock = jobs.stream()
@@ -97,10 +97,10 @@ final class ScriptPlanner {
 
     private Connection connection() throws SQLException {
         if (connection == null) {
-            Sessions withSettings = settings.applyTo(sessions);
+            SessionSource withSettings = settings.applyTo(sessions);
             connection = withSettings.open();
             connection.setAutoCommit(true);
-            withSettings.begin(connection, Sessions.Purpose.SEARCH);
+            withSettings.prepareTransaction(connection, SessionSource.TransactionPurpose.SEARCH);
         }
         return Objects.requireNonNull(connection);
     }
@@ -113,103 +113,106 @@ final class ScriptPlanner {
     }
 
     private void planOptions(Task input) throws SQLException {
-        OptionsForm form = new OptionsForm(connection(), input);
-        List<Template> plain = form.asStatements();
+        OptionsToSql form = new OptionsToSql(connection(), input);
+        List<SqlTemplate> plain = form.asStatements();
         statements = plain;
-        Template last = plain.get(plain.size() - 1);
-        if (form.hasMoreThanACondition()) {
-            throw new Refusal("--where takes only a condition, without ORDER BY, LIMIT or a semicolon", texts(plain));
+        SqlTemplate last = plain.get(plain.size() - 1);
+        if (form.hasClausesAfterCondition()) {
+            throw new Refusal(
+                    "--where takes only a condition, without ORDER BY, LIMIT or a semicolon", toSqlStrings(plain));
         }
         if (form.hasAlias()) {
             planJob(0, plain.size(), List.of());
             return;
         }
-        ChangePlan plan = new StatementSplitter(connection(), childrenFirst).accept(input);
-        jobs.add(new Job(input, List.of(), "", abbreviated(plain), warnings(plan, last)));
+        ChangePlan plan = new StatementSplitter(connection(), childrenFirst).planTask(input);
+        jobs.add(new Job(input, List.of(), "", abbreviateStatements(plain), warnings(plan, last)));
     }
 
     private void planStatements(Task.Statements input) throws SQLException {
-        statements = Statements.read(SqlTokenizer.of(connection()), input.text());
-        Statements.applyGuards(statements);
-        if (statements.stream().noneMatch(Guards::changesRows)) {
+        statements = ScriptStatements.parse(SqlTokenizer.of(connection()), input.text());
+        ScriptStatements.applyGuards(statements);
+        if (statements.stream().noneMatch(StatementGuards::changesRows)) {
             throw new Refusal("there is no DELETE, UPDATE or INSERT … SELECT to run", List.of());
         }
-        if (statements.stream().anyMatch(statement -> !statement.chunks().isEmpty())) {
-            planWithChunks(input);
+        if (statements.stream()
+                .anyMatch(statement -> !statement.chunkPlaceholderIndexes().isEmpty())) {
+            planChunkPlaceholderJob(input);
             return;
         }
         if (input.table() != null) {
-            throw new Refusal("--table is only for statements with " + Template.CHUNK, texts(statements));
+            throw new Refusal("--table is only for statements with " + SqlTemplate.CHUNK, toSqlStrings(statements));
         }
-        List<Template> pending = new ArrayList<>();
+        List<SqlTemplate> pending = new ArrayList<>();
         int next = 0;
         while (next < statements.size()) {
-            Template statement = statements.get(next);
-            int end = next + (isMove(next) ? 2 : 1);
-            if (Guards.changesRows(statement)) {
+            SqlTemplate statement = statements.get(next);
+            int end = next + (startsMove(next) ? 2 : 1);
+            if (StatementGuards.changesRows(statement)) {
                 planJob(next, end, List.copyOf(pending));
                 pending.clear();
-            } else if (!Statements.isBegin(statement)) {
+            } else if (!ScriptStatements.isBegin(statement)) {
                 pending.add(statement);
             }
             next = end;
         }
     }
 
-    private boolean isMove(int first) {
+    private boolean startsMove(int first) {
         return first + 1 < statements.size()
                 && StatementSplitter.isMove(
-                        WithQueries.inline(statements.get(first)), WithQueries.inline(statements.get(first + 1)));
+                        CteInliner.inline(statements.get(first)), CteInliner.inline(statements.get(first + 1)));
     }
 
     /** Plans one job: a single statement without {@code {chunk}}, or a move, which is a copy followed by a delete. */
-    private void planJob(int start, int end, List<Template> newSettings) throws SQLException {
-        apply(newSettings);
-        Template first = WithQueries.inline(statements.get(start));
-        Template last = WithQueries.inline(statements.get(end - 1));
+    private void planJob(int start, int end, List<SqlTemplate> newSettings) throws SQLException {
+        applySettings(newSettings);
+        SqlTemplate first = CteInliner.inline(statements.get(start));
+        SqlTemplate last = CteInliner.inline(statements.get(end - 1));
         StatementSplitter splitter = new StatementSplitter(connection(), childrenFirst);
         Task task = null;
         List<String> warnings = List.of();
         try {
-            requireVariables(start, end);
-            List<Task> splits = end - start == 2 ? List.of(splitter.splitMove(first, last)) : splitter.splits(last);
+            requireVariablesAreSet(start, end);
+            List<Task> splits =
+                    end - start == 2 ? List.of(splitter.createMoveTask(first, last)) : splitter.candidateTasks(last);
             task = splits.get(0);
-            StatementSplitter.Split split = splitter.firstAccepted(splits);
+            StatementSplitter.PlannedTask split = splitter.planFirstAcceptedTask(splits);
             task = split.task();
             requireCheckpoint(split.plan());
-            warnings = new CostCheck(connection()).warnings(split.plan(), null);
+            warnings = new TableScanCheck(connection()).warnings(split.plan(), null);
         } catch (ChildrenWithoutCopy children) {
             // Accept the move if an earlier statement of the script deletes from the child table. The job checks for
             // child rows again when it starts.
-            if (!purgedTables.contains(simpleName(children.table()))) {
+            if (!purgedTables.contains(unqualifiedName(children.childTable()))) {
                 throw children;
             }
         } catch (Refusal refusal) {
             throw refusal;
         } catch (IllegalArgumentException refused) {
-            List<String> alternative = splitter.alternative(last);
+            List<String> alternative = splitter.suggestAlternative(last);
             throw new Refusal(
-                    Statements.cause(withoutStatement(refused), statements.get(start)),
-                    alternative.isEmpty() ? List.of() : replaced(start, end, alternative));
+                    ScriptStatements.formatRefusal(messageWithoutStatement(refused), statements.get(start)),
+                    alternative.isEmpty() ? List.of() : replaceStatements(start, end, alternative));
         } catch (SQLException refused) {
-            throw statements.size() == 1 ? refused : located(refused, statements.get(start));
+            throw statements.size() == 1 ? refused : withStatementInMessage(refused, statements.get(start));
         }
         if (end - start == 1) {
-            CopiedTables.Remedy remedy = copies.check(connection(), last);
+            CopyBeforeDeleteCheck.UnsafeDelete remedy = copies.checkStatement(connection(), last);
             if (remedy != null) {
                 throw new Refusal(
-                        Statements.cause(remedy.cause(), statements.get(start)),
-                        remedy.delete() == null ? List.of() : replaced(start, end, List.of(remedy.delete())));
+                        ScriptStatements.formatRefusal(remedy.cause(), statements.get(start)),
+                        remedy.delete() == null ? List.of() : replaceStatements(start, end, List.of(remedy.delete())));
             }
         }
-        if (last.is(0, "DELETE")) {
-            new Query(last, 0).targets().forEach(target -> purgedTables.add(simpleName(target.table())));
+        if (last.isTokenAt(0, "DELETE")) {
+            new Query(last, 0).changedTables().forEach(target -> purgedTables.add(unqualifiedName(target.table())));
         }
         jobs.add(new Job(
                 Objects.requireNonNull(task),
                 newSettings,
-                identityUpTo(end),
-                abbreviated(statements.subList(start, end)),
+                hashStatementsUpTo(end),
+                abbreviateStatements(statements.subList(start, end)),
                 warnings));
     }
 
@@ -217,38 +220,41 @@ final class ScriptPlanner {
      * Plans all statements with {@code {chunk}} as one job, which runs all of the statements in each chunk's
      * transaction.
      */
-    private void planWithChunks(Task.Statements input) throws SQLException {
-        List<Template> changes = statements.stream().filter(Guards::changesRows).toList();
+    private void planChunkPlaceholderJob(Task.Statements input) throws SQLException {
+        List<SqlTemplate> changes =
+                statements.stream().filter(StatementGuards::changesRows).toList();
         List<String> plain =
-                statements.stream().map(ScriptPlanner::withoutChunks).toList();
+                statements.stream().map(ScriptPlanner::withoutChunkPlaceholders).toList();
         // Pass SET LOCAL statements on to the job unchanged, as release 1.2.0 did, so that the job keeps its checkpoint
         // name.
         boolean isAsGiven = statements.stream()
-                .allMatch(statement -> Guards.changesRows(statement)
-                        || (statement.isPostgres() && statement.is(0, "SET") && statement.is(1, "LOCAL")));
+                .allMatch(statement -> StatementGuards.changesRows(statement)
+                        || (statement.isPostgres()
+                                && statement.isTokenAt(0, "SET")
+                                && statement.isTokenAt(1, "LOCAL")));
         int first = statements.indexOf(changes.get(0));
         int end = statements.indexOf(changes.get(changes.size() - 1)) + 1;
         if (!isAsGiven && end - first > changes.size()) {
             throw new Refusal("statements with {chunk} run in one transaction, with nothing between them", plain);
         }
-        List<Template> newSettings = isAsGiven
+        List<SqlTemplate> newSettings = isAsGiven
                 ? List.of()
                 : statements.subList(0, first).stream()
-                        .filter(statement -> !Statements.isBegin(statement))
+                        .filter(statement -> !ScriptStatements.isBegin(statement))
                         .toList();
-        apply(newSettings);
+        applySettings(newSettings);
         boolean hasByteOrderMark = input.text().get(0).startsWith("\uFEFF");
         Task task = isAsGiven && !hasByteOrderMark
                 ? input
-                : new Task.Statements(input.table(), texts(isAsGiven ? statements : changes));
-        requireVariables(first, end);
+                : new Task.Statements(input.table(), toSqlStrings(isAsGiven ? statements : changes));
+        requireVariablesAreSet(first, end);
         try {
-            ChangePlan plan = new StatementSplitter(connection(), childrenFirst).accept(task);
-            Template last = changes.get(0).of(plain.get(end - 1));
-            String identity = isAsGiven ? "" : identityUpTo(statements.size()) + " " + input.table();
-            jobs.add(new Job(task, newSettings, identity, abbreviated(changes), warnings(plan, last)));
+            ChangePlan plan = new StatementSplitter(connection(), childrenFirst).planTask(task);
+            SqlTemplate last = changes.get(0).of(plain.get(end - 1));
+            String identity = isAsGiven ? "" : hashStatementsUpTo(statements.size()) + " " + input.table();
+            jobs.add(new Job(task, newSettings, identity, abbreviateStatements(changes), warnings(plan, last)));
         } catch (IllegalArgumentException refused) {
-            throw new Refusal(withoutStatement(refused), plain);
+            throw new Refusal(messageWithoutStatement(refused), plain);
         } catch (SQLException refused) {
             // 42702 means that the key column is ambiguous, because {chunk} has no table alias.
             if (!"42702".equals(refused.getSQLState())) {
@@ -258,21 +264,24 @@ final class ScriptPlanner {
         }
     }
 
-    private static String withoutChunks(Template statement) {
-        Template sql = statement;
-        List<Integer> chunks = statement.chunks();
+    private static String withoutChunkPlaceholders(SqlTemplate statement) {
+        SqlTemplate sql = statement;
+        List<Integer> chunks = statement.chunkPlaceholderIndexes();
         // Replace from the end, so that the indexes of earlier tokens stay valid.
         for (int i = chunks.size() - 1; i >= 0; i--) {
             int at = chunks.get(i);
-            sql = sql.of(sql.is(at - 1, "AND") ? sql.replace(at - 1, at + 1, "") : sql.replace(at, at + 1, "true"));
+            sql = sql.of(
+                    sql.isTokenAt(at - 1, "AND")
+                            ? sql.replaceTokens(at - 1, at + 1, "")
+                            : sql.replaceTokens(at, at + 1, "true"));
         }
         return sql.toString();
     }
 
     /** Returns the warnings for a job given as options or with {@code {chunk}}, whose SQL freno does not rewrite. */
-    private List<String> warnings(ChangePlan plan, Template plain) throws SQLException {
-        List<String> warnings = new ArrayList<>(new CostCheck(connection()).warnings(plan, plain));
-        if (Guards.hasBatchOfLoop(plain)) {
+    private List<String> warnings(ChangePlan plan, SqlTemplate plain) throws SQLException {
+        List<String> warnings = new ArrayList<>(new TableScanCheck(connection()).warnings(plan, plain));
+        if (StatementGuards.containsBatchLimit(plain)) {
             warnings.add("the LIMIT applies to the whole job, which ends after that many rows. If it is left from a"
                     + " loop, remove it");
         }
@@ -287,11 +296,11 @@ final class ScriptPlanner {
     private void requireCheckpoint(ChangePlan plan) throws SQLException {
         // Such an UPDATE can still run without a checkpoint, if the updated rows turn out to no longer match its
         // condition.
-        boolean mayBeAccepted = !UpdateMarker.condition(plan).isEmpty();
+        boolean mayBeAccepted = !UpdateMarker.doneMarkerCondition(plan).isEmpty();
         if (plan.isDelete() || plan.isIdempotent() || !(isAdvice || (!jobs.isEmpty() && !mayBeAccepted))) {
             return;
         }
-        String obstacle = JobsTable.obstacle(
+        String obstacle = JobsTable.findAccessProblem(
                 connection(), Dialect.of(connection()), plan.key().table());
         if (!obstacle.isEmpty()) {
             throw new Refusal("this job needs a checkpoint, but " + obstacle, List.of());
@@ -302,7 +311,7 @@ final class ScriptPlanner {
      * Returns a hash of the script's statements before the index {@code end}, which must not decrease between calls.
      * The hashes are chained, so that a long script is not hashed again for each job.
      */
-    private String identityUpTo(int end) {
+    private String hashStatementsUpTo(int end) {
         for (; hashedStatements < end; hashedStatements++) {
             String text = identity + "\n" + statements.get(hashedStatements);
             identity = UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8))
@@ -311,57 +320,58 @@ final class ScriptPlanner {
         return identity;
     }
 
-    private void apply(List<Template> newSettings) throws SQLException {
+    private void applySettings(List<SqlTemplate> newSettings) throws SQLException {
         if (!newSettings.isEmpty()) {
-            SessionSettings.Evaluated evaluated = settings.evaluate(sessions, newSettings, null);
+            SessionSettings.EvaluationResult evaluated = settings.evaluate(sessions, newSettings, null);
             settings = evaluated.settings();
             firstValues = jobs.isEmpty() ? evaluated.values() : firstValues;
             disconnect();
         }
     }
 
-    private void requireVariables(int start, int end) throws SQLException {
+    private void requireVariablesAreSet(int start, int end) throws SQLException {
         String earlier = statements.subList(0, start).stream()
-                .flatMap(statement -> SessionSettings.variablesOf(statement).stream())
+                .flatMap(statement -> SessionSettings.assignedUserVariables(statement).stream())
                 .collect(Collectors.joining(" "));
-        for (Template statement : statements.subList(start, end)) {
-            UserVariables.requireSet(connection(), statement, earlier);
+        for (SqlTemplate statement : statements.subList(start, end)) {
+            UserVariables.requireVariablesAreSet(connection(), statement, earlier);
         }
     }
 
-    private String simpleName(String table) {
-        List<String> name = statements.get(0).of(table).name(0);
+    private String unqualifiedName(String table) {
+        List<String> name = statements.get(0).of(table).qualifiedNameAt(0);
         return name.isEmpty() ? "" : name.get(name.size() - 1).toLowerCase(Locale.ROOT);
     }
 
     /** Removes the rewritten statement, and any unvalidated advice after it, from the end of an error message. */
-    private static String withoutStatement(IllegalArgumentException refused) {
+    private static String messageWithoutStatement(IllegalArgumentException refused) {
         return String.valueOf(refused.getMessage())
                 .replaceFirst("(?s): (?i:DELETE|UPDATE|INSERT|REPLACE|WITH|MERGE) .*\\{chunk}.*", "");
     }
 
-    private static SQLException located(SQLException refused, Template statement) {
+    private static SQLException withStatementInMessage(SQLException refused, SqlTemplate statement) {
         return new SQLException(
-                Statements.cause(SqlFailure.of(refused).message().strip() + "\nin this statement", statement),
+                ScriptStatements.formatRefusal(
+                        SqlFailure.of(refused).message().strip() + "\nin this statement", statement),
                 refused.getSQLState(),
                 refused.getErrorCode(),
                 refused);
     }
 
-    private List<String> replaced(int start, int end, List<String> replacement) {
+    private List<String> replaceStatements(int start, int end, List<String> replacement) {
         return Stream.of(
-                        texts(statements.subList(0, start)),
+                        toSqlStrings(statements.subList(0, start)),
                         replacement,
-                        texts(statements.subList(end, statements.size())))
+                        toSqlStrings(statements.subList(end, statements.size())))
                 .flatMap(List::stream)
                 .toList();
     }
 
-    private static List<String> texts(List<Template> statements) {
-        return statements.stream().map(Template::toString).toList();
+    private static List<String> toSqlStrings(List<SqlTemplate> statements) {
+        return statements.stream().map(SqlTemplate::toString).toList();
     }
 
-    private static String abbreviated(List<Template> statements) {
-        return Statements.abbreviated(String.join("; ", texts(statements)));
+    private static String abbreviateStatements(List<SqlTemplate> statements) {
+        return ScriptStatements.abbreviate(String.join("; ", toSqlStrings(statements)));
     }
 }

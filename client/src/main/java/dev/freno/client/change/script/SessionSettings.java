@@ -1,9 +1,9 @@
 package dev.freno.client.change.script;
 
-import dev.freno.client.change.script.Guards.Objection;
-import dev.freno.client.change.sql.Query.Span;
-import dev.freno.client.change.sql.Sessions;
-import dev.freno.client.change.sql.Template;
+import dev.freno.client.change.script.StatementGuards.Objection;
+import dev.freno.client.change.sql.Query.TokenRange;
+import dev.freno.client.change.sql.SessionSource;
+import dev.freno.client.change.sql.SqlTemplate;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -93,32 +93,35 @@ final class SessionSettings {
      * The result of evaluating {@code SET} statements: the new settings, and the user variables' values as SQL
      * literals.
      */
-    record Evaluated(SessionSettings settings, List<String> values) {}
+    record EvaluationResult(SessionSettings settings, List<String> values) {}
 
     private SessionSettings(List<Setting> settings, boolean isPostgres) {
         this.settings = List.copyOf(settings);
         this.isPostgres = isPostgres;
     }
 
-    static boolean isSetting(Template statement) {
-        return statement.is(0, "SET")
-                || statement.is(0, statement.isPostgres() ? "RESET" : "USE")
+    static boolean isSetting(SqlTemplate statement) {
+        return statement.isTokenAt(0, "SET")
+                || statement.isTokenAt(0, statement.isPostgres() ? "RESET" : "USE")
                 || (!statement.isPostgres()
-                        && statement.is(0, "SELECT")
-                        && !variablesOf(statement).isEmpty());
+                        && statement.isTokenAt(0, "SELECT")
+                        && !assignedUserVariables(statement).isEmpty());
     }
 
     /**
      * Returns the reason why freno cannot apply a {@code SET} statement to a job; null if the statement is supported.
      */
-    static @Nullable Objection objectionTo(Template setting) {
-        for (Span item : setting.is(0, "SET") || setting.is(0, "RESET") ? items(setting) : List.<Span>of()) {
-            String name = systemVariable(setting, item);
-            if (SET_BY_FRENO.contains(name) || (setting.has(Set.of("ISOLATION")) && !setting.has(Set.of("ONLY")))) {
+    static @Nullable Objection checkSetting(SqlTemplate setting) {
+        for (TokenRange item : setting.isTokenAt(0, "SET") || setting.isTokenAt(0, "RESET")
+                ? splitAssignments(setting)
+                : List.<TokenRange>of()) {
+            String name = systemVariableName(setting, item);
+            if (SET_BY_FRENO.contains(name)
+                    || (setting.containsKeyword(Set.of("ISOLATION")) && !setting.containsKeyword(Set.of("ONLY")))) {
                 return new Objection(
                         "freno sets the timeouts and the isolation level of each chunk itself: see --lock-timeout and"
                                 + " --chunk-time",
-                        without(setting, item));
+                        withoutAssignment(setting, item));
             }
             if (STOP_REPLICATION.contains(name)) {
                 return new Objection(
@@ -127,35 +130,35 @@ final class SessionSettings {
                         null);
             }
             boolean isOtherEncoding = name.equals("names")
-                    && !setting.text(item.start() + 1, item.end()).matches("(?i)'?utf-?8.*");
+                    && !setting.textOfRange(item.start() + 1, item.end()).matches("(?i)'?utf-?8.*");
             if (UNSUPPORTED.contains(name) || isOtherEncoding) {
                 return new Objection("freno cannot apply this setting to each chunk of a job", null);
             }
         }
-        return Guards.toSessionState(setting);
+        return StatementGuards.checkSessionState(setting);
     }
 
-    private static String without(Template setting, Span item) {
-        List<Span> items = items(setting);
-        return items.size() == 1 || setting.has(Set.of("ISOLATION"))
+    private static String withoutAssignment(SqlTemplate setting, TokenRange item) {
+        List<TokenRange> items = splitAssignments(setting);
+        return items.size() == 1 || setting.containsKeyword(Set.of("ISOLATION"))
                 ? ""
                 : item.equals(items.get(0))
-                        ? setting.replace(item.start(), item.end() + 1, "")
-                        : setting.replace(item.start() - 1, item.end(), "");
+                        ? setting.replaceTokens(item.start(), item.end() + 1, "")
+                        : setting.replaceTokens(item.start() - 1, item.end(), "");
     }
 
     /**
      * Splits a {@code SET} statement into its assignments. On MySQL, commas separate assignments; on PostgreSQL, commas
      * separate the values of a single setting.
      */
-    private static List<Span> items(Template set) {
-        List<Span> items = new ArrayList<>();
+    private static List<TokenRange> splitAssignments(SqlTemplate set) {
+        List<TokenRange> items = new ArrayList<>();
         int start = 1;
-        boolean hasList = !set.isPostgres() && !set.is(1, "ROLE");
+        boolean hasList = !set.isPostgres() && !set.isTokenAt(1, "ROLE");
         for (int i = 1; i <= set.tokens.size(); i++) {
             if (i == set.tokens.size()
-                    || (hasList && set.is(i, ",") && set.tokens.get(i).group() < 0)) {
-                items.add(new Span(start, i));
+                    || (hasList && set.isTokenAt(i, ",") && set.tokens.get(i).group() < 0)) {
+                items.add(new TokenRange(start, i));
                 start = i + 1;
             }
         }
@@ -166,28 +169,34 @@ final class SessionSettings {
      * Returns the lower-case name of the variable that an assignment sets, or a keyword such as {@code global} that
      * stands in its place; empty for a user variable.
      */
-    private static String systemVariable(Template set, Span item) {
-        int at = set.is(item.start(), "@") && set.is(item.start() + 1, "@") ? item.start() + 2 : item.start();
-        if (set.isKeyword(at, Set.of("SESSION", "LOCAL")) || (set.is(at - 1, "@") && set.is(at + 1, "."))) {
-            boolean isOfSession = set.is(at, "SESSION") || set.is(at, "LOCAL");
-            at += !isOfSession ? 0 : set.is(at + 1, ".") ? 2 : 1;
+    private static String systemVariableName(SqlTemplate set, TokenRange item) {
+        int at = set.isTokenAt(item.start(), "@") && set.isTokenAt(item.start() + 1, "@")
+                ? item.start() + 2
+                : item.start();
+        if (set.isKeyword(at, Set.of("SESSION", "LOCAL"))
+                || (set.isTokenAt(at - 1, "@") && set.isTokenAt(at + 1, "."))) {
+            boolean isOfSession = set.isTokenAt(at, "SESSION") || set.isTokenAt(at, "LOCAL");
+            at += !isOfSession ? 0 : set.isTokenAt(at + 1, ".") ? 2 : 1;
         }
-        List<String> name = set.name(at);
+        List<String> name = set.qualifiedNameAt(at);
         return name.isEmpty() ? "" : (set.isPostgres() ? String.join(".", name) : name.get(0)).toLowerCase(Locale.ROOT);
     }
 
     /** Returns the names of the user variables that a statement assigns, including the leading {@code @}. */
-    static List<String> variablesOf(Template statement) {
-        List<Integer> starts = statement.is(0, "SET")
-                ? items(statement).stream().map(Span::start).toList()
+    static List<String> assignedUserVariables(SqlTemplate statement) {
+        List<Integer> starts = statement.isTokenAt(0, "SET")
+                ? splitAssignments(statement).stream().map(TokenRange::start).toList()
                 : List.of();
-        int into = statement.find(0, "INTO");
+        int into = statement.findKeyword(0, "INTO");
         List<String> variables = new ArrayList<>();
         for (int i = 1; i < statement.tokens.size(); i++) {
-            String variable = UserVariables.at(statement, i);
-            boolean isSelected = statement.is(0, "SELECT")
-                    && (i == into + 1 || (i > into && i < statement.find(into, "FROM") && statement.is(i - 1, ",")));
-            boolean isAssigned = statement.is(i + 2, ":") && statement.is(i + 3, "=");
+            String variable = UserVariables.variableAt(statement, i);
+            boolean isSelected = statement.isTokenAt(0, "SELECT")
+                    && (i == into + 1
+                            || (i > into
+                                    && i < statement.findKeyword(into, "FROM")
+                                    && statement.isTokenAt(i - 1, ",")));
+            boolean isAssigned = statement.isTokenAt(i + 2, ":") && statement.isTokenAt(i + 3, "=");
             if (!variable.isEmpty() && (starts.contains(i) || isSelected || isAssigned)) {
                 variables.add(variable);
             }
@@ -195,10 +204,10 @@ final class SessionSettings {
         return variables;
     }
 
-    static boolean assignsVariables(List<Template> statements) {
+    static boolean assignsVariables(List<SqlTemplate> statements) {
         return statements.stream()
-                .anyMatch(statement ->
-                        !statement.isPostgres() && !variablesOf(statement).isEmpty());
+                .anyMatch(statement -> !statement.isPostgres()
+                        && !assignedUserVariables(statement).isEmpty());
     }
 
     /**
@@ -208,59 +217,61 @@ final class SessionSettings {
      * @param statements the {@code SET} statements, and any {@code COMMIT} between them
      * @param saved the values that an earlier evaluation of the same statements returned; null to compute the values
      */
-    Evaluated evaluate(Sessions sessions, List<Template> statements, @Nullable List<String> saved) throws SQLException {
+    EvaluationResult evaluate(SessionSource sessions, List<SqlTemplate> statements, @Nullable List<String> saved)
+            throws SQLException {
         if (statements.isEmpty()) {
-            return new Evaluated(this, List.of());
+            return new EvaluationResult(this, List.of());
         }
         List<Setting> all = new ArrayList<>(settings);
         List<String> values = new ArrayList<>();
         if (statements.get(0).isPostgres()) {
-            statements.forEach(statement -> addForPostgres(statement, all));
-            return new Evaluated(new SessionSettings(all, true), values);
+            statements.forEach(statement -> addPostgresSetting(statement, all));
+            return new EvaluationResult(new SessionSettings(all, true), values);
         }
         Iterator<String> savedValues = saved == null ? null : saved.iterator();
         try (Connection connection = applyTo(sessions).open()) {
-            sessions.begin(connection, Sessions.Purpose.SEARCH);
-            for (Template statement : statements) {
+            sessions.prepareTransaction(connection, SessionSource.TransactionPurpose.SEARCH);
+            for (SqlTemplate statement : statements) {
                 if (!isSetting(statement)) {
                     continue;
                 }
                 if (savedValues == null) {
                     execute(connection, statement.toString());
                 }
-                for (String variable : variablesOf(statement)) {
+                for (String variable : assignedUserVariables(statement)) {
                     String value = savedValues == null
-                            ? UserVariables.constant(connection, variable)
-                            : UserVariables.requireConstant(savedValues.hasNext() ? savedValues.next() : "");
+                            ? UserVariables.readAsLiteral(connection, variable)
+                            : UserVariables.requireLiteral(savedValues.hasNext() ? savedValues.next() : "");
                     values.add(value);
                     all.add(new Setting("SET " + variable + " = " + value, false));
                 }
-                systemSettings(statement).forEach(sql -> all.add(new Setting(sql, false)));
+                systemVariableStatements(statement).forEach(sql -> all.add(new Setting(sql, false)));
             }
         }
-        return new Evaluated(new SessionSettings(all, false), values);
+        return new EvaluationResult(new SessionSettings(all, false), values);
     }
 
-    private static List<String> systemSettings(Template statement) {
-        if (!statement.is(0, "SET")) {
-            return statement.is(0, "USE") ? List.of(statement.toString()) : List.of();
+    private static List<String> systemVariableStatements(SqlTemplate statement) {
+        if (!statement.isTokenAt(0, "SET")) {
+            return statement.isTokenAt(0, "USE") ? List.of(statement.toString()) : List.of();
         }
-        return items(statement).stream()
-                .filter(item -> UserVariables.at(statement, item.start()).isEmpty())
-                .map(item -> "SET " + statement.text(item.start(), item.end()))
+        return splitAssignments(statement).stream()
+                .filter(item ->
+                        UserVariables.variableAt(statement, item.start()).isEmpty())
+                .map(item -> "SET " + statement.textOfRange(item.start(), item.end()))
                 .toList();
     }
 
-    private static void addForPostgres(Template statement, List<Setting> all) {
+    private static void addPostgresSetting(SqlTemplate statement, List<Setting> all) {
         int end = statement.tokens.size();
-        if (statement.is(0, "RESET")) {
-            String name = statement.text(1, end).replaceFirst("(?i)^TIME ZONE$", "timezone");
+        if (statement.isTokenAt(0, "RESET")) {
+            String name = statement.textOfRange(1, end).replaceFirst("(?i)^TIME ZONE$", "timezone");
             all.add(new Setting("SET LOCAL " + name + " TO DEFAULT", false));
-        } else if (statement.is(1, "CONSTRAINTS") || statement.is(1, "LOCAL")) {
+        } else if (statement.isTokenAt(1, "CONSTRAINTS") || statement.isTokenAt(1, "LOCAL")) {
             all.add(new Setting(statement.toString(), true));
-        } else if (statement.is(0, "SET")) {
-            boolean hasScope = statement.is(1, "SESSION") && !statement.is(2, "AUTHORIZATION");
-            all.add(new Setting("SET LOCAL " + statement.text(hasScope ? 2 : 1, end), false));
+        } else if (statement.isTokenAt(0, "SET")) {
+            boolean hasScope = statement.isTokenAt(1, "SESSION") && !statement.isTokenAt(2, "AUTHORIZATION");
+            all.add(new Setting("SET LOCAL " + statement.textOfRange(hasScope ? 2 : 1, end), false));
         } else {
             all.removeIf(Setting::endsAtCommit);
         }
@@ -270,10 +281,10 @@ final class SessionSettings {
      * Opens a MySQL connection with any further {@code USE} statements applied, which select the database that holds
      * the job's checkpoint.
      */
-    Connection inDatabaseAfter(List<Template> statements, Sessions sessions) throws SQLException {
+    Connection connectToSelectedDatabase(List<SqlTemplate> statements, SessionSource sessions) throws SQLException {
         List<Setting> all = new ArrayList<>(settings);
         statements.stream()
-                .filter(statement -> statement.is(0, "USE"))
+                .filter(statement -> statement.isTokenAt(0, "USE"))
                 .forEach(use -> all.add(new Setting(use.toString(), false)));
         return new SessionSettings(all, isPostgres).applyTo(sessions).open();
     }
@@ -283,17 +294,17 @@ final class SessionSettings {
     }
 
     /** Wraps a source of connections so that these settings are in effect for every statement. */
-    Sessions applyTo(Sessions sessions) {
+    SessionSource applyTo(SessionSource sessions) {
         List<String> statements = settings.stream().map(Setting::sql).toList();
         if (statements.isEmpty()) {
             return sessions;
         }
-        return new Sessions() {
+        return new SessionSource() {
             @Override
             public Connection open() throws SQLException {
                 Connection connection = sessions.open();
                 if (isPostgres) {
-                    return LocalSettings.on(connection, statements);
+                    return SetLocalConnection.wrap(connection, statements);
                 }
                 try {
                     for (String statement : statements) {
@@ -307,8 +318,8 @@ final class SessionSettings {
             }
 
             @Override
-            public void begin(Connection connection, Purpose purpose) throws SQLException {
-                sessions.begin(LocalSettings.original(connection), purpose);
+            public void prepareTransaction(Connection connection, TransactionPurpose purpose) throws SQLException {
+                sessions.prepareTransaction(SetLocalConnection.unwrapConnection(connection), purpose);
             }
         };
     }

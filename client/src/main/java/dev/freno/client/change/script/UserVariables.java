@@ -1,7 +1,7 @@
 package dev.freno.client.change.script;
 
 import dev.freno.client.change.sql.Sql;
-import dev.freno.client.change.sql.Template;
+import dev.freno.client.change.sql.SqlTemplate;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -20,20 +20,20 @@ final class UserVariables {
      * Returns the user variable that begins at a token, including its {@code @}; empty for any other token, including a
      * system variable such as {@code @@sql_mode}.
      */
-    static String at(Template statement, int token) {
+    static String variableAt(SqlTemplate statement, int token) {
         if (statement.isPostgres()
-                || !statement.is(token, "@")
-                || statement.is(token - 1, "@")
-                || statement.is(token + 1, "@")
+                || !statement.isTokenAt(token, "@")
+                || statement.isTokenAt(token - 1, "@")
+                || statement.isTokenAt(token + 1, "@")
                 || token + 1 == statement.tokens.size()) {
             return "";
         }
-        int nameTokens = Math.max(1, 2 * statement.name(token + 1).size() - 1);
-        return statement.text(token, token + 1 + nameTokens);
+        int nameTokens = Math.max(1, 2 * statement.qualifiedNameAt(token + 1).size() - 1);
+        return statement.textOfRange(token, token + 1 + nameTokens);
     }
 
     /** Reads a user variable, and returns an SQL literal with the same value, type and collation. */
-    static String constant(Connection connection, String variable) throws SQLException {
+    static String readAsLiteral(Connection connection, String variable) throws SQLException {
         String query = "SELECT %1$s, HEX(%1$s), CHARSET(%1$s), COLLATION(%1$s)".replace("%1$s", variable);
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(query)) {
@@ -58,7 +58,7 @@ final class UserVariables {
      * Verifies that a saved variable value is a plain SQL literal. Other accounts can write to {@code freno_jobs}, and
      * could otherwise inject SQL into the job.
      */
-    static String requireConstant(String saved) {
+    static String requireLiteral(String saved) {
         if (!CONSTANT.matcher(saved).matches()) {
             throw new IllegalStateException("freno_jobs has a damaged value for a variable of this script: " + saved);
         }
@@ -66,14 +66,16 @@ final class UserVariables {
     }
 
     /** Refuses a statement that uses a user variable which the script has not set, and which would be {@code NULL}. */
-    static void requireSet(Connection connection, Template statement, String earlierSettings) throws SQLException {
+    static void requireVariablesAreSet(Connection connection, SqlTemplate statement, String earlierSettings)
+            throws SQLException {
         for (int i = 0; i < statement.tokens.size(); i++) {
-            String variable = at(statement, i);
+            String variable = variableAt(statement, i);
             if (!variable.isEmpty()
                     && !Pattern.compile("(?i)" + Pattern.quote(variable) + "(?![\\w$])")
                             .matcher(earlierSettings)
                             .find()
-                    && Sql.text(connection, "SELECT " + variable + " IS NULL").equals("1")) {
+                    && Sql.queryString(connection, "SELECT " + variable + " IS NULL")
+                            .equals("1")) {
                 throw new IllegalArgumentException(variable + " is not set, so it would be NULL in each chunk. Put SET "
                         + variable + " = … before this statement");
             }

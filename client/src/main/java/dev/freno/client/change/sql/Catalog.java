@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Catalog {
     /** The kind of statement that fires a trigger. */
-    enum Event {
+    enum TriggerEvent {
         INSERT,
         UPDATE,
         DELETE
@@ -44,16 +44,16 @@ public interface Catalog {
     }
 
     /** Returns the canonical name of a table or view, quoted for use in SQL; empty if there is no such table. */
-    String fullName(String table) throws SQLException;
+    String canonicalName(String table) throws SQLException;
 
     /** Returns an identifier that a partitioned table shares with all of its partitions: the name of the root table. */
-    String family(String table) throws SQLException;
+    String partitionRoot(String table) throws SQLException;
 
     /** Returns the tables that a table name in a stored routine could refer to, under any {@code search_path}. */
     List<String> tablesNamed(String name) throws SQLException;
 
     /** Returns the canonical names of all tables in the same schema as the given table. */
-    List<String> tablesBeside(String table) throws SQLException;
+    List<String> tablesInSameSchema(String table) throws SQLException;
 
     /** Returns the foreign keys that reference the given table, including self-references. */
     List<ForeignKey> foreignKeysTo(String table) throws SQLException;
@@ -62,7 +62,7 @@ public interface Catalog {
      * Returns the triggers and PostgreSQL rules that fire on an {@code INSERT}, {@code UPDATE} or {@code DELETE} on a
      * table.
      */
-    List<Routine> triggers(String table, Event event) throws SQLException;
+    List<Routine> triggers(String table, TriggerEvent event) throws SQLException;
 
     /** Returns the stored functions and procedures that have one of the given lower-case names. */
     List<Routine> routines(Collection<String> names) throws SQLException;

@@ -18,7 +18,7 @@ public sealed interface ChunkRows {
     record Range(@Nullable Key after, Key upTo) implements ChunkRows {}
 
     /** The rows that have one of the listed keys. The list is never empty. */
-    record Listed(List<Key> keys) implements ChunkRows {}
+    record ByKeys(List<Key> keys) implements ChunkRows {}
 
     /**
      * The rows of a chunk in a table without a unique key, which are selected by a condition.
@@ -26,5 +26,5 @@ public sealed interface ChunkRows {
      * @param condition builds the condition, given the alias prefix of the table's columns, such as {@code o.}
      * @param limit the {@code LIMIT} to append to statements on MySQL; 0 for none
      */
-    record Selected(Function<String, Condition> condition, int limit) implements ChunkRows {}
+    record ByCondition(Function<String, Condition> condition, int limit) implements ChunkRows {}
 }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The SQL that differs between PostgreSQL and MySQL or MariaDB. Methods that only one database needs have a default
- * that does nothing. Table names are accepted both as the user wrote them and as {@link #quoted} returns them.
+ * that does nothing. Table names are accepted both as the user wrote them and as {@link #quotedName} returns them.
  *
  * <p>Immutable.
  */
@@ -21,29 +21,29 @@ public interface Dialect {
     }
 
     /** Returns the name of an existing table, quoted for use in SQL. */
-    String quoted(Connection connection, String table) throws SQLException;
+    String quotedName(Connection connection, String table) throws SQLException;
 
     /** Returns a table's non-generated columns, quoted if necessary; empty if there is no such table. */
-    List<String> columns(Connection connection, String table) throws SQLException;
+    List<String> writableColumns(Connection connection, String table) throws SQLException;
 
     /** Returns whether a table or view with this name is visible to the session. */
     default boolean hasTable(Connection connection, String name) throws SQLException {
-        return !columns(connection, name).isEmpty();
+        return !writableColumns(connection, name).isEmpty();
     }
 
     /** Returns a hint on quoting for the error that a table does not exist; empty if quoting would not help. */
-    default String namesAdvice(String name) {
+    default String quotingAdvice(String name) {
         return "";
     }
 
     /** Returns the name of the session's account, in the form that {@code GRANT … TO} requires. */
-    String account(Connection connection) throws SQLException;
+    String currentAccount(Connection connection) throws SQLException;
 
     /**
      * Returns the clause that lets an {@code INSERT} write to identity columns: {@code OVERRIDING SYSTEM VALUE} on
      * PostgreSQL.
      */
-    default String overriding() {
+    default String identityOverrideClause() {
         return "";
     }
 
@@ -51,7 +51,7 @@ public interface Dialect {
      * Returns whether the database can use an index for a row comparison such as {@code (a, b) > (?, ?)}. If not, the
      * comparison must be written as {@code a > ? OR (a = ? AND b > ?)}.
      */
-    default boolean comparesRows() {
+    default boolean indexesRowComparisons() {
         return false;
     }
 
@@ -64,10 +64,10 @@ public interface Dialect {
     }
 
     /** Builds the SQL condition that selects the rows with the given keys, such as {@code id IN (?, ?)}. */
-    Condition listed(List<Column> columns, List<Key> keys);
+    Condition keyListCondition(List<Column> columns, List<Key> keys);
 
     /** Returns an SQL expression that hashes the given columns of a row to an integer, for use in {@code SUM()}. */
-    String hash(List<String> columns);
+    String hashExpression(List<String> columns);
 
     /**
      * Uses {@code EXPLAIN} to find the index through which a query would read a table.
@@ -75,7 +75,8 @@ public interface Dialect {
      * @param alias the table's alias prefix in the query, such as {@code o.}; can be empty
      * @return null if the query would scan the whole table
      */
-    @Nullable IndexAccess indexAccess(Connection connection, String table, String alias, String select) throws SQLException;
+    @Nullable IndexAccess explainIndexAccess(Connection connection, String table, String alias, String select)
+            throws SQLException;
 
     /** Returns a table's row count according to the server's statistics; 0 if there are no statistics. */
     long estimatedRows(Connection connection, String table) throws SQLException;
@@ -86,12 +87,12 @@ public interface Dialect {
     }
 
     /** Returns whether row-level security is active on this table for the session's role. */
-    default boolean hidesRows(Connection connection, String table) throws SQLException {
+    default boolean hasRowLevelSecurity(Connection connection, String table) throws SQLException {
         return false;
     }
 
     /** Returns whether a trigger, a rule or a row security policy can make a {@code DELETE} silently skip rows. */
-    default boolean mayKeepDeletedRows(Connection connection, String table) throws SQLException {
+    default boolean maySkipRowsOnDelete(Connection connection, String table) throws SQLException {
         return false;
     }
 
@@ -104,21 +105,21 @@ public interface Dialect {
     }
 
     /** Returns how much the counter {@link #rowsDeletedBySession} grows when one row of this table is deleted. */
-    default int deletesPerRow(Connection connection, String table) throws SQLException {
+    default int handlerDeletesPerRow(Connection connection, String table) throws SQLException {
         return 1;
     }
 
     /**
      * Returns whether a table has a self-referencing foreign key with {@code ON DELETE RESTRICT} or {@code NO ACTION}.
      */
-    boolean refersToItself(Connection connection, String table) throws SQLException;
+    boolean hasRestrictingSelfReference(Connection connection, String table) throws SQLException;
 
     /**
      * Returns the foreign keys that reference a table and have no index on the child's columns, such as
      * {@code items (order_id)}. Deleting one parent row then scans the whole child table. Empty on MySQL, which always
      * creates that index.
      */
-    default List<String> unindexedReferences(Connection connection, String table) throws SQLException {
+    default List<String> unindexedForeignKeys(Connection connection, String table) throws SQLException {
         return List.of();
     }
 
@@ -131,21 +132,21 @@ public interface Dialect {
     }
 
     /**
-     * Makes {@code NOW()} return a constant time until {@link #startClock} is called, if the account may set
+     * Makes {@code NOW()} return a constant time until {@link #unfreezeSessionTime} is called, if the account may set
      * {@code timestamp}. On PostgreSQL, {@code NOW()} is constant within a transaction anyway.
      */
-    default void stopClock(Connection connection) throws SQLException {}
+    default void freezeSessionTime(Connection connection) throws SQLException {}
 
-    default void startClock(Connection connection) throws SQLException {}
+    default void unfreezeSessionTime(Connection connection) throws SQLException {}
 
     /** Returns an SQL expression for the server's current time, in microseconds since 1970. */
-    String micros();
+    String nowMicrosExpression();
 
     /**
      * Returns an identifier that changes whenever a table is dropped, truncated or rewritten (PostgreSQL's OID and
      * relfilenode); empty if the server has no such identifier.
      */
-    default String identity(Connection connection, String table) throws SQLException {
+    default String tableStorageId(Connection connection, String table) throws SQLException {
         return "";
     }
 
@@ -153,13 +154,13 @@ public interface Dialect {
      * Returns an identifier of the primary that changes at a failover, after which the last commits may be lost; empty
      * if unknown.
      */
-    String server(Connection connection) throws SQLException;
+    String serverIdentity(Connection connection) throws SQLException;
 
     /**
      * Returns the name of a PostgreSQL publication that would include a newly created table; empty if there is none.
      * Subscribers that lack the new table would stop replicating.
      */
-    default String publication(Connection connection) throws SQLException {
+    default String publicationOfNewTables(Connection connection) throws SQLException {
         return "";
     }
 
@@ -167,20 +168,20 @@ public interface Dialect {
      * Extends an {@code UPDATE} of one row so that it finds the row by its {@code ctid} and returns the new
      * {@code ctid}. On MySQL, returns the statement unchanged.
      */
-    default String inPlace(String update, @Nullable String address) {
+    default String withCtidLookup(String update, @Nullable String address) {
         return update;
     }
 
     /** Returns the {@code EXPLAIN} prefix that makes a statement return its query plan. */
-    default String explain() {
+    default String explainPrefix() {
         return "EXPLAIN ";
     }
 
     /** Returns the steps in an {@code EXPLAIN} result that are slow on a large table: table scans and sorts. */
-    List<String> warnings(ResultSet plan) throws SQLException;
+    List<String> slowPlanSteps(ResultSet plan) throws SQLException;
 
     /** Returns the SQL type for a timestamp column. */
-    String instant();
+    String timestampType();
 
     /** Returns the table options, such as the storage engine, to append to {@code CREATE TABLE}. */
     default String tableOptions() {

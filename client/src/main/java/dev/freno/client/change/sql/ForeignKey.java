@@ -16,11 +16,11 @@ public record ForeignKey(
         List<String> columns,
         String parent,
         List<String> parentColumns,
-        Rule onDelete,
-        Rule onUpdate) {
+        ReferentialAction onDelete,
+        ReferentialAction onUpdate) {
 
     /** The referential action of a foreign key: what happens to child rows {@code ON DELETE} or {@code ON UPDATE}. */
-    public enum Rule {
+    public enum ReferentialAction {
         /** {@code RESTRICT} or {@code NO ACTION}: changing a parent row fails while it has child rows. */
         RESTRICT,
         CASCADE,

@@ -15,7 +15,7 @@ import java.util.List;
  * @param parts the index's columns in order, up to but excluding the first expression
  * @param isUnique whether the index is unique and has no further columns than {@code parts}
  */
-public record Index(String name, boolean isPrimary, boolean isUnique, List<Part> parts) {
+public record Index(String name, boolean isPrimary, boolean isUnique, List<IndexedColumn> parts) {
 
     /**
      * One column of an index.
@@ -23,12 +23,13 @@ public record Index(String name, boolean isPrimary, boolean isUnique, List<Part>
      * @param isSorted whether the index supports {@code ORDER BY} up to this column; false if only a prefix of the
      *     column is indexed, or if the column is sorted in a different direction than the first column
      * @param distinctValues the estimated number of distinct values in the columns up to this one; 0 if unknown
-     * @param obstacle why rows cannot be looked up reliably by this column, such as a {@code FLOAT} type; empty if they
+     * @param unusableReason why rows cannot be looked up reliably by this column, such as a {@code FLOAT} type; empty if they
      *     can
      */
-    record Part(Column column, boolean isNullable, boolean isSorted, long distinctValues, String obstacle) {
+    record IndexedColumn(
+            Column column, boolean isNullable, boolean isSorted, long distinctValues, String unusableReason) {
         boolean supportsRanges() {
-            return isSorted && column.isOrdered() && obstacle.isEmpty();
+            return isSorted && column.supportsKeysetPagination() && unusableReason.isEmpty();
         }
     }
 
@@ -44,17 +45,17 @@ public record Index(String name, boolean isPrimary, boolean isUnique, List<Part>
      *
      * @throws IllegalArgumentException if rows cannot be looked up reliably by one of the columns
      */
-    public static List<Column> columns(List<Index> indexes, List<String> names) {
+    public static List<Column> findColumns(List<Index> indexes, List<String> names) {
         List<Column> columns = new ArrayList<>();
         for (String name : names) {
-            Part part = indexes.stream()
+            IndexedColumn part = indexes.stream()
                     .flatMap(index -> index.parts().stream())
                     .filter(candidate -> candidate.column().name().equals(name))
                     .findFirst()
                     .orElseThrow(() -> new IllegalArgumentException(
                             "a foreign key refers to the column " + name + ", which has no index that freno can use"));
-            if (!part.obstacle().isEmpty()) {
-                throw new IllegalArgumentException(part.obstacle());
+            if (!part.unusableReason().isEmpty()) {
+                throw new IllegalArgumentException(part.unusableReason());
             }
             columns.add(part.column());
         }
@@ -66,7 +67,7 @@ public record Index(String name, boolean isPrimary, boolean isUnique, List<Part>
      * {@code NULL}.
      */
     boolean identifiesRows() {
-        return isUnique && parts.stream().noneMatch(Part::isNullable);
+        return isUnique && parts.stream().noneMatch(IndexedColumn::isNullable);
     }
 
     /** Whether the index guarantees that no two rows have the same non-null values in these quoted columns. */
@@ -77,26 +78,29 @@ public record Index(String name, boolean isPrimary, boolean isUnique, List<Part>
     }
 
     /** Returns the reason why a job cannot look up rows by this index; empty if the index is usable. */
-    String obstacle() {
+    String unusableReason() {
         return parts.stream()
-                .map(Part::obstacle)
-                .filter(obstacle -> !obstacle.isEmpty())
+                .map(IndexedColumn::unusableReason)
+                .filter(unusableReason -> !unusableReason.isEmpty())
                 .findFirst()
                 .orElse("");
     }
 
     /** Returns the index's leading columns that support keyset pagination. */
-    List<Part> rangeParts() {
-        return parts.stream().takeWhile(Part::supportsRanges).toList();
+    List<IndexedColumn> paginationParts() {
+        return parts.stream().takeWhile(IndexedColumn::supportsRanges).toList();
     }
 
     /** Returns the names and types of the index's leading columns that support keyset pagination. */
-    public List<Column> rangeColumns() {
-        return rangeParts().stream().map(Part::column).toList();
+    public List<Column> paginationColumns() {
+        return paginationParts().stream().map(IndexedColumn::column).toList();
     }
 
     /** Returns the estimated number of distinct values in the columns used for keyset pagination; 0 if unknown. */
     public long distinctValues() {
-        return rangeParts().stream().mapToLong(Part::distinctValues).max().orElse(0);
+        return paginationParts().stream()
+                .mapToLong(IndexedColumn::distinctValues)
+                .max()
+                .orElse(0);
     }
 }

@@ -1,7 +1,7 @@
 package dev.freno.client.change.sql;
 
 import dev.freno.client.change.sql.Sql.Condition;
-import dev.freno.client.change.sql.Sql.Value;
+import dev.freno.client.change.sql.Sql.Parameter;
 import dev.freno.client.change.sql.TableKey.Column;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -56,7 +56,7 @@ public final class IndexCursor {
         this.key = key.of(alias);
         this.from = from;
         this.isDescending = isDescending;
-        indexColumns.forEach(column -> order.add(column.of(alias)));
+        indexColumns.forEach(column -> order.add(column.withAlias(alias)));
         for (Column column : this.key.columns()) {
             if (order.stream().noneMatch(other -> other.name().equals(column.name()))) {
                 order.add(column);
@@ -69,17 +69,17 @@ public final class IndexCursor {
      *
      * @param after the {@link Page#last} of the previous page; empty for the first page
      */
-    public Page read(Connection connection, Condition condition, List<@Nullable String> after, int size)
+    public Page readPage(Connection connection, Condition condition, List<@Nullable String> after, int size)
             throws SQLException {
         List<Key> keys = new ArrayList<>();
         List<@Nullable String> last = new ArrayList<>();
         if (after.isEmpty()) {
-            read(connection, condition, 0, size, keys, last);
+            readPage(connection, condition, 0, size, keys, last);
         }
         for (int column = after.size() - 1; column >= 0; column--) {
             for (Condition range : rangesAfter(after, column)) {
                 if (keys.size() < size) {
-                    read(connection, condition.and(range), column, size - keys.size(), keys, last);
+                    readPage(connection, condition.and(range), column, size - keys.size(), keys, last);
                 }
             }
         }
@@ -94,30 +94,30 @@ public final class IndexCursor {
         Condition same = Condition.TRUE;
         for (int i = 0; i < column; i++) {
             String value = row.get(i);
-            same = same.and(value == null ? test(i, "IS NULL") : compared(i, "=", value));
+            same = same.and(value == null ? nullCheck(i, "IS NULL") : comparison(i, "=", value));
         }
         String value = row.get(column);
         if (value == null) {
-            return dialect.sortsNullsFirst() ? List.of(same.and(test(column, "IS NOT NULL"))) : List.of();
+            return dialect.sortsNullsFirst() ? List.of(same.and(nullCheck(column, "IS NOT NULL"))) : List.of();
         }
-        Condition later = same.and(compared(column, isDescending ? "<" : ">", value));
-        boolean isOfKey = key.names().contains(order.get(column).name());
+        Condition later = same.and(comparison(column, isDescending ? "<" : ">", value));
+        boolean isOfKey = key.columnNames().contains(order.get(column).name());
         return dialect.sortsNullsFirst() || isOfKey
                 ? List.of(later)
-                : List.of(later, same.and(test(column, "IS NULL")));
+                : List.of(later, same.and(nullCheck(column, "IS NULL")));
     }
 
-    private Condition test(int column, String test) {
+    private Condition nullCheck(int column, String test) {
         return new Condition(order.get(column).name() + " " + test, List.of());
     }
 
-    private Condition compared(int column, String sign, String value) {
+    private Condition comparison(int column, String sign, String value) {
         return new Condition(
-                order.get(column).compared(sign),
-                List.of(new Value(order.get(column).sqlType(), value)));
+                order.get(column).comparison(sign),
+                List.of(new Parameter(order.get(column).sqlType(), value)));
     }
 
-    private void read(
+    private void readPage(
             Connection connection,
             Condition condition,
             int firstSorted,
@@ -130,9 +130,9 @@ public final class IndexCursor {
         List<Column> selected = new ArrayList<>(key.columns());
         selected.addAll(order);
         String results = IntStream.range(0, selected.size())
-                .mapToObj(i -> selected.get(i).read() + " AS freno_" + i)
+                .mapToObj(i -> selected.get(i).selectExpression() + " AS freno_" + i)
                 .collect(Collectors.joining(", "));
-        String sorted = TableKey.list(
+        String sorted = TableKey.joinColumns(
                 order.subList(firstSorted, order.size()), column -> column.name() + (isDescending ? " DESC" : ""));
         String select = "SELECT " + results + " FROM " + from + " WHERE " + condition.sql() + " ORDER BY " + sorted
                 + " LIMIT " + limit;
@@ -140,10 +140,10 @@ public final class IndexCursor {
                         Sql.prepare(connection, select, condition.values().toArray());
                 ResultSet row = statement.executeQuery()) {
             for (int rows = 1; row.next(); rows++) {
-                keys.add(key.key(row));
+                keys.add(key.readKey(row));
                 if (rows == limit) {
                     for (int i = 0; i < order.size(); i++) {
-                        last.add(order.get(i).value(row, key.columns().size() + i + 1));
+                        last.add(order.get(i).readValue(row, key.columns().size() + i + 1));
                     }
                 }
             }

@@ -15,25 +15,25 @@ import java.util.stream.Stream;
 public record Key(List<String> parts) {
 
     /** Encodes the key as comma-separated, URL-encoded values, such as {@code 42} or {@code 42,a%2Cb}. */
-    public String encoded() {
+    public String encode() {
         return parts.stream()
                 .map(part -> URLEncoder.encode(part, StandardCharsets.UTF_8))
                 .collect(Collectors.joining(","));
     }
 
-    public static Key decoded(String text) {
+    public static Key decode(String text) {
         return new Key(Stream.of(text.split(",", -1))
                 .map(part -> URLDecoder.decode(part, StandardCharsets.UTF_8))
                 .toList());
     }
 
     /** Encodes keys in the format of a saved key list: one encoded key per line. */
-    public static String encodedLines(List<Key> keys) {
-        return keys.stream().map(key -> key.encoded() + "\n").collect(Collectors.joining());
+    public static String encodeLines(List<Key> keys) {
+        return keys.stream().map(key -> key.encode() + "\n").collect(Collectors.joining());
     }
 
-    public static List<Key> decodedLines(String text) {
-        return text.lines().map(Key::decoded).toList();
+    public static List<Key> decodeLines(String text) {
+        return text.lines().map(Key::decode).toList();
     }
 
     /** Formats the key for messages, as its unescaped column values separated by commas. */

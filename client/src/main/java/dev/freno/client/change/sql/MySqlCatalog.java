@@ -1,6 +1,6 @@
 package dev.freno.client.change.sql;
 
-import dev.freno.client.change.sql.ForeignKey.Rule;
+import dev.freno.client.change.sql.ForeignKey.ReferentialAction;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -44,8 +44,8 @@ final class MySqlCatalog implements Catalog {
         return new MySqlCatalog(connection, true);
     }
 
-    private String schema(String table) throws SQLException {
-        return MySqlDialect.catalog(connection, table);
+    private String schemaOf(String table) throws SQLException {
+        return MySqlDialect.schemaOf(connection, table);
     }
 
     private static String fullName(String schema, String table) {
@@ -53,45 +53,45 @@ final class MySqlCatalog implements Catalog {
     }
 
     @Override
-    public String fullName(String table) throws SQLException {
-        return tableType(table).isEmpty() ? "" : fullName(schema(table), MySqlDialect.name(table));
+    public String canonicalName(String table) throws SQLException {
+        return tableType(table).isEmpty() ? "" : fullName(schemaOf(table), MySqlDialect.unqualifiedName(table));
     }
 
     private String tableType(String table) throws SQLException {
-        return Sql.text(
+        return Sql.queryString(
                 connection,
                 "SELECT table_type FROM information_schema.tables WHERE table_schema = ? AND table_name = ?",
-                schema(table),
-                MySqlDialect.name(table));
+                schemaOf(table),
+                MySqlDialect.unqualifiedName(table));
     }
 
     @Override
-    public String family(String table) throws SQLException {
-        return fullName(schema(table), MySqlDialect.name(table)).toLowerCase(Locale.ROOT);
+    public String partitionRoot(String table) throws SQLException {
+        return fullName(schemaOf(table), MySqlDialect.unqualifiedName(table)).toLowerCase(Locale.ROOT);
     }
 
     @Override
     public List<String> tablesNamed(String name) throws SQLException {
-        String table = fullName(name);
+        String table = canonicalName(name);
         return table.isEmpty() ? List.of() : List.of(table);
     }
 
     @Override
-    public List<String> tablesBeside(String table) throws SQLException {
-        String schema = schema(table);
+    public List<String> tablesInSameSchema(String table) throws SQLException {
+        String schema = schemaOf(table);
         String select = "SELECT table_name FROM information_schema.tables"
                 + " WHERE table_schema = ? AND table_type <> 'VIEW' ORDER BY table_name";
-        return Sql.column(connection, select, schema).stream()
+        return Sql.queryColumn(connection, select, schema).stream()
                 .map(name -> fullName(schema, name))
                 .toList();
     }
 
     @Override
     public List<ForeignKey> foreignKeysTo(String table) throws SQLException {
-        String schema = schema(table);
+        String schema = schemaOf(table);
         Map<List<String>, List<Map<String, String>>> columnsByKey = new LinkedHashMap<>();
         for (Map<String, String> column : foreignKeyColumns(schema)) {
-            if (MySqlDialect.name(table).equalsIgnoreCase(column.get("parent"))) {
+            if (MySqlDialect.unqualifiedName(table).equalsIgnoreCase(column.get("parent"))) {
                 String child = fullName(column.getOrDefault("child_schema", ""), column.getOrDefault("child", ""));
                 columnsByKey
                         .computeIfAbsent(List.of(child, column.getOrDefault("name", "")), key -> new ArrayList<>())
@@ -102,15 +102,15 @@ final class MySqlCatalog implements Catalog {
         for (Map.Entry<List<String>, List<Map<String, String>>> key : columnsByKey.entrySet()) {
             String child = key.getKey().get(0);
             String name = key.getKey().get(1);
-            String definition = definition(child, name);
+            String definition = foreignKeyDefinition(child, name);
             keys.add(new ForeignKey(
                     name,
                     child,
-                    quoted(key.getValue(), "col"),
-                    fullName(schema, MySqlDialect.name(table)),
-                    quoted(key.getValue(), "parent_col"),
-                    rule(definition, "DELETE"),
-                    rule(definition, "UPDATE")));
+                    quotedColumnNames(key.getValue(), "col"),
+                    fullName(schema, MySqlDialect.unqualifiedName(table)),
+                    quotedColumnNames(key.getValue(), "parent_col"),
+                    parseReferentialAction(definition, "DELETE"),
+                    parseReferentialAction(definition, "UPDATE")));
         }
         return keys;
     }
@@ -122,14 +122,14 @@ final class MySqlCatalog implements Catalog {
                     connection.getMetaData().getDatabaseProductVersion().contains("MariaDB");
             String others = "NOT IN ('information_schema', 'performance_schema', 'mysql', 'sys')";
             columns = isMariaDb && !searchesAllDatabases
-                    ? Sql.rows(connection, FOREIGN_KEY_COLUMNS.formatted("= ?"), schema, schema)
-                    : Sql.rows(connection, FOREIGN_KEY_COLUMNS.formatted(others), schema);
+                    ? Sql.queryRows(connection, FOREIGN_KEY_COLUMNS.formatted("= ?"), schema, schema)
+                    : Sql.queryRows(connection, FOREIGN_KEY_COLUMNS.formatted(others), schema);
             foreignKeyColumns.put(schema, columns);
         }
         return columns;
     }
 
-    private static List<String> quoted(List<Map<String, String>> rows, String column) {
+    private static List<String> quotedColumnNames(List<Map<String, String>> rows, String column) {
         return rows.stream()
                 .map(row -> MySqlDialect.quoted(row.getOrDefault(column, "")))
                 .toList();
@@ -140,12 +140,13 @@ final class MySqlCatalog implements Catalog {
      * {@code referential_constraints} from accounts that have only table-level privileges. If the line cannot be read,
      * the foreign key is assumed to cascade.
      */
-    private String definition(String child, String constraint) throws SQLException {
+    private String foreignKeyDefinition(String child, String constraint) throws SQLException {
         String worst = "ON DELETE CASCADE ON UPDATE CASCADE";
         try {
             Pattern start = Pattern.compile("CONSTRAINT [`\"]?" + Pattern.quote(constraint) + "[`\"]? FOREIGN KEY .*");
-            Matcher line = start.matcher(
-                    Sql.rows(connection, "SHOW CREATE TABLE " + child).get(0).getOrDefault("create table", ""));
+            Matcher line = start.matcher(Sql.queryRows(connection, "SHOW CREATE TABLE " + child)
+                    .get(0)
+                    .getOrDefault("create table", ""));
             return line.find() ? line.group() : worst;
         } catch (SQLException refused) {
             if (SqlFailure.of(refused).kind() != SqlFailure.Kind.FINAL) {
@@ -155,21 +156,21 @@ final class MySqlCatalog implements Catalog {
         }
     }
 
-    private static Rule rule(String definition, String event) {
+    private static ReferentialAction parseReferentialAction(String definition, String event) {
         if (definition.contains("ON " + event + " CASCADE")) {
-            return Rule.CASCADE;
+            return ReferentialAction.CASCADE;
         }
-        return definition.contains("ON " + event + " SET ") ? Rule.SET_NULL : Rule.RESTRICT;
+        return definition.contains("ON " + event + " SET ") ? ReferentialAction.SET_NULL : ReferentialAction.RESTRICT;
     }
 
     @Override
-    public List<Routine> triggers(String table, Event event) throws SQLException {
-        return routines(Sql.rows(
+    public List<Routine> triggers(String table, TriggerEvent event) throws SQLException {
+        return routines(Sql.queryRows(
                 connection,
                 "SELECT trigger_name AS name, action_statement AS source FROM information_schema.triggers"
                         + " WHERE event_object_schema = ? AND event_object_table = ? AND event_manipulation = ?",
-                schema(table),
-                MySqlDialect.name(table),
+                schemaOf(table),
+                MySqlDialect.unqualifiedName(table),
                 event.name()));
     }
 
@@ -178,7 +179,7 @@ final class MySqlCatalog implements Catalog {
         if (names.isEmpty()) {
             return List.of();
         }
-        return routines(Sql.rows(
+        return routines(Sql.queryRows(
                 connection,
                 "SELECT routine_name AS name, routine_definition AS source FROM information_schema.routines"
                         + " WHERE routine_schema <> 'sys' AND LOWER(routine_name) IN ("
@@ -207,11 +208,11 @@ final class MySqlCatalog implements Catalog {
 
     @Override
     public @Nullable String viewDefinition(String view) throws SQLException {
-        return nullIfHidden(Sql.text(
+        return nullIfHidden(Sql.queryString(
                 connection,
                 "SELECT view_definition FROM information_schema.views WHERE table_schema = ? AND table_name = ?",
-                schema(view),
-                MySqlDialect.name(view)));
+                schemaOf(view),
+                MySqlDialect.unqualifiedName(view)));
     }
 
     /**
@@ -221,7 +222,7 @@ final class MySqlCatalog implements Catalog {
     @Override
     public String grantToSeeAllTables(String table) throws SQLException {
         try {
-            Sql.rows(connection, "SHOW CREATE TABLE " + fullName(schema(table), "freno: no such table"));
+            Sql.queryRows(connection, "SHOW CREATE TABLE " + fullName(schemaOf(table), "freno: no such table"));
             return "";
         } catch (SQLException refused) {
             if (refused.getErrorCode() == NO_SUCH_TABLE) {
@@ -230,8 +231,8 @@ final class MySqlCatalog implements Catalog {
             if (SqlFailure.of(refused).kind() != SqlFailure.Kind.FINAL) {
                 throw refused;
             }
-            return "GRANT SELECT ON " + MySqlDialect.quoted(schema(table)) + ".* TO "
-                    + new MySqlDialect().account(connection);
+            return "GRANT SELECT ON " + MySqlDialect.quoted(schemaOf(table)) + ".* TO "
+                    + new MySqlDialect().currentAccount(connection);
         }
     }
 }

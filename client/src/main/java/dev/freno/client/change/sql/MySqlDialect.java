@@ -1,7 +1,7 @@
 package dev.freno.client.change.sql;
 
 import dev.freno.client.change.sql.Sql.Condition;
-import dev.freno.client.change.sql.Sql.Value;
+import dev.freno.client.change.sql.Sql.Parameter;
 import dev.freno.client.change.sql.TableKey.Column;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -36,7 +36,7 @@ final class MySqlDialect implements Dialect {
     private static final Set<Integer> DENIED = Set.of(1227, 1290);
 
     /** Splits a qualified name such as {@code shop.orders} into its unquoted parts. */
-    private static List<String> names(String table) {
+    private static List<String> splitQualifiedName(String table) {
         return NAME.matcher(table)
                 .results()
                 .map(name -> name.group(1) != null
@@ -50,23 +50,23 @@ final class MySqlDialect implements Dialect {
     }
 
     @Override
-    public String quoted(Connection connection, String table) {
-        return names(table).stream().map(MySqlDialect::quoted).collect(Collectors.joining("."));
+    public String quotedName(Connection connection, String table) {
+        return splitQualifiedName(table).stream().map(MySqlDialect::quoted).collect(Collectors.joining("."));
     }
 
-    static String catalog(Connection connection, String table) throws SQLException {
-        List<String> names = names(table);
+    static String schemaOf(Connection connection, String table) throws SQLException {
+        List<String> names = splitQualifiedName(table);
         return names.size() < 2 ? connection.getCatalog() : names.get(0);
     }
 
-    static String name(String table) {
-        List<String> names = names(table);
+    static String unqualifiedName(String table) {
+        List<String> names = splitQualifiedName(table);
         return names.get(names.size() - 1);
     }
 
     @Override
-    public List<String> columns(Connection connection, String table) throws SQLException {
-        return ofTable(
+    public List<String> writableColumns(Connection connection, String table) throws SQLException {
+        return queryForTable(
                         connection,
                         "SELECT column_name FROM information_schema.columns WHERE table_schema = ? AND table_name = ?"
                                 + " AND COALESCE(generation_expression, '') = '' ORDER BY ordinal_position",
@@ -77,22 +77,22 @@ final class MySqlDialect implements Dialect {
     }
 
     /** Runs a catalog query whose parameters are a table's schema and name, and returns the result's first column. */
-    private static List<String> ofTable(Connection connection, String sql, String table) throws SQLException {
-        return Sql.column(connection, sql, catalog(connection, table), name(table));
+    private static List<String> queryForTable(Connection connection, String sql, String table) throws SQLException {
+        return Sql.queryColumn(connection, sql, schemaOf(connection, table), unqualifiedName(table));
     }
 
     @Override
-    public Condition listed(List<Column> columns, List<Key> keys) {
-        List<Value> values = new ArrayList<>();
+    public Condition keyListCondition(List<Column> columns, List<Key> keys) {
+        List<Parameter> values = new ArrayList<>();
         for (Key key : keys) {
             for (int i = 0; i < columns.size(); i++) {
-                values.add(new Value(columns.get(i).sqlType(), key.parts().get(i)));
+                values.add(new Parameter(columns.get(i).sqlType(), key.parts().get(i)));
             }
         }
         // Use OR for a composite key, because MariaDB scans the whole table for (a, b) IN ((1, 2), …).
         String one = columns.size() == 1
                 ? "?"
-                : columns.stream().map(column -> column.compared("=")).collect(Collectors.joining(" AND ", "(", ")"));
+                : columns.stream().map(column -> column.comparison("=")).collect(Collectors.joining(" AND ", "(", ")"));
         String all = String.join(columns.size() == 1 ? ", " : " OR ", Collections.nCopies(keys.size(), one));
         return new Condition(
                 columns.size() == 1 ? columns.get(0).name() + " IN (" + all + ")" : "(" + all + ")", values);
@@ -113,7 +113,7 @@ final class MySqlDialect implements Dialect {
      * Hashes each column with {@code CRC32} first, because strings with different collations cannot be concatenated.
      */
     @Override
-    public String hash(List<String> columns) {
+    public String hashExpression(List<String> columns) {
         return columns.stream()
                 .map(column -> "COALESCE(CRC32(" + column + "), -1)")
                 .collect(Collectors.joining(
@@ -121,13 +121,13 @@ final class MySqlDialect implements Dialect {
     }
 
     @Override
-    public @Nullable IndexAccess indexAccess(Connection connection, String table, String alias, String select)
+    public @Nullable IndexAccess explainIndexAccess(Connection connection, String table, String alias, String select)
             throws SQLException {
-        String shownName = name(alias.isEmpty() ? table : alias.substring(0, alias.length() - 1));
+        String shownName = unqualifiedName(alias.isEmpty() ? table : alias.substring(0, alias.length() - 1));
         double rows = 1;
         boolean isFirst = true;
         // EXPLAIN lists the tables of the outer query (id 1) in join order.
-        for (Map<String, String> step : Sql.rows(connection, explain() + select)) {
+        for (Map<String, String> step : Sql.queryRows(connection, explainPrefix() + select)) {
             if (!step.getOrDefault("id", "").equals("1")) {
                 continue;
             }
@@ -146,15 +146,15 @@ final class MySqlDialect implements Dialect {
     }
 
     @Override
-    public String account(Connection connection) throws SQLException {
-        String account = Sql.text(connection, "SELECT CURRENT_USER()").replace("'", "''");
+    public String currentAccount(Connection connection) throws SQLException {
+        String account = Sql.queryString(connection, "SELECT CURRENT_USER()").replace("'", "''");
         int at = account.lastIndexOf('@');
         return "'" + account.substring(0, at) + "'@'" + account.substring(at + 1) + "'";
     }
 
     @Override
     public long rowsDeletedBySession(Connection connection) throws SQLException {
-        List<Map<String, String>> status = Sql.rows(connection, "SHOW SESSION STATUS LIKE 'Handler_delete'");
+        List<Map<String, String>> status = Sql.queryRows(connection, "SHOW SESSION STATUS LIKE 'Handler_delete'");
         return status.isEmpty() ? 0 : Long.parseLong(status.get(0).getOrDefault("value", "0"));
     }
 
@@ -162,17 +162,18 @@ final class MySqlDialect implements Dialect {
      * MariaDB's {@code Handler_delete} counts a row of a partitioned table twice: for the table and for the partition.
      */
     @Override
-    public int deletesPerRow(Connection connection, String table) throws SQLException {
+    public int handlerDeletesPerRow(Connection connection, String table) throws SQLException {
         String options =
                 "SELECT create_options FROM information_schema.tables WHERE table_schema = ? AND table_name = ?";
-        return String.join("", ofTable(connection, options, table)).contains("partitioned") ? 2 : 1;
+        return String.join("", queryForTable(connection, options, table)).contains("partitioned") ? 2 : 1;
     }
 
     @Override
-    public boolean refersToItself(Connection connection, String table) throws SQLException {
+    public boolean hasRestrictingSelfReference(Connection connection, String table) throws SQLException {
         Catalog catalog = Catalog.of(connection, this);
         for (ForeignKey key : catalog.foreignKeysTo(table)) {
-            if (key.onDelete() == ForeignKey.Rule.RESTRICT && key.child().equalsIgnoreCase(key.parent())) {
+            if (key.onDelete() == ForeignKey.ReferentialAction.RESTRICT
+                    && key.child().equalsIgnoreCase(key.parent())) {
                 return true;
             }
         }
@@ -180,26 +181,26 @@ final class MySqlDialect implements Dialect {
     }
 
     @Override
-    public String micros() {
+    public String nowMicrosExpression() {
         return "CAST(UNIX_TIMESTAMP(SYSDATE(6)) * 1000000 AS UNSIGNED)";
     }
 
     @Override
-    public String server(Connection connection) throws SQLException {
-        return Sql.text(connection, "SELECT CONCAT(@@server_id, ' ', @@hostname)");
+    public String serverIdentity(Connection connection) throws SQLException {
+        return Sql.queryString(connection, "SELECT CONCAT(@@server_id, ' ', @@hostname)");
     }
 
     @Override
-    public void stopClock(Connection connection) throws SQLException {
-        setTime(connection, "@@timestamp");
+    public void freezeSessionTime(Connection connection) throws SQLException {
+        setSessionTimestamp(connection, "@@timestamp");
     }
 
     @Override
-    public void startClock(Connection connection) throws SQLException {
-        setTime(connection, "DEFAULT");
+    public void unfreezeSessionTime(Connection connection) throws SQLException {
+        setSessionTimestamp(connection, "DEFAULT");
     }
 
-    private static void setTime(Connection connection, String time) throws SQLException {
+    private static void setSessionTimestamp(Connection connection, String time) throws SQLException {
         try {
             Sql.execute(connection, "SET timestamp = " + time);
         } catch (SQLException refused) {
@@ -213,7 +214,7 @@ final class MySqlDialect implements Dialect {
     public long estimatedRows(Connection connection, String table) throws SQLException {
         String rows = String.join(
                 "",
-                ofTable(
+                queryForTable(
                         connection,
                         "SELECT COALESCE(MAX(cardinality), 0) FROM information_schema.statistics"
                                 + " WHERE table_schema = ? AND table_name = ? AND non_unique = 0",
@@ -221,7 +222,7 @@ final class MySqlDialect implements Dialect {
         if (rows.equals("0")) { // the table has no unique index, or no statistics for it
             rows = String.join(
                     "",
-                    ofTable(
+                    queryForTable(
                             connection,
                             "SELECT COALESCE(MAX(table_rows), 0) FROM information_schema.tables"
                                     + " WHERE table_schema = ? AND table_name = ?",
@@ -232,12 +233,12 @@ final class MySqlDialect implements Dialect {
 
     @Override
     public @Nullable String engineWithoutRollback(Connection connection, String table) throws SQLException {
-        Stream<String> own = ofTable(
+        Stream<String> own = queryForTable(
                 connection,
                 "SELECT engine FROM information_schema.tables WHERE table_schema = ? AND table_name = ?",
                 table)
                 .stream();
-        Stream<String> ofTriggers = ofTable(
+        Stream<String> ofTriggers = queryForTable(
                 connection,
                 "SELECT t.engine FROM information_schema.triggers JOIN information_schema.tables t"
                         + " ON t.table_schema = event_object_schema AND action_statement LIKE CONCAT('%', t.table_name, '%')"
@@ -251,13 +252,13 @@ final class MySqlDialect implements Dialect {
     }
 
     @Override
-    public String explain() {
+    public String explainPrefix() {
         // Request the tabular format explicitly, because MySQL 9 defaults to a different EXPLAIN format.
         return "EXPLAIN FORMAT=TRADITIONAL ";
     }
 
     @Override
-    public List<String> warnings(ResultSet plan) throws SQLException {
+    public List<String> slowPlanSteps(ResultSet plan) throws SQLException {
         List<String> warnings = new ArrayList<>();
         while (plan.next()) {
             String table = plan.getString("table");
@@ -273,7 +274,7 @@ final class MySqlDialect implements Dialect {
     }
 
     @Override
-    public String instant() {
+    public String timestampType() {
         return "TIMESTAMP";
     }
 

@@ -36,23 +36,24 @@ final class MySqlIndexes {
     private MySqlIndexes() {}
 
     static List<Index> read(Connection connection, String table) throws SQLException {
-        String schema = MySqlDialect.catalog(connection, table);
-        String name = MySqlDialect.name(table);
+        String schema = MySqlDialect.schemaOf(connection, table);
+        String name = MySqlDialect.unqualifiedName(table);
         Map<String, String> types = new HashMap<>();
-        for (Map<String, String> column : Sql.rows(connection, COLUMN_TYPES, schema, name)) {
+        for (Map<String, String> column : Sql.queryRows(connection, COLUMN_TYPES, schema, name)) {
             types.put(columnName(column).toLowerCase(Locale.ROOT), column.getOrDefault("type", ""));
         }
         Map<String, List<Map<String, String>>> rowsByIndex = new LinkedHashMap<>();
-        for (Map<String, String> row : Sql.rows(connection, INDEX_PARTS, schema, name)) {
+        for (Map<String, String> row : Sql.queryRows(connection, INDEX_PARTS, schema, name)) {
             if (isUsable(row)) {
                 rowsByIndex
                         .computeIfAbsent(row.getOrDefault("index_name", ""), index -> new ArrayList<>())
                         .add(row);
             }
         }
-        boolean repeatsHours = types.containsValue("TIMESTAMP") && mayRepeatHours(Sql.text(connection, TIME_ZONE));
+        boolean repeatsHours =
+                types.containsValue("TIMESTAMP") && mayHaveDaylightSavingTime(Sql.queryString(connection, TIME_ZONE));
         List<Index> indexes = new ArrayList<>();
-        rowsByIndex.forEach((index, rows) -> indexes.add(index(name, index, rows, types, repeatsHours)));
+        rowsByIndex.forEach((index, rows) -> indexes.add(toIndex(name, index, rows, types, repeatsHours)));
         return indexes;
     }
 
@@ -67,7 +68,7 @@ final class MySqlIndexes {
                         && !"YES".equals(row.get("ignored")));
     }
 
-    private static Index index(
+    private static Index toIndex(
             String table,
             String name,
             List<Map<String, String>> rows,
@@ -76,20 +77,20 @@ final class MySqlIndexes {
         Map<String, String> first = rows.get(0);
         boolean isPrimary = name.equals("PRIMARY");
         String title = isPrimary ? "the primary key" : "the index " + name;
-        List<Index.Part> parts = new ArrayList<>();
+        List<Index.IndexedColumn> parts = new ArrayList<>();
         for (Map<String, String> row : rows) {
             String type = types.get(columnName(row).toLowerCase(Locale.ROOT));
             if (type == null) {
                 break; // The index part is an expression, or a column that the account may not read.
             }
             String cardinality = row.getOrDefault("cardinality", "");
-            parts.add(new Index.Part(
-                    column(columnName(row), type),
+            parts.add(new Index.IndexedColumn(
+                    toColumn(columnName(row), type),
                     "YES".equals(row.get("nullable")),
                     row.getOrDefault("sub_part", "").isEmpty()
                             && row.getOrDefault("collation", "").equals(first.get("collation")),
                     cardinality.isEmpty() ? 0 : Long.parseLong(cardinality),
-                    obstacle(title, table + "." + columnName(row), type, repeatsHours)));
+                    unusableReason(title, table + "." + columnName(row), type, repeatsHours)));
         }
         boolean isUnique = "0".equals(first.get("non_unique")) && parts.size() == rows.size();
         return new Index(name, isPrimary, isUnique, List.copyOf(parts));
@@ -99,7 +100,7 @@ final class MySqlIndexes {
      * Describes how a key column of this type is read and bound. Times and {@code BIT} values are converted on the
      * server, because the driver would shift times by the JVM's time zone, and return bits as bytes or booleans.
      */
-    private static Column column(String name, String type) {
+    private static Column toColumn(String name, String type) {
         String text = "%s";
         int sqlType = Types.VARCHAR;
         switch (type) {
@@ -125,7 +126,7 @@ final class MySqlIndexes {
                 type.endsWith("INT"));
     }
 
-    private static String obstacle(String index, String column, String type, boolean repeatsHours) {
+    private static String unusableReason(String index, String column, String type, boolean repeatsHours) {
         if (type.equals("FLOAT") || type.equals("DOUBLE")) {
             return index + " has " + column + ", which is " + type + ": its values have no exact text";
         }
@@ -137,7 +138,7 @@ final class MySqlIndexes {
     }
 
     /** Returns whether a time zone may have daylight saving time, so that one hour of local time occurs twice. */
-    static boolean mayRepeatHours(String zone) {
+    static boolean mayHaveDaylightSavingTime(String zone) {
         return !zone.matches("[+-]\\d\\d:\\d\\d|UTC|GMT|Etc/.*");
     }
 }

@@ -1,6 +1,6 @@
 package dev.freno.client.change.sql;
 
-import dev.freno.client.change.sql.ForeignKey.Rule;
+import dev.freno.client.change.sql.ForeignKey.ReferentialAction;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -71,13 +71,13 @@ final class PostgreSqlCatalog implements Catalog {
     }
 
     @Override
-    public String fullName(String table) throws SQLException {
-        return dialect.quoted(connection, table);
+    public String canonicalName(String table) throws SQLException {
+        return dialect.quotedName(connection, table);
     }
 
     @Override
-    public String family(String table) throws SQLException {
-        return Sql.text(connection, ROOT, fullName(table));
+    public String partitionRoot(String table) throws SQLException {
+        return Sql.queryString(connection, ROOT, canonicalName(table));
     }
 
     @Override
@@ -85,7 +85,7 @@ final class PostgreSqlCatalog implements Catalog {
         String[] parts = name.replace("\"", "").toLowerCase(Locale.ROOT).split("\\.", -1);
         String schema = parts.length > 1 ? parts[parts.length - 2] : "";
         // Search pg_class directly, because to_regclass fails for a schema on which the role lacks USAGE.
-        return Sql.column(
+        return Sql.queryColumn(
                 connection,
                 "SELECT c.oid::regclass::text FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace"
                         + " WHERE relkind IN ('r', 'p', 'v', 'f') AND lower(relname) = ? AND ? IN ('', lower(nspname))"
@@ -96,38 +96,38 @@ final class PostgreSqlCatalog implements Catalog {
     }
 
     @Override
-    public List<String> tablesBeside(String table) throws SQLException {
+    public List<String> tablesInSameSchema(String table) throws SQLException {
         String select = "SELECT oid::regclass::text FROM pg_class WHERE relkind IN ('r', 'p') AND NOT relispartition"
                 + " AND relnamespace = (SELECT relnamespace FROM pg_class WHERE oid = to_regclass(?)) ORDER BY 1";
-        return Sql.column(connection, select, fullName(table));
+        return Sql.queryColumn(connection, select, canonicalName(table));
     }
 
     @Override
     public List<ForeignKey> foreignKeysTo(String table) throws SQLException {
         List<ForeignKey> keys = new ArrayList<>();
-        for (Map<String, String> row : Sql.rows(connection, FOREIGN_KEYS, fullName(table))) {
+        for (Map<String, String> row : Sql.queryRows(connection, FOREIGN_KEYS, canonicalName(table))) {
             keys.add(new ForeignKey(
                     row.getOrDefault("conname", ""),
                     row.getOrDefault("child", ""),
                     row.getOrDefault("columns", "").lines().toList(),
                     row.getOrDefault("parent", ""),
                     row.getOrDefault("parent_columns", "").lines().toList(),
-                    rule(row.getOrDefault("confdeltype", "")),
-                    rule(row.getOrDefault("confupdtype", ""))));
+                    parseReferentialAction(row.getOrDefault("confdeltype", "")),
+                    parseReferentialAction(row.getOrDefault("confupdtype", ""))));
         }
         return keys;
     }
 
-    private static Rule rule(String letter) {
+    private static ReferentialAction parseReferentialAction(String letter) {
         return switch (letter) {
-            case "c" -> Rule.CASCADE;
-            case "n", "d" -> Rule.SET_NULL;
-            default -> Rule.RESTRICT;
+            case "c" -> ReferentialAction.CASCADE;
+            case "n", "d" -> ReferentialAction.SET_NULL;
+            default -> ReferentialAction.RESTRICT;
         };
     }
 
     @Override
-    public List<Routine> triggers(String table, Event event) throws SQLException {
+    public List<Routine> triggers(String table, TriggerEvent event) throws SQLException {
         // The arguments are the event's bit in pg_trigger.tgtype and the event's code in pg_rewrite.ev_type.
         String query =
                 switch (event) {
@@ -135,7 +135,7 @@ final class PostgreSqlCatalog implements Catalog {
                     case UPDATE -> String.format(Locale.ROOT, TRIGGERS, 16, "2");
                     case DELETE -> String.format(Locale.ROOT, TRIGGERS, 8, "4");
                 };
-        return Sql.rows(connection, query, fullName(table)).stream()
+        return Sql.queryRows(connection, query, canonicalName(table)).stream()
                 .map(row -> new Routine(row.getOrDefault("name", ""), row.getOrDefault("source", ""), false))
                 .toList();
     }
@@ -145,7 +145,7 @@ final class PostgreSqlCatalog implements Catalog {
         if (names.isEmpty()) {
             return List.of();
         }
-        return Sql.rows(connection, ROUTINES, String.join(",", names)).stream()
+        return Sql.queryRows(connection, ROUTINES, String.join(",", names)).stream()
                 .map(row -> new Routine(
                         row.getOrDefault("name", ""),
                         "t".equals(row.get("executes_text")) ? null : row.getOrDefault("source", ""),
@@ -155,12 +155,13 @@ final class PostgreSqlCatalog implements Catalog {
 
     @Override
     public boolean isView(String table) throws SQLException {
-        return Sql.text(connection, "SELECT relkind FROM pg_class WHERE oid = to_regclass(?)", fullName(table))
+        return Sql.queryString(
+                        connection, "SELECT relkind FROM pg_class WHERE oid = to_regclass(?)", canonicalName(table))
                 .equals("v");
     }
 
     @Override
     public String viewDefinition(String view) throws SQLException {
-        return Sql.text(connection, "SELECT pg_get_viewdef(to_regclass(?))", fullName(view));
+        return Sql.queryString(connection, "SELECT pg_get_viewdef(to_regclass(?))", canonicalName(view));
     }
 }

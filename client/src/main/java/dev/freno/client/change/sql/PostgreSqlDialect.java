@@ -1,7 +1,7 @@
 package dev.freno.client.change.sql;
 
 import dev.freno.client.change.sql.Sql.Condition;
-import dev.freno.client.change.sql.Sql.Value;
+import dev.freno.client.change.sql.Sql.Parameter;
 import dev.freno.client.change.sql.TableKey.Column;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -56,7 +56,7 @@ public final class PostgreSqlDialect implements Dialect {
               OR EXISTS (SELECT 1 FROM pg_rewrite WHERE ev_class = id AND ev_type = '4') LIMIT 1""";
 
     /** The first PostgreSQL version that supports publications {@code FOR TABLES IN SCHEMA}. */
-    private static final int NEWER = 15;
+    private static final int SCHEMA_PUBLICATIONS_VERSION = 15;
 
     private static final String OR_SCHEMA = " OR oid IN (SELECT pnpubid FROM pg_publication_namespace"
             + " JOIN pg_namespace schema ON schema.oid = pnnspid WHERE nspname = current_schema())";
@@ -71,39 +71,39 @@ public final class PostgreSqlDialect implements Dialect {
     private static final Pattern ROWS = Pattern.compile("rows=(\\d+)");
 
     /** Quotes a table name if {@code to_regclass} would not accept the name without quotes. */
-    private static String name(String table) {
+    private static String regclassName(String table) {
         return NEEDS_QUOTES.matcher(table).matches() ? "\"" + table.replace(".", "\".\"") + "\"" : table;
     }
 
     @Override
-    public String quoted(Connection connection, String table) throws SQLException {
-        return Sql.text(connection, "SELECT to_regclass(?)::text", name(table));
+    public String quotedName(Connection connection, String table) throws SQLException {
+        return Sql.queryString(connection, "SELECT to_regclass(?)::text", regclassName(table));
     }
 
     @Override
-    public List<String> columns(Connection connection, String table) throws SQLException {
-        return Sql.column(connection, COLUMNS, name(table));
+    public List<String> writableColumns(Connection connection, String table) throws SQLException {
+        return Sql.queryColumn(connection, COLUMNS, regclassName(table));
     }
 
     @Override
-    public String overriding() {
+    public String identityOverrideClause() {
         return " OVERRIDING SYSTEM VALUE";
     }
 
-    private static boolean hasNewerCatalogs(Connection connection) throws SQLException {
-        return connection.getMetaData().getDatabaseMajorVersion() >= NEWER;
+    private static boolean supportsSchemaPublications(Connection connection) throws SQLException {
+        return connection.getMetaData().getDatabaseMajorVersion() >= SCHEMA_PUBLICATIONS_VERSION;
     }
 
     @Override
-    public boolean comparesRows() {
+    public boolean indexesRowComparisons() {
         return true;
     }
 
     /** Binds one array per key column, so that the statement's text does not depend on the number of keys. */
     @Override
-    public Condition listed(List<Column> columns, List<Key> keys) {
-        List<Value> arrays = IntStream.range(0, columns.size())
-                .mapToObj(i -> new Value(
+    public Condition keyListCondition(List<Column> columns, List<Key> keys) {
+        List<Parameter> arrays = IntStream.range(0, columns.size())
+                .mapToObj(i -> new Parameter(
                         Types.VARCHAR,
                         keys.stream()
                                 .map(key -> "\""
@@ -113,9 +113,9 @@ public final class PostgreSqlDialect implements Dialect {
                                                 .replace("\"", "\\\"") + "\"")
                                 .collect(Collectors.joining(",", "{", "}"))))
                 .toList();
-        String names = TableKey.list(columns, Column::name);
-        String places = TableKey.list(columns, column -> "CAST(? AS " + column.type() + "[])");
-        String equal = columns.get(0).order().getOrDefault("=", "=");
+        String names = TableKey.joinColumns(columns, Column::name);
+        String places = TableKey.joinColumns(columns, column -> "CAST(? AS " + column.castType() + "[])");
+        String equal = columns.get(0).customOperators().getOrDefault("=", "=");
         return new Condition(
                 columns.size() == 1
                         ? names + " " + equal + " ANY (" + places + ")"
@@ -129,18 +129,18 @@ public final class PostgreSqlDialect implements Dialect {
     }
 
     @Override
-    public String hash(List<String> columns) {
+    public String hashExpression(List<String> columns) {
         return "hashtextextended(CAST(ROW(" + String.join(", ", columns) + ") AS text), 0)";
     }
 
     @Override
-    public @Nullable IndexAccess indexAccess(Connection connection, String table, String alias, String select)
+    public @Nullable IndexAccess explainIndexAccess(Connection connection, String table, String alias, String select)
             throws SQLException {
         Map<String, String> parts = new HashMap<>();
-        for (Map<String, String> part : Sql.rows(connection, PARTS, name(table))) {
+        for (Map<String, String> part : Sql.queryRows(connection, PARTS, regclassName(table))) {
             parts.put(part.getOrDefault("relname", ""), part.getOrDefault("full_name", ""));
         }
-        List<String> plan = Sql.column(connection, "EXPLAIN " + select);
+        List<String> plan = Sql.queryColumn(connection, "EXPLAIN " + select);
         String firstPart = null;
         String firstIndex = null;
         boolean isOuter = true;
@@ -172,8 +172,8 @@ public final class PostgreSqlDialect implements Dialect {
     }
 
     @Override
-    public String account(Connection connection) throws SQLException {
-        return Sql.text(connection, "SELECT quote_ident(current_user)");
+    public String currentAccount(Connection connection) throws SQLException {
+        return Sql.queryString(connection, "SELECT quote_ident(current_user)");
     }
 
     /**
@@ -182,33 +182,36 @@ public final class PostgreSqlDialect implements Dialect {
      */
     @Override
     public boolean canLockRows(Connection connection, String table) throws SQLException {
-        return !hidesRows(connection, table)
-                && Sql.text(connection, "SELECT has_any_column_privilege(to_regclass(?), 'UPDATE')", name(table))
+        return !hasRowLevelSecurity(connection, table)
+                && Sql.queryString(
+                                connection,
+                                "SELECT has_any_column_privilege(to_regclass(?), 'UPDATE')",
+                                regclassName(table))
                         .equals("t");
     }
 
     @Override
-    public boolean hidesRows(Connection connection, String table) throws SQLException {
-        return Sql.text(connection, "SELECT row_security_active(to_regclass(?))", name(table))
+    public boolean hasRowLevelSecurity(Connection connection, String table) throws SQLException {
+        return Sql.queryString(connection, "SELECT row_security_active(to_regclass(?))", regclassName(table))
                 .equals("t");
     }
 
     @Override
-    public boolean mayKeepDeletedRows(Connection connection, String table) throws SQLException {
-        return hidesRows(connection, table)
-                || !Sql.text(connection, KEEPS_ROWS, name(table)).isEmpty();
+    public boolean maySkipRowsOnDelete(Connection connection, String table) throws SQLException {
+        return hasRowLevelSecurity(connection, table)
+                || !Sql.queryString(connection, KEEPS_ROWS, regclassName(table)).isEmpty();
     }
 
     @Override
-    public String micros() {
+    public String nowMicrosExpression() {
         return "CAST(extract(epoch FROM clock_timestamp()) * 1000000 AS bigint)";
     }
 
     /** Returns the primary's timeline ID, because each failover starts a new timeline. */
     @Override
-    public String server(Connection connection) {
+    public String serverIdentity(Connection connection) {
         try {
-            return Sql.text(connection, "SELECT substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8)");
+            return Sql.queryString(connection, "SELECT substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8)");
         } catch (SQLException unknown) {
             return ""; // The WAL functions are not available everywhere, for example not on Aurora.
         }
@@ -216,48 +219,48 @@ public final class PostgreSqlDialect implements Dialect {
 
     @Override
     public long estimatedRows(Connection connection, String table) throws SQLException {
-        return Sql.rows(connection, PARTS, name(table)).stream()
+        return Sql.queryRows(connection, PARTS, regclassName(table)).stream()
                 .mapToLong(part -> Long.parseLong(part.getOrDefault("estimate", "0")))
                 .sum();
     }
 
     @Override
-    public String identity(Connection connection, String table) throws SQLException {
-        return Sql.text(connection, IDENTITY, name(table));
+    public String tableStorageId(Connection connection, String table) throws SQLException {
+        return Sql.queryString(connection, IDENTITY, regclassName(table));
     }
 
     @Override
-    public String inPlace(String update, @Nullable String address) {
+    public String withCtidLookup(String update, @Nullable String address) {
         return update + (address == null ? "" : " AND ctid = '" + address + "'") + " RETURNING ctid";
     }
 
     @Override
-    public String namesAdvice(String name) {
+    public String quotingAdvice(String name) {
         return name.equals(name.toLowerCase(Locale.ROOT)) || name.contains("\"")
                 ? ""
                 : ". If its name has capital letters, write \"" + name.replace(".", "\".\"") + "\"";
     }
 
     @Override
-    public String publication(Connection connection) throws SQLException {
-        return Sql.text(
+    public String publicationOfNewTables(Connection connection) throws SQLException {
+        return Sql.queryString(
                 connection,
                 "SELECT pubname FROM pg_publication WHERE puballtables"
-                        + (hasNewerCatalogs(connection) ? OR_SCHEMA : ""));
+                        + (supportsSchemaPublications(connection) ? OR_SCHEMA : ""));
     }
 
     @Override
-    public boolean refersToItself(Connection connection, String table) throws SQLException {
-        return !Sql.column(connection, OWN_KEYS, name(table)).isEmpty();
+    public boolean hasRestrictingSelfReference(Connection connection, String table) throws SQLException {
+        return !Sql.queryColumn(connection, OWN_KEYS, regclassName(table)).isEmpty();
     }
 
     @Override
-    public List<String> unindexedReferences(Connection connection, String table) throws SQLException {
-        return Sql.column(connection, UNINDEXED, name(table));
+    public List<String> unindexedForeignKeys(Connection connection, String table) throws SQLException {
+        return Sql.queryColumn(connection, UNINDEXED, regclassName(table));
     }
 
     @Override
-    public List<String> warnings(ResultSet plan) throws SQLException {
+    public List<String> slowPlanSteps(ResultSet plan) throws SQLException {
         List<String> warnings = new ArrayList<>();
         while (plan.next()) {
             String step = plan.getString(1).strip().replaceFirst("^->\\s*", "");
@@ -269,7 +272,7 @@ public final class PostgreSqlDialect implements Dialect {
     }
 
     @Override
-    public String instant() {
+    public String timestampType() {
         return "TIMESTAMPTZ";
     }
 }

@@ -55,10 +55,10 @@ final class PostgreSqlIndexes {
 
     /** Reads the B-tree indexes of a table. The table's name must already be quoted. */
     static List<Index> read(Connection connection, String table) throws SQLException {
-        List<Map<String, String>> rows = Sql.rows(connection, INDEX_PARTS, table);
+        List<Map<String, String>> rows = Sql.queryRows(connection, INDEX_PARTS, table);
         boolean hasOldDefaultCollation = rows.stream().anyMatch(PostgreSqlIndexes::hasDefaultCollation)
                 && connection.getMetaData().getDatabaseMajorVersion() >= RECORDS_DEFAULT_COLLATION
-                && Sql.text(connection, HAS_OLD_DEFAULT_COLLATION).equals("t");
+                && Sql.queryString(connection, HAS_OLD_DEFAULT_COLLATION).equals("t");
         Map<String, List<Map<String, String>>> rowsByIndex = new LinkedHashMap<>();
         for (Map<String, String> row : rows) {
             rowsByIndex
@@ -66,14 +66,14 @@ final class PostgreSqlIndexes {
                     .add(row);
         }
         List<Index> indexes = new ArrayList<>();
-        rowsByIndex.forEach((index, parts) -> indexes.add(index(table, index, parts, hasOldDefaultCollation)));
+        rowsByIndex.forEach((index, parts) -> indexes.add(toIndex(table, index, parts, hasOldDefaultCollation)));
         return indexes;
     }
 
-    private static Index index(
+    private static Index toIndex(
             String table, String name, List<Map<String, String>> rows, boolean hasOldDefaultCollation) {
         boolean isPrimary = isTrue(rows.get(0), "indisprimary");
-        List<Index.Part> parts = new ArrayList<>();
+        List<Index.IndexedColumn> parts = new ArrayList<>();
         for (Map<String, String> row : rows) {
             if (!isPrimary && !isTrue(row, "has_default_order")) {
                 break; // The index part is an expression, or has a non-default sort order such as text_pattern_ops.
@@ -87,14 +87,14 @@ final class PostgreSqlIndexes {
                             + " is in the order of an older version of the collation " + row.get("collname")
                             + ", so the database may not find all rows by it. Run first: REINDEX TABLE " + table
                     : "";
-            parts.add(new Index.Part(
-                    column(row), !isTrue(row, "attnotnull"), isTrue(row, "has_same_direction"), 0, obstacle));
+            parts.add(new Index.IndexedColumn(
+                    toColumn(row), !isTrue(row, "attnotnull"), isTrue(row, "has_same_direction"), 0, obstacle));
         }
         boolean isUnique = isTrue(rows.get(0), "indisunique") && parts.size() == rows.size();
         return new Index(name, isPrimary, isUnique, List.copyOf(parts));
     }
 
-    private static Column column(Map<String, String> row) {
+    private static Column toColumn(Map<String, String> row) {
         String type = row.getOrDefault("type", "");
         Map<String, String> order = new HashMap<>();
         String[] operators = row.getOrDefault("operators", "").split(" ", -1);

@@ -21,7 +21,7 @@ public final class Query {
             Set.of("HAVING", "LIMIT", "FETCH", "UNION", "EXCEPT", "INTERSECT", "RETURNING");
 
     /** The type of join between a table and the preceding tables. The first table and a comma count as inner joins. */
-    public enum Join {
+    public enum JoinType {
         INNER,
         LEFT,
         /** A right, full or natural join. */
@@ -42,8 +42,8 @@ public final class Query {
      *     schema
      * @param isBare whether the item is only a name and an alias, without {@code ONLY}, partitions or index hints
      */
-    public record Source(
-            Join join,
+    public record FromItem(
+            JoinType join,
             int joinStart,
             int start,
             int end,
@@ -54,14 +54,14 @@ public final class Query {
             boolean isBare) {}
 
     /** A range of tokens in a statement. The end is exclusive. */
-    public record Span(int start, int end) {}
+    public record TokenRange(int start, int end) {}
 
     /**
      * An equality of two columns, such as {@code a.id = b.parent}. Each side holds the unquoted parts of a column name.
      */
-    public record Equality(List<String> left, List<String> right) {}
+    public record ColumnEquality(List<String> left, List<String> right) {}
 
-    public final Template sql;
+    public final SqlTemplate sql;
 
     /** The token index of the query's {@code SELECT}, {@code DELETE} or {@code UPDATE} keyword. */
     public final int verb;
@@ -78,54 +78,56 @@ public final class Query {
     public final int tail;
 
     public final int end;
-    public final List<Source> sources;
+    public final List<FromItem> sources;
     private final int group;
 
-    public Query(Template sql, int verb) {
+    public Query(SqlTemplate sql, int verb) {
         this.sql = sql;
         this.verb = verb;
         this.group = sql.tokens.get(verb).group();
-        this.end = group < 0 ? sql.tokens.size() : sql.closing(group);
+        this.end = group < 0 ? sql.tokens.size() : sql.findClosingParenthesis(group);
         this.tail = IntStream.range(verb + 1, end)
-                .filter(i -> isOwn(i) && beginsTail(i))
+                .filter(i -> isAtTopLevel(i) && beginsTrailingClause(i))
                 .findFirst()
                 .orElse(end);
-        this.where = find(verb, tail, "WHERE");
-        this.sources = List.copyOf(readSources());
+        this.where = findKeyword(verb, tail, "WHERE");
+        this.sources = List.copyOf(parseFromItems());
     }
 
     /** Returns all queries of a statement, including subqueries, in the order in which they begin. */
-    public static List<Query> allOf(Template statement) {
+    public static List<Query> allOf(SqlTemplate statement) {
         return IntStream.range(0, statement.tokens.size())
-                .filter(i -> statement.isVerb(i) && statement.isKeyword(i, Set.of("SELECT", "DELETE", "UPDATE")))
+                .filter(i -> statement.beginsQuery(i) && statement.isKeyword(i, Set.of("SELECT", "DELETE", "UPDATE")))
                 .mapToObj(i -> new Query(statement, i))
                 .toList();
     }
 
-    private boolean isOwn(int token) {
+    private boolean isAtTopLevel(int token) {
         return sql.tokens.get(token).group() == group;
     }
 
-    private boolean beginsTail(int i) {
+    private boolean beginsTrailingClause(int i) {
         return sql.isKeyword(i, LAST_CLAUSES)
-                || (sql.isKeyword(i, Set.of("GROUP", "ORDER")) && sql.is(i + 1, "BY"))
+                || (sql.isKeyword(i, Set.of("GROUP", "ORDER")) && sql.isTokenAt(i + 1, "BY"))
                 || (sql.isKeyword(i, Set.of("OFFSET")) && sql.isPostgres())
-                || (sql.is(i, "WINDOW") && sql.is(i + 2, "AS"))
-                || (sql.is(i, "FOR") && sql.isKeyword(i + 1, Set.of("UPDATE", "SHARE", "NO", "KEY")))
-                || (sql.is(i, "LOCK") && sql.is(i + 1, "IN"))
-                || (sql.is(i, "ON") && sql.isKeyword(i + 1, Set.of("CONFLICT", "DUPLICATE")) && !sql.is(i + 2, "."));
+                || (sql.isTokenAt(i, "WINDOW") && sql.isTokenAt(i + 2, "AS"))
+                || (sql.isTokenAt(i, "FOR") && sql.isKeyword(i + 1, Set.of("UPDATE", "SHARE", "NO", "KEY")))
+                || (sql.isTokenAt(i, "LOCK") && sql.isTokenAt(i + 1, "IN"))
+                || (sql.isTokenAt(i, "ON")
+                        && sql.isKeyword(i + 1, Set.of("CONFLICT", "DUPLICATE"))
+                        && !sql.isTokenAt(i + 2, "."));
     }
 
     /**
      * Returns the index of the first of these keywords in a token range, ignoring nested parentheses. Returns the end
      * of the range if no keyword is found.
      */
-    public int find(int from, int to, String... keywords) {
-        return Math.min(to, sql.find(from, group, Set.of(keywords)));
+    public int findKeyword(int from, int to, String... keywords) {
+        return Math.min(to, sql.findKeyword(from, group, Set.of(keywords)));
     }
 
-    public boolean is(String verbName) {
-        return sql.is(verb, verbName);
+    public boolean hasVerb(String verbName) {
+        return sql.isTokenAt(verb, verbName);
     }
 
     public boolean hasWhere() {
@@ -133,12 +135,12 @@ public final class Query {
     }
 
     /** Returns the text of the query's {@code WHERE} condition; empty if there is none. */
-    public String condition() {
-        return sql.text(where + 1, tail);
+    public String whereCondition() {
+        return sql.textOfRange(where + 1, tail);
     }
 
     /** Returns the token index after the query's first keyword and MySQL's modifiers, such as {@code DELETE IGNORE}. */
-    public int afterModifiers() {
+    public int indexAfterModifiers() {
         int position = verb + 1;
         while (!sql.isPostgres() && sql.isKeyword(position, MYSQL_MODIFIERS)) {
             position++;
@@ -147,76 +149,77 @@ public final class Query {
     }
 
     /** Returns the token range of the assignments in the {@code SET} clause of an {@code UPDATE}. */
-    public Span assignments() {
-        int set = find(verb, where, "SET");
-        return new Span(set + 1, find(set, where, "FROM"));
+    public TokenRange assignments() {
+        int set = findKeyword(verb, where, "SET");
+        return new TokenRange(set + 1, findKeyword(set, where, "FROM"));
     }
 
     /**
      * Returns the token index of the {@code USING} in {@code DELETE … USING} (not of a join), or else the index of
      * {@code WHERE}.
      */
-    private int using() {
-        int using = find(verb, where, "USING");
-        return using < find(verb, where, "JOIN") ? using : where;
+    private int indexOfDeleteUsing() {
+        int using = findKeyword(verb, where, "USING");
+        return using < findKeyword(verb, where, "JOIN") ? using : where;
     }
 
-    private List<Source> readSources() {
-        List<Source> found = new ArrayList<>();
-        int from = find(verb, where, "FROM");
-        if (is("UPDATE")) {
-            readSources(afterModifiers(), find(verb, where, "SET"), found);
-            readSources(from + 1, where, found);
-        } else if (is("DELETE") && using() < where) {
+    private List<FromItem> parseFromItems() {
+        List<FromItem> found = new ArrayList<>();
+        int from = findKeyword(verb, where, "FROM");
+        if (hasVerb("UPDATE")) {
+            parseFromItems(indexAfterModifiers(), findKeyword(verb, where, "SET"), found);
+            parseFromItems(from + 1, where, found);
+        } else if (hasVerb("DELETE") && indexOfDeleteUsing() < where) {
             if (sql.isPostgres()) {
-                readSources(from + 1, using(), found);
+                parseFromItems(from + 1, indexOfDeleteUsing(), found);
             }
-            readSources(using() + 1, where, found);
+            parseFromItems(indexOfDeleteUsing() + 1, where, found);
         } else {
-            readSources(from + 1, where, found);
+            parseFromItems(from + 1, where, found);
         }
         return found;
     }
 
-    private void readSources(int from, int to, List<Source> found) {
+    private void parseFromItems(int from, int to, List<FromItem> found) {
         int joinStart = from;
         int start = from;
         for (int i = from; i <= to && start < to; i++) {
-            boolean isJoin = i < to && isOwn(i) && sql.isKeyword(i, Set.of("JOIN", "STRAIGHT_JOIN"));
-            if (i == to || isJoin || (isOwn(i) && sql.is(i, ","))) {
+            boolean isJoin = i < to && isAtTopLevel(i) && sql.isKeyword(i, Set.of("JOIN", "STRAIGHT_JOIN"));
+            if (i == to || isJoin || (isAtTopLevel(i) && sql.isTokenAt(i, ","))) {
                 int next = i;
                 while (isJoin && sql.isKeyword(next - 1, JOIN_WORDS)) {
                     next--;
                 }
-                found.add(readSource(joinStart, start, next));
+                found.add(parseFromItem(joinStart, start, next));
                 joinStart = next;
                 start = i + 1;
             }
         }
     }
 
-    private Source readSource(int joinStart, int start, int conditionEnd) {
-        int sourceEnd = find(start, conditionEnd, "ON", "USING");
+    private FromItem parseFromItem(int joinStart, int start, int conditionEnd) {
+        int sourceEnd = findKeyword(start, conditionEnd, "ON", "USING");
         int nameStart = sql.isKeyword(start, Set.of("ONLY", "LATERAL")) ? start + 1 : start;
-        int nameEnd = nameStart + Math.max(0, 2 * sql.name(nameStart).size() - 1);
-        boolean isTable = nameEnd > nameStart && !sql.is(nameEnd, "(");
-        int afterName = sql.is(nameEnd, "PARTITION") ? nameEnd + 1 : nameEnd;
-        afterName = sql.is(afterName, "(") ? sql.closing(afterName) + 1 : afterName;
-        int aliasAt = sql.is(afterName, "AS") ? afterName + 1 : afterName;
-        boolean hasAlias = aliasAt < sourceEnd && !sql.name(aliasAt).isEmpty() && !sql.isKeyword(aliasAt, NOT_ALIASES);
-        String alias = hasAlias ? sql.text(aliasAt, aliasAt + 1) : "";
-        Join join = find(joinStart, start, "RIGHT", "FULL", "NATURAL") < start
-                ? Join.OTHER
-                : find(joinStart, start, "LEFT") < start ? Join.LEFT : Join.INNER;
-        return new Source(
+        int nameEnd = nameStart + Math.max(0, 2 * sql.qualifiedNameAt(nameStart).size() - 1);
+        boolean isTable = nameEnd > nameStart && !sql.isTokenAt(nameEnd, "(");
+        int afterName = sql.isTokenAt(nameEnd, "PARTITION") ? nameEnd + 1 : nameEnd;
+        afterName = sql.isTokenAt(afterName, "(") ? sql.findClosingParenthesis(afterName) + 1 : afterName;
+        int aliasAt = sql.isTokenAt(afterName, "AS") ? afterName + 1 : afterName;
+        boolean hasAlias =
+                aliasAt < sourceEnd && !sql.qualifiedNameAt(aliasAt).isEmpty() && !sql.isKeyword(aliasAt, NOT_ALIASES);
+        String alias = hasAlias ? sql.textOfRange(aliasAt, aliasAt + 1) : "";
+        JoinType join = findKeyword(joinStart, start, "RIGHT", "FULL", "NATURAL") < start
+                ? JoinType.OTHER
+                : findKeyword(joinStart, start, "LEFT") < start ? JoinType.LEFT : JoinType.INNER;
+        return new FromItem(
                 join,
                 joinStart,
                 start,
                 sourceEnd,
                 conditionEnd,
-                isTable ? sql.text(nameStart, nameEnd) : "",
+                isTable ? sql.textOfRange(nameStart, nameEnd) : "",
                 alias,
-                hasAlias || !isTable ? alias : sql.text(nameEnd - 1, nameEnd),
+                hasAlias || !isTable ? alias : sql.textOfRange(nameEnd - 1, nameEnd),
                 isTable
                         && nameStart == start
                         && afterName == nameEnd
@@ -224,18 +227,18 @@ public final class Query {
     }
 
     /** Returns the query's tables and joins as text that can follow {@code FROM} in a {@code SELECT}. */
-    public String from() {
-        Source first = sources.get(0);
+    public String fromClause() {
+        FromItem first = sources.get(0);
         int last = sources.get(sources.size() - 1).conditionEnd();
-        return sql.isPostgres() && !is("SELECT") && sources.size() > 1
-                ? sql.text(first.start(), first.end()) + ", "
-                        + sql.text(sources.get(1).start(), last)
-                : sql.text(first.start(), last);
+        return sql.isPostgres() && !hasVerb("SELECT") && sources.size() > 1
+                ? sql.textOfRange(first.start(), first.end()) + ", "
+                        + sql.textOfRange(sources.get(1).start(), last)
+                : sql.textOfRange(first.start(), last);
     }
 
     /** Returns the subquery of a derived table in the {@code FROM} clause; null for a plain table or a function. */
-    public @Nullable Query subquery(Source source) {
-        return sql.is(source.start(), "(") && sql.is(source.start() + 1, "SELECT")
+    public @Nullable Query subquery(FromItem source) {
+        return sql.isTokenAt(source.start(), "(") && sql.isTokenAt(source.start() + 1, "SELECT")
                 ? new Query(sql, source.start() + 1)
                 : null;
     }
@@ -243,12 +246,13 @@ public final class Query {
     /**
      * Returns whether an unquoted name is the alias or table name that qualifies the columns of a {@code FROM} item.
      */
-    public boolean isQualifier(String name, Source source) {
-        return !source.qualifier().isEmpty() && sql.unquoted(source.qualifier()).equalsIgnoreCase(name);
+    public boolean isQualifier(String name, FromItem source) {
+        return !source.qualifier().isEmpty()
+                && sql.unquoteIdentifier(source.qualifier()).equalsIgnoreCase(name);
     }
 
     /** Returns whether a possibly qualified name can refer to the given column of a {@code FROM} item. */
-    public boolean isColumn(List<String> name, Source source, String column) {
+    public boolean refersToColumn(List<String> name, FromItem source, String column) {
         return !name.isEmpty()
                 && name.get(name.size() - 1).equalsIgnoreCase(column)
                 && (name.size() == 1 || isQualifier(name.get(name.size() - 2), source));
@@ -257,19 +261,21 @@ public final class Query {
     /**
      * Returns the tables whose rows a {@code DELETE} or {@code UPDATE} changes; empty if a target cannot be identified.
      */
-    public List<Source> targets() {
+    public List<FromItem> changedTables() {
         if (sql.isPostgres() || sources.size() <= 1) {
             return sources.stream().limit(1).toList();
         }
-        int from = find(verb, where, "FROM");
-        Span list = is("UPDATE")
+        int from = findKeyword(verb, where, "FROM");
+        TokenRange list = hasVerb("UPDATE")
                 ? assignments()
-                : using() < where ? new Span(from + 1, using()) : new Span(afterModifiers(), from);
-        List<Source> targets = new ArrayList<>();
-        for (Span item : items(list)) {
-            List<String> name = sql.name(item.start());
-            int qualifier = name.size() - (is("UPDATE") ? 2 : 1);
-            List<Source> named = sources.stream()
+                : indexOfDeleteUsing() < where
+                        ? new TokenRange(from + 1, indexOfDeleteUsing())
+                        : new TokenRange(indexAfterModifiers(), from);
+        List<FromItem> targets = new ArrayList<>();
+        for (TokenRange item : splitAtCommas(list)) {
+            List<String> name = sql.qualifiedNameAt(item.start());
+            int qualifier = name.size() - (hasVerb("UPDATE") ? 2 : 1);
+            List<FromItem> named = sources.stream()
                     .filter(source -> qualifier >= 0 && isQualifier(name.get(qualifier), source))
                     .toList();
             if (named.size() != 1) {
@@ -281,12 +287,12 @@ public final class Query {
     }
 
     /** Splits a comma-separated list of tokens into its items, ignoring commas in nested parentheses. */
-    public List<Span> items(Span list) {
-        List<Span> items = new ArrayList<>();
+    public List<TokenRange> splitAtCommas(TokenRange list) {
+        List<TokenRange> items = new ArrayList<>();
         int start = list.start();
         for (int i = start; i <= list.end(); i++) {
-            if (i == list.end() || (isOwn(i) && sql.is(i, ","))) {
-                items.add(new Span(start, i));
+            if (i == list.end() || (isAtTopLevel(i) && sql.isTokenAt(i, ","))) {
+                items.add(new TokenRange(start, i));
                 start = i + 1;
             }
         }
@@ -294,11 +300,13 @@ public final class Query {
     }
 
     /** Splits a condition at its top-level {@code AND} operators. Every matching row satisfies each of the parts. */
-    public List<Span> conjuncts(int from, int to) {
+    public List<TokenRange> conjuncts(int from, int to) {
         if (from >= to) {
             return List.of();
         }
-        if (sql.is(from, "(") && sql.closing(from) == to - 1 && !sql.isKeyword(from + 1, Set.of("SELECT", "WITH"))) {
+        if (sql.isTokenAt(from, "(")
+                && sql.findClosingParenthesis(from) == to - 1
+                && !sql.isKeyword(from + 1, Set.of("SELECT", "WITH"))) {
             return conjuncts(from + 1, to - 1);
         }
         int level = sql.tokens.get(from).group();
@@ -308,19 +316,19 @@ public final class Query {
             if (sql.tokens.get(i).group() != level) {
                 continue;
             }
-            if (sql.isKeyword(i, Set.of("OR", "XOR", "CASE")) || (sql.is(i, "|") && !sql.isPostgres())) {
-                return List.of(new Span(from, to));
+            if (sql.isKeyword(i, Set.of("OR", "XOR", "CASE")) || (sql.isTokenAt(i, "|") && !sql.isPostgres())) {
+                return List.of(new TokenRange(from, to));
             }
-            if (sql.is(i, "AND") && !isInBetween) {
+            if (sql.isTokenAt(i, "AND") && !isInBetween) {
                 separators.add(i);
             }
-            isInBetween = sql.is(i, "BETWEEN") || (isInBetween && !sql.is(i, "AND"));
+            isInBetween = sql.isTokenAt(i, "BETWEEN") || (isInBetween && !sql.isTokenAt(i, "AND"));
         }
         if (separators.isEmpty()) {
-            return List.of(new Span(from, to));
+            return List.of(new TokenRange(from, to));
         }
         separators.add(to);
-        List<Span> conjuncts = new ArrayList<>();
+        List<TokenRange> conjuncts = new ArrayList<>();
         int start = from;
         for (int separator : separators) {
             conjuncts.addAll(conjuncts(start, separator));
@@ -333,51 +341,53 @@ public final class Query {
      * Returns the column equalities that hold in every result row to which the given table contributes: those in the
      * {@code WHERE} clause, in inner joins, and in the table's own join. Each equality is returned in both directions.
      */
-    public List<Equality> equalities(Source source) {
-        List<Span> conditions = new ArrayList<>(conjuncts(where + 1, tail));
-        List<Equality> equalities = new ArrayList<>();
-        for (Source joined : sources) {
-            boolean holds = joined.join() == Join.INNER || (joined.join() == Join.LEFT && joined.equals(source));
-            if (holds && sql.is(joined.end(), "ON")) {
+    public List<ColumnEquality> columnEqualities(FromItem source) {
+        List<TokenRange> conditions = new ArrayList<>(conjuncts(where + 1, tail));
+        List<ColumnEquality> equalities = new ArrayList<>();
+        for (FromItem joined : sources) {
+            boolean holds =
+                    joined.join() == JoinType.INNER || (joined.join() == JoinType.LEFT && joined.equals(source));
+            if (holds && sql.isTokenAt(joined.end(), "ON")) {
                 conditions.addAll(conjuncts(joined.end() + 1, joined.conditionEnd()));
             } else if (holds
                     && joined.end() < joined.conditionEnd()
                     && !joined.qualifier().isEmpty()) {
                 // each column of USING (a, b) is an equality
                 for (int i = joined.end() + 2; i < joined.conditionEnd(); i += 2) {
-                    List<String> column = sql.name(i);
-                    addBothWays(equalities, List.of(sql.unquoted(joined.qualifier()), column.get(0)), column);
+                    List<String> column = sql.qualifiedNameAt(i);
+                    addInBothDirections(
+                            equalities, List.of(sql.unquoteIdentifier(joined.qualifier()), column.get(0)), column);
                 }
             }
         }
-        for (Span condition : conditions) {
-            List<String> left = sql.name(condition.start());
+        for (TokenRange condition : conditions) {
+            List<String> left = sql.qualifiedNameAt(condition.start());
             int sign = condition.start() + 2 * left.size() - 1;
-            List<String> right = sql.name(sign + 1);
+            List<String> right = sql.qualifiedNameAt(sign + 1);
             if (!left.isEmpty()
-                    && sql.is(sign, "=")
+                    && sql.isTokenAt(sign, "=")
                     && !right.isEmpty()
                     && sign + 2 * right.size() == condition.end()) {
-                addBothWays(equalities, left, right);
+                addInBothDirections(equalities, left, right);
             }
         }
         return equalities;
     }
 
-    private static void addBothWays(List<Equality> equalities, List<String> left, List<String> right) {
-        equalities.add(new Equality(left, right));
-        equalities.add(new Equality(right, left));
+    private static void addInBothDirections(List<ColumnEquality> equalities, List<String> left, List<String> right) {
+        equalities.add(new ColumnEquality(left, right));
+        equalities.add(new ColumnEquality(right, left));
     }
 
     /**
      * Returns the whole statement, with {@code alias.{chunk}} for the given table added to this query's {@code WHERE}.
      */
-    public String withChunk(Source source) {
-        return withCondition(source.qualifier() + "." + Template.CHUNK);
+    public String withChunkPlaceholder(FromItem source) {
+        return withCondition(source.qualifier() + "." + SqlTemplate.CHUNK);
     }
 
     /** Returns the whole statement, with a condition added to this query's {@code WHERE} clause by {@code AND}. */
     public String withCondition(String added) {
-        return sql.replace(where, tail, "WHERE " + (hasWhere() ? "(" + condition() + ") AND " : "") + added);
+        return sql.replaceTokens(where, tail, "WHERE " + (hasWhere() ? "(" + whereCondition() + ") AND " : "") + added);
     }
 }

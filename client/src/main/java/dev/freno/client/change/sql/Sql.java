@@ -26,20 +26,20 @@ public final class Sql {
      *
      * <p>Immutable.
      */
-    public record Condition(String sql, List<Value> values) {
+    public record Condition(String sql, List<Parameter> values) {
         public static final Condition TRUE = new Condition("TRUE", List.of());
 
         /** Returns the condition with its placeholders replaced by literals, for SQL that the user runs by hand. */
         public String withLiterals(Connection connection) throws SQLException {
             SqlTokenizer tokenizer = SqlTokenizer.of(connection);
-            boolean hasEscapes = tokenizer.tokens("'\\' -- '").get(0).text().length() > "'\\'".length();
+            boolean hasEscapes = tokenizer.tokenize("'\\' -- '").get(0).text().length() > "'\\'".length();
             StringBuilder text = new StringBuilder();
             int at = 0;
             int next = 0;
-            for (SqlTokenizer.Token token : tokenizer.tokens(sql)) {
-                if (token.is("?")) {
+            for (SqlTokenizer.Token token : tokenizer.tokenize(sql)) {
+                if (token.matches("?")) {
                     text.append(sql, at, token.start())
-                            .append(values.get(next++).literal(hasEscapes));
+                            .append(values.get(next++).toLiteral(hasEscapes));
                     at = token.end();
                 }
             }
@@ -48,15 +48,15 @@ public final class Sql {
 
         /** Combines this condition and another condition with {@code AND}. */
         public Condition and(Condition other) {
-            return joined(" AND ", List.of(this, other));
+            return joinWithOperator(" AND ", List.of(this, other));
         }
 
         /** Combines one or more conditions with {@code OR}. */
         public static Condition anyOf(List<Condition> alternatives) {
-            return joined(" OR ", alternatives);
+            return joinWithOperator(" OR ", alternatives);
         }
 
-        private static Condition joined(String operator, List<Condition> parts) {
+        private static Condition joinWithOperator(String operator, List<Condition> parts) {
             return new Condition(
                     "("
                             + String.join(
@@ -66,29 +66,30 @@ public final class Sql {
     }
 
     /** A statement parameter: its value as text, and the JDBC type (see {@link Types}) with which it is bound. */
-    public record Value(int sqlType, String text) {
-        String literal(boolean hasEscapes) {
+    public record Parameter(int sqlType, String queryString) {
+        String toLiteral(boolean hasEscapes) {
             return switch (sqlType) {
-                case Types.DECIMAL -> text;
-                case Types.VARBINARY -> "X'" + text + "'";
-                default -> "'" + (hasEscapes ? text.replace("\\", "\\\\") : text).replace("'", "''") + "'";
+                case Types.DECIMAL -> queryString;
+                case Types.VARBINARY -> "X'" + queryString + "'";
+                default ->
+                    "'" + (hasEscapes ? queryString.replace("\\", "\\\\") : queryString).replace("'", "''") + "'";
             };
         }
 
         void bind(PreparedStatement statement, int index) throws SQLException {
             switch (sqlType) {
-                case Types.DECIMAL -> statement.setBigDecimal(index, new BigDecimal(text));
-                case Types.VARBINARY -> statement.setBytes(index, HEX.parseHex(text));
+                case Types.DECIMAL -> statement.setBigDecimal(index, new BigDecimal(queryString));
+                case Types.VARBINARY -> statement.setBytes(index, HEX.parseHex(queryString));
                 case Types.TIMESTAMP -> {
-                    if (text.contains("-00")) {
+                    if (queryString.contains("-00")) {
                         // Bind a date with a zero month or day as a number. MySQL rejects such a date as a string, even
                         // if a row contains that date.
-                        statement.setBigDecimal(index, new BigDecimal(text.replaceAll("[^\\d.]", "")));
+                        statement.setBigDecimal(index, new BigDecimal(queryString.replaceAll("[^\\d.]", "")));
                     } else {
-                        statement.setString(index, text);
+                        statement.setString(index, queryString);
                     }
                 }
-                default -> statement.setString(index, text);
+                default -> statement.setString(index, queryString);
             }
         }
     }
@@ -98,7 +99,7 @@ public final class Sql {
             throws SQLException {
         PreparedStatement statement = connection.prepareStatement(sql);
         for (int i = 0; i < values.length; i++) {
-            if (values[i] instanceof Value value) {
+            if (values[i] instanceof Parameter value) {
                 value.bind(statement, i + 1);
             } else {
                 statement.setObject(i + 1, values[i]);
@@ -116,7 +117,7 @@ public final class Sql {
     }
 
     /** Runs a query, and returns each row as a map by lower-case column name. {@code NULL} becomes an empty string. */
-    public static List<Map<String, String>> rows(Connection connection, String sql, @Nullable Object... values)
+    public static List<Map<String, String>> queryRows(Connection connection, String sql, @Nullable Object... values)
             throws SQLException {
         List<Map<String, String>> rows = new ArrayList<>();
         try (PreparedStatement statement = prepare(connection, sql, values);
@@ -134,16 +135,16 @@ public final class Sql {
     }
 
     /** Runs a query, and returns the first column of each row. */
-    public static List<String> column(Connection connection, String sql, @Nullable Object... values)
+    public static List<String> queryColumn(Connection connection, String sql, @Nullable Object... values)
             throws SQLException {
-        return rows(connection, sql, values).stream()
+        return queryRows(connection, sql, values).stream()
                 .map(row -> row.values().iterator().next())
                 .toList();
     }
 
     /** Counts the rows that match a condition, but stops reading when the count reaches a limit. */
     public static long countUpTo(Connection connection, String table, Condition rows, long limit) throws SQLException {
-        return Long.parseLong(text(
+        return Long.parseLong(queryString(
                 connection,
                 "SELECT COUNT(*) FROM (SELECT 1 FROM " + table + " WHERE " + rows.sql() + " LIMIT " + limit
                         + ") counted",
@@ -151,15 +152,16 @@ public final class Sql {
     }
 
     /** Runs a query, and returns the first column of the first row; empty if there is no row. */
-    public static String text(Connection connection, String sql, @Nullable Object... values) throws SQLException {
-        return column(connection, sql, values).stream().findFirst().orElse("");
+    public static String queryString(Connection connection, String sql, @Nullable Object... values)
+            throws SQLException {
+        return queryColumn(connection, sql, values).stream().findFirst().orElse("");
     }
 
     /** The type of a column, as {@link ResultSetMetaData} describes it. */
     public record ColumnType(int sqlType, int precision, int scale) {}
 
     /** Returns the types of the columns that {@code SELECT *} returns from a table or view, by quoted column name. */
-    public static Map<String, ColumnType> resultColumns(Connection connection, String table) throws SQLException {
+    public static Map<String, ColumnType> readColumnTypes(Connection connection, String table) throws SQLException {
         String quote = connection.getMetaData().getIdentifierQuoteString();
         Map<String, ColumnType> columns = new LinkedHashMap<>();
         try (PreparedStatement statement = connection.prepareStatement("SELECT * FROM " + table + " LIMIT 0");
@@ -178,7 +180,7 @@ public final class Sql {
      * Tests privileges by executing a statement that has no effect, and returns whether the server accepted it. On
      * PostgreSQL, a refused statement aborts the transaction.
      */
-    public static boolean isAllowed(Connection connection, String sql) throws SQLException {
+    public static boolean isStatementAllowed(Connection connection, String sql) throws SQLException {
         try {
             execute(connection, sql);
             return true;

@@ -28,7 +28,7 @@ public record SqlFailure(Kind kind, SQLException cause) {
      * errors. 53100 is a full disk, whose remaining space the job must not use up, and 45000 is a {@code SIGNAL} from a
      * MySQL trigger.
      */
-    private static final Set<String> WRONG =
+    private static final Set<String> PERMANENT_STATES =
             Set.of("0A", "21", "22", "23", "28", "3D", "3F", "42", "45", "53100", "P0");
 
     /** MySQL's error codes for a full disk and a full table. */
@@ -38,13 +38,13 @@ public record SqlFailure(Kind kind, SQLException cause) {
     public static final int NO_EXPLAIN_IN_MYSQL = 1345;
 
     /** MySQL's error codes for an exceeded connection limit, which is transient but has a syntax error's SQLSTATE. */
-    private static final Set<Integer> CROWDED_IN_MYSQL = Set.of(1203, 1226);
+    private static final Set<Integer> CONNECTION_LIMIT_IN_MYSQL = Set.of(1203, 1226);
 
     /** The SQLSTATE of a serialization failure: another session has changed rows since the transaction began. */
-    public static final String CHANGED = "40001";
+    public static final String SERIALIZATION_FAILURE = "40001";
 
     /** The SQLSTATEs of a serialization failure, a deadlock and a lock timeout. */
-    private static final Set<String> BUSY = Set.of(CHANGED, "40P01", "55P03");
+    private static final Set<String> BUSY = Set.of(SERIALIZATION_FAILURE, "40P01", "55P03");
 
     private static final Set<Integer> BUSY_IN_MYSQL = Set.of(1020, 1205, 1213);
 
@@ -67,12 +67,12 @@ public record SqlFailure(Kind kind, SQLException cause) {
         if (SLOW.contains(state) || code == SLOW_IN_MYSQL) {
             return Kind.SLOW;
         }
-        boolean isWrong = WRONG.stream().anyMatch(state::startsWith)
+        boolean isPermanent = PERMANENT_STATES.stream().anyMatch(state::startsWith)
                 || FULL_IN_MYSQL.contains(code)
                 || code == NO_EXPLAIN_IN_MYSQL
                 || (cause instanceof SQLNonTransientException
                         && !(cause instanceof SQLNonTransientConnectionException));
-        return isWrong && !CROWDED_IN_MYSQL.contains(code) ? Kind.FINAL : Kind.PASSING;
+        return isPermanent && !CONNECTION_LIMIT_IN_MYSQL.contains(code) ? Kind.FINAL : Kind.PASSING;
     }
 
     /** Returns the error message without the {@code (conn=123)} prefix that the MariaDB driver adds. */

@@ -52,7 +52,7 @@ public final class SqlTokenizer {
         }
 
         /** Returns whether this token is the given keyword or symbol, ignoring case. */
-        public boolean is(String word) {
+        public boolean matches(String word) {
             return (kind == Kind.WORD || kind == Kind.SIGN) && text.equalsIgnoreCase(word);
         }
 
@@ -60,12 +60,12 @@ public final class SqlTokenizer {
          * Returns the alias prefix of a {@code {chunk}} placeholder, such as {@code o.} in {@code o.{chunk}}; can be
          * empty.
          */
-        public String alias() {
-            return text.substring(0, text.length() - Template.CHUNK.length());
+        public String aliasPrefix() {
+            return text.substring(0, text.length() - SqlTemplate.CHUNK.length());
         }
 
         /** Returns whether this token is a string literal or a number. */
-        public boolean isValue() {
+        public boolean isLiteral() {
             return kind == Kind.TEXT || (kind == Kind.WORD && Character.isDigit(text.charAt(0)));
         }
     }
@@ -93,11 +93,11 @@ public final class SqlTokenizer {
      */
     public static SqlTokenizer of(Connection connection) throws SQLException {
         if (connection.getMetaData().getDatabaseProductName().equals("PostgreSQL")) {
-            boolean hasEscapes =
-                    Sql.text(connection, "SHOW standard_conforming_strings").equals("off");
+            boolean hasEscapes = Sql.queryString(connection, "SHOW standard_conforming_strings")
+                    .equals("off");
             return new SqlTokenizer(true, hasEscapes, false);
         }
-        String mode = Sql.text(connection, "SELECT @@sql_mode");
+        String mode = Sql.queryString(connection, "SELECT @@sql_mode");
         return new SqlTokenizer(false, !mode.contains("NO_BACKSLASH_ESCAPES"), !mode.contains("ANSI_QUOTES"));
     }
 
@@ -106,7 +106,7 @@ public final class SqlTokenizer {
      *
      * @throws IllegalArgumentException if a string, a comment or a parenthesis is not closed
      */
-    public List<Token> tokens(String sql) {
+    public List<Token> tokenize(String sql) {
         List<Token> tokens = new ArrayList<>();
         Matcher next = token.matcher(sql);
         int group = -1;
@@ -128,7 +128,7 @@ public final class SqlTokenizer {
                 group = tokens.get(group).group();
             }
             Token word = new Token(kind(next), text, next.start(), next.end(), group);
-            if (isListed(tokens, word)) {
+            if (continuesLiteralList(tokens, word)) {
                 tokens.remove(tokens.size() - 1); // remove the comma between the two literals
                 Token first = tokens.remove(tokens.size() - 1);
                 tokens.add(new Token(first.kind(), first.text(), first.start(), word.end(), group));
@@ -180,11 +180,11 @@ public final class SqlTokenizer {
      * Returns whether a token continues a comma-separated list of literals. Such a list is merged into one token,
      * because an {@code IN} list can have thousands of values.
      */
-    private static boolean isListed(List<Token> before, Token token) {
+    private static boolean continuesLiteralList(List<Token> before, Token token) {
         int comma = before.size() - 1;
         return comma > 0
-                && token.isValue()
-                && before.get(comma).is(",")
-                && before.get(comma - 1).isValue();
+                && token.isLiteral()
+                && before.get(comma).matches(",")
+                && before.get(comma - 1).isLiteral();
     }
 }

@@ -1,7 +1,7 @@
 package dev.freno.client.change.sql;
 
 import dev.freno.client.change.sql.Sql.Condition;
-import dev.freno.client.change.sql.Sql.Value;
+import dev.freno.client.change.sql.Sql.Parameter;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -31,39 +31,46 @@ public final class TableKey {
      * One column of a key, and how its values are read and bound.
      *
      * @param name the column's name, quoted if necessary
-     * @param text the SQL expression that reads the column, with {@code %s} for the column's name
-     * @param type the SQL type to which a parameter is cast; empty if no cast is needed
+     * @param selectFormat the SQL expression that reads the column, with {@code %s} for the column's name
+     * @param castType the SQL type to which a parameter is cast; empty if no cast is needed
      * @param sqlType the JDBC type with which parameters are bound, from {@link java.sql.Types}
-     * @param order the index's own comparison operators, by the standard operator that each replaces; usually empty
-     * @param isOrdered whether the index sorts the values in the same order as SQL's comparison operators
-     * @param isWholeNumber whether the column has an integer type
+     * @param customOperators the index's own comparison operators, by the standard operator that each replaces; usually empty
+     * @param supportsKeysetPagination whether the index sorts the values in the same order as SQL's comparison operators
+     * @param isSingleIntegerColumn whether the column has an integer type
      */
     public record Column(
             String name,
-            String text,
-            String type,
+            String selectFormat,
+            String castType,
             int sqlType,
-            Map<String, String> order,
-            boolean isOrdered,
-            boolean isWholeNumber) {
+            Map<String, String> customOperators,
+            boolean supportsKeysetPagination,
+            boolean isSingleIntegerColumn) {
 
         /** Returns this column qualified by a table's alias prefix, such as {@code o.}. */
-        public Column of(String alias) {
-            return named(alias + name);
+        public Column withAlias(String alias) {
+            return withName(alias + name);
         }
 
         /** Returns a column with a different name, whose values are read and bound like those of this column. */
-        public Column named(String otherName) {
-            return new Column(otherName, text, type, sqlType, order, isOrdered, isWholeNumber);
+        public Column withName(String otherName) {
+            return new Column(
+                    otherName,
+                    selectFormat,
+                    castType,
+                    sqlType,
+                    customOperators,
+                    supportsKeysetPagination,
+                    isSingleIntegerColumn);
         }
 
         /** Returns the SQL expression that selects the column's value in a form that can be read as text. */
-        public String read() {
-            return text.formatted(name);
+        public String selectExpression() {
+            return selectFormat.formatted(name);
         }
 
         /** Reads this column's value from a result set as text, with binary values in hex; null for {@code NULL}. */
-        public @Nullable String value(ResultSet row, int position) throws SQLException {
+        public @Nullable String readValue(ResultSet row, int position) throws SQLException {
             if (sqlType != Types.VARBINARY) {
                 return row.getString(position);
             }
@@ -72,13 +79,13 @@ public final class TableKey {
         }
 
         /** Returns the {@code ?} placeholder for a value of this column, with a {@code CAST} if the type needs one. */
-        String place() {
-            return type.isEmpty() ? "?" : "CAST(? AS " + type + ")";
+        String placeholder() {
+            return castType.isEmpty() ? "?" : "CAST(? AS " + castType + ")";
         }
 
         /** Builds a comparison of this column with a parameter, such as {@code id > ?}. */
-        String compared(String sign) {
-            return name + " " + order.getOrDefault(sign, sign) + " " + place();
+        String comparison(String sign) {
+            return name + " " + customOperators.getOrDefault(sign, sign) + " " + placeholder();
         }
     }
 
@@ -87,7 +94,8 @@ public final class TableKey {
      * keys with fewer columns. Table statistics do not affect the choice.
      */
     private static final Comparator<Index> PREFERRED = Comparator.comparing((Index index) -> !index.isPrimary())
-            .thenComparing(index -> index.rangeParts().size() < index.parts().size())
+            .thenComparing(
+                    index -> index.paginationParts().size() < index.parts().size())
             .thenComparingInt(index -> index.parts().size());
 
     private static final String NO_KEY = "(no unique key)";
@@ -113,20 +121,21 @@ public final class TableKey {
      * @throws IllegalArgumentException if there is no such table, or if the table's primary key cannot be used
      */
     public static TableKey of(Connection connection, Dialect dialect, String table) throws SQLException {
-        String quoted = dialect.quoted(connection, table);
+        String quoted = dialect.quotedName(connection, table);
         Index best = quoted.isEmpty()
                 ? null
                 : Index.readAll(connection, dialect, quoted).stream()
                         .filter(index -> index.isPrimary()
-                                || (index.identifiesRows() && index.obstacle().isEmpty()))
+                                || (index.identifiesRows()
+                                        && index.unusableReason().isEmpty()))
                         .min(PREFERRED)
                         .orElse(null);
         if (best != null) {
-            return unique(dialect, quoted, best);
+            return ofUniqueIndex(dialect, quoted, best);
         }
-        List<String> names = dialect.columns(connection, table);
+        List<String> names = dialect.writableColumns(connection, table);
         if (names.isEmpty()) {
-            throw new IllegalArgumentException("there is no table " + table + dialect.namesAdvice(table));
+            throw new IllegalArgumentException("there is no table " + table + dialect.quotingAdvice(table));
         }
         // The table has no usable key. Keep one column anyway, which the validation of a statement uses to determine
         // the table that a {chunk} placeholder refers to.
@@ -134,19 +143,22 @@ public final class TableKey {
         return new TableKey(dialect, quoted, List.of(any), false);
     }
 
-    private static TableKey unique(Dialect dialect, String table, Index index) {
-        if (!index.obstacle().isEmpty()) {
-            throw new IllegalArgumentException(index.obstacle());
+    private static TableKey ofUniqueIndex(Dialect dialect, String table, Index index) {
+        if (!index.unusableReason().isEmpty()) {
+            throw new IllegalArgumentException(index.unusableReason());
         }
         return new TableKey(
-                dialect, table, index.parts().stream().map(Index.Part::column).toList(), true);
+                dialect,
+                table,
+                index.parts().stream().map(Index.IndexedColumn::column).toList(),
+                true);
     }
 
     /**
      * Returns a non-unique key for the same table, made of the leading columns of an index. The columns may be
      * nullable; ranges of the returned key exclude rows that have {@code NULL} in one of the columns.
      */
-    public TableKey along(List<Column> indexColumns) {
+    public TableKey withIndexColumns(List<Column> indexColumns) {
         return new TableKey(dialect, table, indexColumns, false);
     }
 
@@ -157,7 +169,7 @@ public final class TableKey {
                 : new TableKey(
                         dialect,
                         table,
-                        columns.stream().map(column -> column.of(alias)).toList(),
+                        columns.stream().map(column -> column.withAlias(alias)).toList(),
                         isUnique);
     }
 
@@ -167,20 +179,21 @@ public final class TableKey {
 
     /** Returns the key's column names in the form that a checkpoint stores, such as {@code tenant, id}. */
     public String description() {
-        return isUnique ? String.join(", ", names()) : NO_KEY;
+        return isUnique ? String.join(", ", columnNames()) : NO_KEY;
     }
 
     /** Returns the table's key with the columns that a checkpoint recorded, or this key if that key was dropped. */
-    public TableKey orEarlier(Connection connection, String description) throws SQLException {
+    public TableKey findByDescription(Connection connection, String description) throws SQLException {
         if (description.equals(description())) {
             return this;
         }
         if (description.equals(NO_KEY)) {
-            return along(columns);
+            return withIndexColumns(columns);
         }
         return Index.readAll(connection, dialect, table).stream()
-                .filter(index -> index.identifiesRows() && index.obstacle().isEmpty())
-                .map(index -> unique(dialect, table, index))
+                .filter(index ->
+                        index.identifiesRows() && index.unusableReason().isEmpty())
+                .map(index -> ofUniqueIndex(dialect, table, index))
                 .filter(key -> key.description().equals(description))
                 .findFirst()
                 .orElse(this);
@@ -195,30 +208,30 @@ public final class TableKey {
         return table;
     }
 
-    public List<String> names() {
+    public List<String> columnNames() {
         return columns.stream().map(Column::name).toList();
     }
 
     /** Returns whether the key consists of a single integer column. */
-    public boolean isWholeNumber() {
-        return columns.size() == 1 && columns.get(0).isWholeNumber();
+    public boolean isSingleIntegerColumn() {
+        return columns.size() == 1 && columns.get(0).isSingleIntegerColumn();
     }
 
     /** Returns whether the key supports keyset pagination, which is not the case for MySQL's {@code ENUM} columns. */
-    public boolean isOrdered() {
-        return columns.stream().allMatch(Column::isOrdered);
+    public boolean supportsKeysetPagination() {
+        return columns.stream().allMatch(Column::supportsKeysetPagination);
     }
 
     /** Builds the SQL condition that selects the rows of a chunk. */
-    public Condition condition(ChunkRows rows) {
-        if (rows instanceof ChunkRows.Selected selected) {
+    public Condition chunkCondition(ChunkRows rows) {
+        if (rows instanceof ChunkRows.ByCondition selected) {
             return selected.condition().apply("");
         }
         if (rows instanceof ChunkRows.Range range) {
-            List<Value> values = new ArrayList<>();
-            return new Condition(chunk(range.after(), range.upTo(), values), values);
+            List<Parameter> values = new ArrayList<>();
+            return new Condition(indexableRangeCondition(range.after(), range.upTo(), values), values);
         }
-        return dialect.listed(columns, ((ChunkRows.Listed) rows).keys());
+        return dialect.keyListCondition(columns, ((ChunkRows.ByKeys) rows).keys());
     }
 
     /**
@@ -228,26 +241,26 @@ public final class TableKey {
      *
      * @param values receives the parameter values of the condition, in order
      */
-    private String range(@Nullable Key after, Key upTo, List<Value> values) {
-        int first = firstDifference(after, upTo);
+    private String rangeCondition(@Nullable Key after, Key upTo, List<Parameter> values) {
+        int first = firstDifferingColumn(after, upTo);
         StringBuilder condition = new StringBuilder("(");
         for (int i = 0; i < first; i++) {
-            condition.append(compared(i, "=", upTo, values)).append(" AND ");
+            condition.append(comparison(i, "=", upTo, values)).append(" AND ");
         }
         if (after != null) {
-            condition.append(compared(first, ">", ">", after, values)).append(" AND ");
+            condition.append(comparison(first, ">", ">", after, values)).append(" AND ");
         }
         return condition
-                .append(compared(first, "<", "<=", upTo, values))
-                .append(isUnique ? ")" : " AND " + withoutNulls() + ")")
+                .append(comparison(first, "<", "<=", upTo, values))
+                .append(isUnique ? ")" : " AND " + notNullCondition() + ")")
                 .toString();
     }
 
-    private String withoutNulls() {
+    private String notNullCondition() {
         return columns.stream().map(column -> column.name() + " IS NOT NULL").collect(Collectors.joining(" AND "));
     }
 
-    private int firstDifference(@Nullable Key after, Key upTo) {
+    private int firstDifferingColumn(@Nullable Key after, Key upTo) {
         int i = 0;
         while (after != null
                 && i < columns.size() - 1
@@ -257,18 +270,18 @@ public final class TableKey {
         return i;
     }
 
-    private String compared(int column, String sign, Key key, List<Value> values) {
-        values.add(value(column, key));
-        return columns.get(column).compared(sign);
+    private String comparison(int column, String sign, Key key, List<Parameter> values) {
+        values.add(parameterFor(column, key));
+        return columns.get(column).comparison(sign);
     }
 
-    private Value value(int column, Key key) {
-        return new Value(columns.get(column).sqlType(), key.parts().get(column));
+    private Parameter parameterFor(int column, Key key) {
+        return new Parameter(columns.get(column).sqlType(), key.parts().get(column));
     }
 
-    private boolean comparesRows() {
-        return dialect.comparesRows()
-                && columns.stream().allMatch(column -> column.order().isEmpty());
+    private boolean usesRowComparison() {
+        return dialect.indexesRowComparisons()
+                && columns.stream().allMatch(column -> column.customOperators().isEmpty());
     }
 
     /**
@@ -278,19 +291,20 @@ public final class TableKey {
      * @param from the index of the first column to compare
      * @param before the operator for all columns except the last
      */
-    private String compared(int from, String before, String last, Key key, List<Value> values) {
+    private String comparison(int from, String before, String last, Key key, List<Parameter> values) {
         if (from == columns.size() - 1) {
-            return compared(from, last, key, values);
+            return comparison(from, last, key, values);
         }
-        if (comparesRows()) {
+        if (usesRowComparison()) {
             List<Column> compared = columns.subList(from, columns.size());
             for (int i = from; i < columns.size(); i++) {
-                values.add(value(i, key));
+                values.add(parameterFor(i, key));
             }
-            return "(" + list(compared, Column::name) + ") " + last + " (" + list(compared, Column::place) + ")";
+            return "(" + joinColumns(compared, Column::name) + ") " + last + " ("
+                    + joinColumns(compared, Column::placeholder) + ")";
         }
-        return "(" + compared(from, before, key, values) + " OR (" + compared(from, "=", key, values) + " AND "
-                + compared(from + 1, before, last, key, values) + "))";
+        return "(" + comparison(from, before, key, values) + " OR (" + comparison(from, "=", key, values) + " AND "
+                + comparison(from + 1, before, last, key, values) + "))";
     }
 
     /**
@@ -300,47 +314,48 @@ public final class TableKey {
      * can treat two different strings as equal; {@code IS TRUE} keeps the planner from using the row comparison for the
      * index.
      */
-    private String chunk(@Nullable Key after, Key upTo, List<Value> values) {
-        String range = range(after, upTo, values);
-        int i = firstDifference(after, upTo);
-        if (!comparesRows() || i == columns.size() - 1) {
+    private String indexableRangeCondition(@Nullable Key after, Key upTo, List<Parameter> values) {
+        String range = rangeCondition(after, upTo, values);
+        int i = firstDifferingColumn(after, upTo);
+        if (!usesRowComparison() || i == columns.size() - 1) {
             return range;
         }
         StringBuilder same = new StringBuilder();
         for (int column = 0; column < i; column++) {
-            same.append(compared(column, "=", upTo, values)).append(" AND ");
+            same.append(comparison(column, "=", upTo, values)).append(" AND ");
         }
         String beginning = after == null
                 ? ""
-                : compared(i, "=", after, values) + " AND " + compared(i + 1, ">", ">", after, values) + " OR "
-                        + compared(i, ">", after, values) + " AND ";
-        return "(" + range + " IS TRUE AND " + same + "(" + beginning + compared(i, "<", upTo, values) + " OR "
-                + compared(i, "=", upTo, values) + " AND " + compared(i + 1, "<", "<=", upTo, values) + "))";
+                : comparison(i, "=", after, values) + " AND " + comparison(i + 1, ">", ">", after, values) + " OR "
+                        + comparison(i, ">", after, values) + " AND ";
+        return "(" + range + " IS TRUE AND " + same + "(" + beginning + comparison(i, "<", upTo, values) + " OR "
+                + comparison(i, "=", upTo, values) + " AND " + comparison(i + 1, "<", "<=", upTo, values) + "))";
     }
 
     /** Prepares a statement, replacing each {@code {chunk}} placeholder by the condition for the given rows. */
-    public PreparedStatement prepare(Connection connection, String prefix, Template statement, ChunkRows rows)
-            throws SQLException {
-        List<Value> values = new ArrayList<>();
-        String sql = statement.with(alias -> {
-            Condition condition = rows instanceof ChunkRows.Selected selected
+    public PreparedStatement prepareForChunk(
+            Connection connection, String prefix, SqlTemplate statement, ChunkRows rows) throws SQLException {
+        List<Parameter> values = new ArrayList<>();
+        String sql = statement.replacePlaceholders(alias -> {
+            Condition condition = rows instanceof ChunkRows.ByCondition selected
                     ? selected.condition().apply(alias)
-                    : of(alias).condition(rows);
+                    : of(alias).chunkCondition(rows);
             values.addAll(condition.values());
             return condition.sql();
         });
-        String limit =
-                rows instanceof ChunkRows.Selected selected && selected.limit() > 0 ? " LIMIT " + selected.limit() : "";
+        String limit = rows instanceof ChunkRows.ByCondition selected && selected.limit() > 0
+                ? " LIMIT " + selected.limit()
+                : "";
         return Sql.prepare(connection, prefix + sql + limit, values.toArray());
     }
 
-    /** Returns the {@code SELECT} list that reads the key columns, in the form that {@link #key} parses. */
-    public String read() {
-        return list(columns, Column::read);
+    /** Returns the {@code SELECT} list that reads the key columns, in the form that {@link #readKey} parses. */
+    public String selectList() {
+        return joinColumns(columns, Column::selectExpression);
     }
 
-    /** Reads a row's key from a result set whose {@code SELECT} list begins with the key columns from {@link #read}. */
-    public Key key(ResultSet row) throws SQLException {
+    /** Reads a row's key from a result set whose {@code SELECT} list begins with the key columns from {@link #selectList}. */
+    public Key readKey(ResultSet row) throws SQLException {
         return Objects.requireNonNull(readValues(row, 1, columns), "a key contains no NULL");
     }
 
@@ -350,7 +365,7 @@ public final class TableKey {
     public static @Nullable Key readValues(ResultSet row, int position, List<Column> columns) throws SQLException {
         List<String> parts = new ArrayList<>();
         for (Column column : columns) {
-            String value = column.value(row, position + parts.size());
+            String value = column.readValue(row, position + parts.size());
             if (value == null) {
                 return null;
             }
@@ -360,11 +375,11 @@ public final class TableKey {
     }
 
     /** Queries the highest key in the table; null if the table is empty. */
-    public @Nullable Key last(Connection connection) throws SQLException {
-        return first(
+    public @Nullable Key queryLastKey(Connection connection) throws SQLException {
+        return queryFirstKey(
                 connection,
-                (isUnique ? "" : "WHERE " + withoutNulls() + " ") + "ORDER BY "
-                        + list(of("k.").columns, column -> column.name() + " DESC") + " LIMIT 1",
+                (isUnique ? "" : "WHERE " + notNullCondition() + " ") + "ORDER BY "
+                        + joinColumns(of("k.").columns, column -> column.name() + " DESC") + " LIMIT 1",
                 List.of());
     }
 
@@ -373,29 +388,33 @@ public final class TableKey {
      *
      * @return null if fewer rows remain up to the key {@code end}
      */
-    public @Nullable Key next(Connection connection, @Nullable Key after, Key end, int rows) throws SQLException {
-        List<Value> values = new ArrayList<>();
+    public @Nullable Key queryKeyAtOffset(Connection connection, @Nullable Key after, Key end, int rows)
+            throws SQLException {
+        List<Parameter> values = new ArrayList<>();
         // Qualify the ORDER BY columns. Otherwise PostgreSQL sorts by the result column of the same name, which is cast
         // to text.
-        return first(
+        return queryFirstKey(
                 connection,
-                "WHERE " + range(after, end, values) + " ORDER BY " + list(of("k.").columns, Column::name)
-                        + " LIMIT 1 OFFSET " + (rows - 1),
+                "WHERE " + rangeCondition(after, end, values) + " ORDER BY "
+                        + joinColumns(of("k.").columns, Column::name) + " LIMIT 1 OFFSET " + (rows - 1),
                 values);
     }
 
-    private @Nullable Key first(Connection connection, String rest, List<Value> values) throws SQLException {
+    private @Nullable Key queryFirstKey(Connection connection, String rest, List<Parameter> values)
+            throws SQLException {
         try (PreparedStatement statement = Sql.prepare(
-                        connection, "SELECT " + of("k.").read() + " FROM " + table + " k " + rest, values.toArray());
+                        connection,
+                        "SELECT " + of("k.").selectList() + " FROM " + table + " k " + rest,
+                        values.toArray());
                 ResultSet row = statement.executeQuery()) {
-            return row.next() ? key(row) : null;
+            return row.next() ? readKey(row) : null;
         }
     }
 
     /** Counts the rows that currently exist in a chunk. */
-    public long count(Connection connection, ChunkRows rows) throws SQLException {
-        Condition condition = condition(rows);
-        return Long.parseLong(Sql.text(
+    public long countRows(Connection connection, ChunkRows rows) throws SQLException {
+        Condition condition = chunkCondition(rows);
+        return Long.parseLong(Sql.queryString(
                 connection,
                 "SELECT COUNT(*) FROM " + table + " WHERE " + condition.sql(),
                 condition.values().toArray()));
@@ -406,7 +425,7 @@ public final class TableKey {
         return dialect.estimatedRows(connection, table);
     }
 
-    public static String list(List<Column> columns, Function<Column, String> part) {
+    public static String joinColumns(List<Column> columns, Function<Column, String> part) {
         return columns.stream().map(part).collect(Collectors.joining(", "));
     }
 }

@@ -13,13 +13,13 @@ public final class UniqueKey {
      * Returns the quoted columns of the primary key, or else of a unique {@code NOT NULL} key; empty if there is
      * neither.
      */
-    public static List<String> columns(Connection connection, Dialect dialect, String table) throws SQLException {
-        return all(connection, dialect, table).stream().findFirst().orElse(List.of());
+    public static List<String> findColumns(Connection connection, Dialect dialect, String table) throws SQLException {
+        return findAll(connection, dialect, table).stream().findFirst().orElse(List.of());
     }
 
     /** Returns the quoted columns of each unique {@code NOT NULL} key of a table, with the primary key first. */
-    public static List<List<String>> all(Connection connection, Dialect dialect, String table) throws SQLException {
-        String quoted = table.isEmpty() ? "" : dialect.quoted(connection, table);
+    public static List<List<String>> findAll(Connection connection, Dialect dialect, String table) throws SQLException {
+        String quoted = table.isEmpty() ? "" : dialect.quotedName(connection, table);
         List<Index> indexes = quoted.isEmpty() ? List.of() : Index.readAll(connection, dialect, quoted);
         return indexes.stream()
                 .filter(Index::identifiesRows)

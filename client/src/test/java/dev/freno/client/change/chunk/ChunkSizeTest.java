@@ -11,13 +11,13 @@ class ChunkSizeTest {
     @Test
     void took_followsTheTimeOfAChunk() {
         assertThat(size.rows()).isEqualTo(100);
-        size.took(Duration.ofMillis(80), 0);
+        size.recordChunk(Duration.ofMillis(80), 0);
         assertThat(size.rows()).isEqualTo(125);
-        size.took(Duration.ofMillis(1), 0);
+        size.recordChunk(Duration.ofMillis(1), 0);
         assertThat(size.rows()).isEqualTo(250);
-        size.took(Duration.ofSeconds(1), 0);
+        size.recordChunk(Duration.ofSeconds(1), 0);
         assertThat(size.rows()).isEqualTo(25);
-        size.failed();
+        size.recordFailure();
         assertThat(size.rows()).isEqualTo(12);
     }
 
@@ -28,17 +28,17 @@ class ChunkSizeTest {
     @Test
     void took_whenMostOfTheTimeIsNotForTheRows_growsAgain() {
         for (int i = 0; i < 100; i++) {
-            size.took(Duration.ofMillis(150).plusNanos(100_000L * size.rows()), size.rows());
+            size.recordChunk(Duration.ofMillis(150).plusNanos(100_000L * size.rows()), size.rows());
         }
         assertThat(size.rows()).isBetween(900, 1_100);
     }
 
     @Test
     void took_staysWithinItsBounds() {
-        size.took(Duration.ofDays(1), 0);
+        size.recordChunk(Duration.ofDays(1), 0);
         assertThat(size.rows()).isEqualTo(1);
         for (int i = 0; i < 50; i++) {
-            size.took(Duration.ZERO, size.rows());
+            size.recordChunk(Duration.ZERO, size.rows());
         }
         assertThat(size.rows()).isEqualTo(100_000);
     }
@@ -50,12 +50,12 @@ class ChunkSizeTest {
     @Test
     void took_whileNoRowMatches_leavesRoomForChunksInWhichAllDo() {
         for (int i = 0; i < 50; i++) {
-            size.took(Duration.ofMillis(1), 0);
+            size.recordChunk(Duration.ofMillis(1), 0);
         }
         assertThat(size.rows()).isEqualTo(10_000);
-        size.took(Duration.ofSeconds(1), 10_000);
+        size.recordChunk(Duration.ofSeconds(1), 10_000);
         for (int i = 0; i < 50; i++) {
-            size.took(Duration.ofMillis(1), 0);
+            size.recordChunk(Duration.ofMillis(1), 0);
         }
         assertThat(size.rows()).isEqualTo(4_000);
     }

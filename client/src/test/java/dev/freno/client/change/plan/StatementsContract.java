@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.freno.client.change.sql.Dialect;
-import dev.freno.client.change.sql.Template;
+import dev.freno.client.change.sql.SqlTemplate;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -80,16 +80,16 @@ abstract class StatementsContract {
     }
 
     /** What statements mean to a job along a table. */
-    ChangePlan work(@Nullable String table, String... statements) throws SQLException {
-        return work(new Task.Statements(table, List.of(statements)));
+    ChangePlan planOf(@Nullable String table, String... statements) throws SQLException {
+        return planOf(new Task.Statements(table, List.of(statements)));
     }
 
-    ChangePlan work(Task task) throws SQLException {
+    ChangePlan planOf(Task task) throws SQLException {
         return ChangePlan.of(connection, Dialect.of(connection), task);
     }
 
     void assertAccepted(String table, String... statements) {
-        assertThatCode(() -> work(table, statements))
+        assertThatCode(() -> planOf(table, statements))
                 .as(String.join("; ", statements))
                 .doesNotThrowAnyException();
     }
@@ -97,7 +97,7 @@ abstract class StatementsContract {
     void assertRefused(String reason, String table, String... statements) {
         assertThatIllegalArgumentException()
                 .as(String.join("; ", statements))
-                .isThrownBy(() -> work(table, statements))
+                .isThrownBy(() -> planOf(table, statements))
                 .withMessageContaining(reason);
     }
 
@@ -174,7 +174,7 @@ abstract class StatementsContract {
                 "UPDATE orders SET total = (SELECT SUM(price) FROM items WHERE items.order_id = orders.id AND {chunk})",
             })
     void check_whenTheResultDependsOnOtherChunks_refuses(String statement) {
-        assertThatIllegalArgumentException().isThrownBy(() -> work("orders", statement));
+        assertThatIllegalArgumentException().isThrownBy(() -> planOf("orders", statement));
     }
 
     /** A chunk of 5,000 rows deleted 1,000, and the job went on behind all of them. */
@@ -258,7 +258,7 @@ abstract class StatementsContract {
     void check_ofAnAmbiguousKey_asksForTheAlias() {
         String copy = "INSERT INTO archive (id) SELECT a.id FROM orders a JOIN orders b ON b.id = a.id WHERE ";
         assertThatExceptionOfType(SQLException.class)
-                .isThrownBy(() -> work("orders", copy + "{chunk}"))
+                .isThrownBy(() -> planOf("orders", copy + "{chunk}"))
                 .withMessageContaining("write o.{chunk}, with the table's alias");
         assertAccepted("orders", copy + "a.{chunk}");
     }
@@ -316,7 +316,7 @@ abstract class StatementsContract {
     /** Rows that the second statement selected by chance or by a later time were deleted without a copy. */
     @Test
     void check_ofTwoStatementsThatSelectOtherRows_refuses() {
-        for (String chance : changing()) {
+        for (String chance : volatileConditions()) {
             String condition = " FROM orders WHERE " + chance + " AND {chunk}";
             assertRefused(
                     "in the next statement",
@@ -335,11 +335,11 @@ abstract class StatementsContract {
     }
 
     /** Conditions that may be another one in the next statement. */
-    abstract List<String> changing();
+    abstract List<String> volatileConditions();
 
     /** Why the rows of a condition are noted first. */
-    String reason(String table, String condition) throws SQLException {
-        return work(new Task.Delete(table, condition, null)).reason();
+    String keyListReason(String table, String condition) throws SQLException {
+        return planOf(new Task.Delete(table, condition, null)).keyListReason();
     }
 
     @ParameterizedTest
@@ -362,7 +362,7 @@ abstract class StatementsContract {
                 "orders | EXISTS (SELECT 1 FROM orders o JOIN users u ON u.id = o.customer WHERE o.id = orders.id)",
             })
     void reason_ofWhatTheJobDoesNotChange_isEmpty(String table, String condition) throws SQLException {
-        assertThat(reason(table, condition)).isEmpty();
+        assertThat(keyListReason(table, condition)).isEmpty();
     }
 
     /**
@@ -386,35 +386,35 @@ abstract class StatementsContract {
                 "topics | parent IS NULL | the foreign key",
             })
     void reason_ofWhatMayBeAboutOtherRows_saysWhy(String table, String condition, String reason) throws SQLException {
-        assertThat(reason(table, condition)).contains(reason);
+        assertThat(keyListReason(table, condition)).contains(reason);
     }
 
     /** A statement deleted more rows than the same condition alone, since each chunk changed what the next one saw. */
     @Test
     void reason_ofAStatementWithAnAlias_isThatOfItsCondition() throws SQLException {
-        assertThat(work(null, "DELETE FROM orders o WHERE o.total < (SELECT AVG(total) FROM orders) AND o.{chunk}")
-                        .reason())
+        assertThat(planOf(null, "DELETE FROM orders o WHERE o.total < (SELECT AVG(total) FROM orders) AND o.{chunk}")
+                        .keyListReason())
                 .contains("reads other rows");
-        assertThat(work(null, "UPDATE orders o SET state = 'x' WHERE o.paid AND o.{chunk}")
-                        .reason())
+        assertThat(planOf(null, "UPDATE orders o SET state = 'x' WHERE o.paid AND o.{chunk}")
+                        .keyListReason())
                 .isEmpty();
     }
 
     /** Rows were judged by what the chunks before had left. */
     void assertDeletesWhatAJoinFinds(String keepNewest) throws SQLException {
         execute("INSERT INTO logged VALUES (1, 7), (2, 7), (3, 8), (4, 7)");
-        ChangePlan work = work(null, keepNewest);
-        assertThat(work.reason()).contains("reads other rows");
+        ChangePlan work = planOf(null, keepNewest);
+        assertThat(work.keyListReason()).contains("reads other rows");
         List<String> keys = new ArrayList<>();
         try (Statement statement = connection.createStatement();
-                ResultSet row =
-                        statement.executeQuery(work.selectKeys(work.matching().where()))) {
+                ResultSet row = statement.executeQuery(
+                        work.selectKeysSql(work.matching().where()))) {
             while (row.next()) {
                 keys.add(row.getString(1));
             }
         }
         assertThat(keys).containsExactlyInAnyOrder("1", "2");
-        assertThat(work.matching().chosen())
+        assertThat(work.matching().statementsWithoutCondition())
                 .hasToString("[DELETE FROM " + work.key().table() + " WHERE {chunk}]");
         execute("DELETE FROM logged");
     }
@@ -426,33 +426,34 @@ abstract class StatementsContract {
                 "total = (SELECT MAX(total) FROM orders o)",
                 "total = (SELECT orders FROM customers c WHERE c.customer = orders.customer)")) {
             assertThatIllegalArgumentException()
-                    .isThrownBy(() -> work(new Task.Update("orders", set, "paid")))
+                    .isThrownBy(() -> planOf(new Task.Update("orders", set, "paid")))
                     .withMessageContaining("first write them into a table of their own");
         }
-        assertThat(work(new Task.Update("orders", "total = (SELECT points FROM users u WHERE u.id = customer)", "paid"))
-                        .reason())
+        assertThat(planOf(new Task.Update(
+                                "orders", "total = (SELECT points FROM users u WHERE u.id = customer)", "paid"))
+                        .keyListReason())
                 .isEmpty();
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> work(new Task.Update("noted", "n = (SELECT MAX(total) FROM totals)", "n = 1")))
+                .isThrownBy(() -> planOf(new Task.Update("noted", "n = (SELECT MAX(total) FROM totals)", "n = 1")))
                 .withMessageContaining("the trigger");
-        assertThat(work(new Task.Update("noted", "n = (SELECT MAX(total) FROM users)", "n = 1"))
-                        .reason())
+        assertThat(planOf(new Task.Update("noted", "n = (SELECT MAX(total) FROM users)", "n = 1"))
+                        .keyListReason())
                 .isEmpty();
     }
 
     /** The statement ended in the comment, and {@code {chunk}} in a text was replaced. */
     @Test
     void condition_canBePutBetweenParentheses() throws SQLException {
-        assertThat("(" + Template.condition(connection, "state = '{chunk}' -- old ones") + ")")
+        assertThat("(" + SqlTemplate.validateCondition(connection, "state = '{chunk}' -- old ones") + ")")
                 .isEqualTo("(state = '{chunk}' -- old ones\n)");
         for (String wrong :
                 List.of("paid) OR (lost", "paid; DROP TABLE x", "paid AND {chunk}", "(paid", "state = 'x", " ")) {
-            assertThatIllegalArgumentException().isThrownBy(() -> Template.condition(connection, wrong));
+            assertThatIllegalArgumentException().isThrownBy(() -> SqlTemplate.validateCondition(connection, wrong));
         }
     }
 
     String changedTable(String statement) throws SQLException {
-        return StatementCheck.changed(Template.of(connection, statement));
+        return StatementCheck.changedTable(SqlTemplate.of(connection, statement));
     }
 
     /** Comments and modifiers were treated as the name of the table, and a table in a list kept its comma. */

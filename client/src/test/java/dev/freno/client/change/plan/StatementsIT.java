@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.freno.lab.MySqlServer;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.SharedTestCluster;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -36,7 +36,7 @@ class StatementsIT extends StatementsContract {
             end = mysql;
             connection = mysql.connect();
         } else {
-            connection = SharedLab.cluster().primary().connect();
+            connection = SharedTestCluster.cluster().primary().connect();
         }
         try (Statement statement = connection.createStatement()) {
             statement.execute("CREATE DATABASE walked");
@@ -54,7 +54,7 @@ class StatementsIT extends StatementsContract {
     }
 
     @Override
-    List<String> changing() {
+    List<String> volatileConditions() {
         return List.of("RAND() < 0.1", "created < SYSDATE()");
     }
 
@@ -106,18 +106,18 @@ class StatementsIT extends StatementsContract {
         for (String sum : List.of("SELECT customer, AVG(total)", "SELECT customer, COUNT(DISTINCT total)")) {
             assertThatIllegalArgumentException()
                     .isThrownBy(
-                            () -> work(
+                            () -> planOf(
                                     "orders",
                                     "INSERT INTO totals " + sum
                                             + " FROM orders WHERE {chunk} GROUP BY customer ON DUPLICATE KEY UPDATE total = totals.total + VALUES(total)"));
         }
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> work(
+                .isThrownBy(() -> planOf(
                         "orders",
                         "REPLACE INTO totals SELECT customer, SUM(total) FROM orders WHERE {chunk} GROUP BY customer"));
         assertThatIllegalArgumentException()
                 .isThrownBy(
-                        () -> work(
+                        () -> planOf(
                                 "orders",
                                 "INSERT INTO totals WITH c AS (SELECT * FROM orders WHERE {chunk}), s AS (SELECT customer, SUM(total) FROM c GROUP BY customer) SELECT * FROM s"));
         assertRefused("LIMIT would leave out", "orders", "DELETE FROM orders WHERE paid AND {chunk} LIMIT 1000");
@@ -188,7 +188,7 @@ class StatementsIT extends StatementsContract {
     void work_thatCopiesRows_quotesTheirColumns() throws SQLException {
         execute("CREATE TABLE ranks (id INT PRIMARY KEY, `order` INT)");
         execute("CREATE TABLE old_ranks (id INT PRIMARY KEY, `order` INT)");
-        assertThat(work(new Task.Delete("ranks", "id = 1", "old_ranks"))
+        assertThat(planOf(new Task.Delete("ranks", "id = 1", "old_ranks"))
                         .statements()
                         .get(0))
                 .asString()

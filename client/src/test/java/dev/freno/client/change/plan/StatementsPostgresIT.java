@@ -3,8 +3,8 @@ package dev.freno.client.change.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import dev.freno.lab.LabConfig;
 import dev.freno.lab.PostgresCluster;
+import dev.freno.lab.TestClusterConfig;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -34,7 +34,7 @@ class StatementsPostgresIT extends StatementsContract {
 
     @Override
     Connection connect(TestInfo test) throws SQLException {
-        lab = PostgresCluster.start(LabConfig.of(0));
+        lab = PostgresCluster.start(TestClusterConfig.ofReplicas(0));
         Connection connection = lab.primary().connect();
         try (Statement statement = connection.createStatement()) {
             statement.execute("CREATE SCHEMA walked");
@@ -51,7 +51,7 @@ class StatementsPostgresIT extends StatementsContract {
     }
 
     @Override
-    List<String> changing() {
+    List<String> volatileConditions() {
         return List.of("random() < 0.1", "created < clock_timestamp()");
     }
 
@@ -110,7 +110,7 @@ class StatementsPostgresIT extends StatementsContract {
                         + " ON CONFLICT (customer) DO UPDATE SET total = totals.total + excluded.total",
                 "WITH gone AS (DELETE FROM orders WHERE {chunk} RETURNING *), sums AS (SELECT customer, SUM(total) FROM gone GROUP BY customer)"
                         + " INSERT INTO totals SELECT * FROM sums")) {
-            assertThatIllegalArgumentException().isThrownBy(() -> work("orders", statement));
+            assertThatIllegalArgumentException().isThrownBy(() -> planOf("orders", statement));
         }
         assertRefused(
                 "SKIP would leave out",
@@ -187,17 +187,17 @@ class StatementsPostgresIT extends StatementsContract {
         execute(
                 "CREATE FUNCTION touch() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW.total := coalesce(NEW.total, 0) + 1; RETURN NEW; END'");
         execute("CREATE TRIGGER touch BEFORE UPDATE ON totals FOR EACH ROW EXECUTE FUNCTION touch()");
-        assertThat(reason("logged", "is_rare(n)")).contains("reads other rows of logged");
-        assertThat(reason("orders", "is_rare(total)")).isEmpty();
-        assertThat(work(null, "UPDATE totals SET total = 1 WHERE total = 2 AND {chunk}")
-                        .reason())
+        assertThat(keyListReason("logged", "is_rare(n)")).contains("reads other rows of logged");
+        assertThat(keyListReason("orders", "is_rare(total)")).isEmpty();
+        assertThat(planOf(null, "UPDATE totals SET total = 1 WHERE total = 2 AND {chunk}")
+                        .keyListReason())
                 .isEmpty();
         execute(
                 "CREATE FUNCTION spread() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN UPDATE totals SET total = 2; RETURN NULL; END'");
         execute(
                 "CREATE TRIGGER spread AFTER UPDATE ON totals FOR EACH ROW WHEN (pg_trigger_depth() = 0) EXECUTE FUNCTION spread()");
-        assertThat(work(null, "UPDATE totals SET total = 1 WHERE total = 2 AND {chunk}")
-                        .reason())
+        assertThat(planOf(null, "UPDATE totals SET total = 1 WHERE total = 2 AND {chunk}")
+                        .keyListReason())
                 .contains("the trigger spread");
         execute("DROP TRIGGER spread ON totals");
     }

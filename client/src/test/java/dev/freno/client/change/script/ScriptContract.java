@@ -45,7 +45,7 @@ abstract class ScriptContract {
         tests++;
         if (!hasTables) {
             hasTables = true;
-            sql(
+            executeSql(
                     "CREATE TABLE numbers (n INT PRIMARY KEY)",
                     IntStream.rangeClosed(1, 300)
                             .mapToObj(n -> "(" + n + ")")
@@ -57,9 +57,9 @@ abstract class ScriptContract {
                     "CREATE TABLE totals (id INT PRIMARY KEY, total INT)");
         }
         for (String table : TABLES) {
-            sql("DELETE FROM " + table);
+            executeSql("DELETE FROM " + table);
         }
-        sql(
+        executeSql(
                 "INSERT INTO orders SELECT n, n % 40, n * 7 % 100, 'new' FROM numbers WHERE n <= 200",
                 "INSERT INTO items SELECT n, 1 + n * 13 % 120 * 2, n % 9 FROM numbers");
     }
@@ -69,7 +69,7 @@ abstract class ScriptContract {
         connection.close();
     }
 
-    void sql(String... statements) throws SQLException {
+    void executeSql(String... statements) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             for (String sql : statements) {
                 statement.execute(sql);
@@ -77,14 +77,14 @@ abstract class ScriptContract {
         }
     }
 
-    long count(String rows) throws SQLException {
-        return Long.parseLong(Sql.text(connection, "SELECT COUNT(*) FROM " + rows));
+    long countRows(String rows) throws SQLException {
+        return Long.parseLong(Sql.queryString(connection, "SELECT COUNT(*) FROM " + rows));
     }
 
     private String contents() throws SQLException {
         StringBuilder contents = new StringBuilder();
         for (String table : TABLES) {
-            contents.append(Sql.rows(connection, "SELECT * FROM " + table + " ORDER BY id"));
+            contents.append(Sql.queryRows(connection, "SELECT * FROM " + table + " ORDER BY id"));
         }
         return contents.toString();
     }
@@ -93,7 +93,7 @@ abstract class ScriptContract {
     private String contentsAfter(String... statements) throws SQLException {
         String before = contents();
         connection.setAutoCommit(false);
-        sql(statements);
+        executeSql(statements);
         String after = contents();
         connection.rollback();
         connection.setAutoCommit(true);
@@ -101,12 +101,12 @@ abstract class ScriptContract {
         return after;
     }
 
-    static Task pasted(String... texts) {
+    static Task scriptTask(String... texts) {
         return new Task.Statements(null, List.of(texts));
     }
 
     Script check(Task input) throws SQLException {
-        return Script.check(input, this::connect);
+        return Script.validate(input, this::connect);
     }
 
     void run(Task input) throws SQLException {
@@ -126,31 +126,32 @@ abstract class ScriptContract {
         for (Script.Job next : script.jobs()) {
             String name = "test " + tests + " " + next.identity().hashCode();
             ChangeJob.Options options = new ChangeJob.Options(name, typedNanos, Duration.ofSeconds(1), CHUNK_ROWS);
-            try (ChangeJob job = new ChangeJob(next.task(), options, run.begin(name, this::connect), notice -> {})) {
+            try (ChangeJob job =
+                    new ChangeJob(next.task(), options, run.beginNextJob(name, this::connect), notice -> {})) {
                 if (!finish(job, finished.size() == stopInJob)) {
                     return false;
                 }
                 finished.add(job);
             }
         }
-        run.end();
+        run.finishScript();
         for (ChangeJob job : finished) {
-            job.report();
+            job.markReported();
         }
         return true;
     }
 
     private static boolean finish(ChangeJob job, boolean stops) throws SQLException {
         while (true) {
-            Step step = job.next();
+            Step step = job.runNextStep();
             if (step instanceof Step.Failed failed) {
                 throw failed.failure().cause();
             }
             if ((step instanceof Step.Ready ready && ready.isDone())
-                    || (step instanceof Step.Done last && last.isLast())) {
+                    || (step instanceof Step.ChunkDone last && last.isLast())) {
                 return true;
             }
-            if (stops && step instanceof Step.Done done && done.chunks() > 0) {
+            if (stops && step instanceof Step.ChunkDone done && done.chunks() > 0) {
                 return false;
             }
         }
@@ -163,7 +164,7 @@ abstract class ScriptContract {
     }
 
     void assertSameAsPlain(String script) throws SQLException {
-        assertSameAsPlain(pasted(script), script.split(";", -1));
+        assertSameAsPlain(scriptTask(script), script.split(";", -1));
     }
 
     Refusal refusalOf(Task input) {
@@ -180,7 +181,7 @@ abstract class ScriptContract {
     }
 
     void assertNoAdvice(String script, String cause) {
-        Refusal refusal = refusalOf(pasted(script));
+        Refusal refusal = refusalOf(scriptTask(script));
         assertThat(refusal).hasMessageContaining(cause);
         assertThat(refusal.advice()).isEmpty();
     }
@@ -208,8 +209,9 @@ abstract class ScriptContract {
     @Test
     void script_withCommentsAndTransaction_leavesTheSameRows() throws SQLException {
         assertSameAsPlain(
-                pasted("\uFEFF-- it's a purge; of orders\r\nBEGIN;\r\nDELETE FROM orders -- all; old\r\nWHERE total < 9"
-                        + " /* ; */;\r\n;UPDATE orders SET note = '; -- x' WHERE id > 150;\r\nCOMMIT;\r\n-- end"),
+                scriptTask(
+                        "\uFEFF-- it's a purge; of orders\r\nBEGIN;\r\nDELETE FROM orders -- all; old\r\nWHERE total < 9"
+                                + " /* ; */;\r\n;UPDATE orders SET note = '; -- x' WHERE id > 150;\r\nCOMMIT;\r\n-- end"),
                 "DELETE FROM orders WHERE total < 9",
                 "UPDATE orders SET note = '; -- x' WHERE id > 150");
     }
@@ -218,9 +220,9 @@ abstract class ScriptContract {
     void copyAndDeleteOfTheSameRows_areOneJob() throws SQLException {
         String script = "insert into old_orders select o.* from orders o where o.total<50;"
                 + " DELETE FROM orders WHERE orders.total < 50";
-        assertThat(run(pasted(script), null, 0)).isFalse();
-        assertThat(count("old_orders")).isPositive().isEqualTo(200 - count("orders"));
-        assertThat(count("orders WHERE total < 50")).isPositive();
+        assertThat(run(scriptTask(script), null, 0)).isFalse();
+        assertThat(countRows("old_orders")).isPositive().isEqualTo(200 - countRows("orders"));
+        assertThat(countRows("orders WHERE total < 50")).isPositive();
     }
 
     @Test
@@ -239,7 +241,9 @@ abstract class ScriptContract {
     void optionsAndStatementsWithChunk_reachTheEngineUnchanged() throws SQLException {
         for (Task input : List.of(
                 new Task.Delete("orders", "total < 5 -- small", null),
-                pasted("UPDATE orders  SET total = 1 WHERE {chunk};", "DELETE FROM orders WHERE id = 1 AND {chunk}"))) {
+                scriptTask(
+                        "UPDATE orders  SET total = 1 WHERE {chunk};",
+                        "DELETE FROM orders WHERE id = 1 AND {chunk}"))) {
             assertThat(check(input).jobs()).singleElement().satisfies(job -> {
                 assertThat(job.task()).isEqualTo(input);
                 assertThat(job.identity()).isEmpty();
@@ -264,7 +268,7 @@ abstract class ScriptContract {
                         + " | INSERT INTO old_orders SELECT * FROM orders WHERE id < 90; DELETE FROM orders WHERE id < 80",
             })
     void refusal_hasAdviceThatWorks(String script, String cause, String meant) throws SQLException {
-        assertAdviceWorks(pasted(script), cause, meant);
+        assertAdviceWorks(scriptTask(script), cause, meant);
     }
 
     @Test
@@ -296,9 +300,9 @@ abstract class ScriptContract {
     @Test
     void script_withAMistakeInItsLastStatement_changesNothing() throws SQLException {
         assertThatExceptionOfType(SQLException.class)
-                .isThrownBy(() -> run(pasted("DELETE FROM items WHERE true; DELETE FROM orders WHERE totl < 5")))
+                .isThrownBy(() -> run(scriptTask("DELETE FROM items WHERE true; DELETE FROM orders WHERE totl < 5")))
                 .withMessageContaining("DELETE FROM orders WHERE totl < 5");
-        assertThat(count("items")).isEqualTo(300);
+        assertThat(countRows("items")).isEqualTo(300);
     }
 
     @Test
@@ -307,55 +311,55 @@ abstract class ScriptContract {
                 + "DELETE FROM orders WHERE total < (SELECT mean FROM (SELECT AVG(total) AS mean FROM orders) m);"
                 + "UPDATE orders SET total = total * 2 WHERE true";
         String expected = contentsAfter(script.split(";", -1));
-        assertThat(run(pasted(script), null, 2)).isFalse();
+        assertThat(run(scriptTask(script), null, 2)).isFalse();
         assertThat(contents()).isNotEqualTo(expected);
-        run(pasted(script));
+        run(scriptTask(script));
         assertThat(contents()).isEqualTo(expected);
         assertSameAsPlain(script); // once it has finished, the same script is new work
     }
 
     @Test
     void atMost_whenALaterStatementMatchesMore_changesNothing() throws SQLException {
-        Task script = pasted("DELETE FROM orders WHERE id <= 10; DELETE FROM items WHERE id <= 100");
+        Task script = scriptTask("DELETE FROM orders WHERE id <= 10; DELETE FROM items WHERE id <= 100");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> run(script, 99L, Integer.MAX_VALUE))
                 .withMessageContainingAll("--at-most 99", "nothing was changed", "DELETE FROM items");
-        assertThat(count("orders")).isEqualTo(200);
+        assertThat(countRows("orders")).isEqualTo(200);
         assertThat(run(script, 100L, Integer.MAX_VALUE)).isTrue();
-        assertThat(count("items")).isEqualTo(200);
+        assertThat(countRows("items")).isEqualTo(200);
     }
 
     @Test
     void atMost_whenAnEarlierStatementMakesMoreRowsMatch_stopsBeforeThem() throws SQLException {
-        Task script = pasted("DELETE FROM orders WHERE id <= 100;"
+        Task script = scriptTask("DELETE FROM orders WHERE id <= 100;"
                 + " DELETE FROM items WHERE order_id NOT IN (SELECT id FROM orders)");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> run(script, 100L, Integer.MAX_VALUE))
                 .withMessageContaining("stops before this statement");
-        assertThat(count("items")).isEqualTo(300);
+        assertThat(countRows("items")).isEqualTo(300);
     }
 
     @Test
     void moveOfParents_afterThatOfTheirChildren_isAccepted() throws SQLException {
-        sql(
+        executeSql(
                 "CREATE TABLE notes (id INT PRIMARY KEY, o INT, FOREIGN KEY (o) REFERENCES orders (id) ON DELETE CASCADE)",
                 "INSERT INTO notes SELECT id, id FROM orders");
         try {
             String move = "INSERT INTO old_%1$s SELECT * FROM %1$s WHERE %2$s; DELETE FROM %1$s WHERE %2$s;";
             String parents = move.formatted("orders", "total < 50");
-            assertThat(refusalOf(pasted(parents))).hasMessageContaining("without a copy");
-            sql("CREATE TABLE old_notes (id INT PRIMARY KEY, o INT)");
-            run(pasted(move.formatted("notes", "o IN (SELECT id FROM orders WHERE total < 50)"), parents));
-            assertThat(List.of(count("old_orders"), count("old_notes"), count("notes")))
+            assertThat(refusalOf(scriptTask(parents))).hasMessageContaining("without a copy");
+            executeSql("CREATE TABLE old_notes (id INT PRIMARY KEY, o INT)");
+            run(scriptTask(move.formatted("notes", "o IN (SELECT id FROM orders WHERE total < 50)"), parents));
+            assertThat(List.of(countRows("old_orders"), countRows("old_notes"), countRows("notes")))
                     .containsOnly(100L);
         } finally {
-            sql("DROP TABLE notes");
+            executeSql("DROP TABLE notes");
         }
     }
 
     /** Creates 20,000 events, of which each refers to an order twice: by an index, and without one. */
     void createEvents(String analyze) throws SQLException {
-        sql(
+        executeSql(
                 "CREATE TABLE events (id INT PRIMARY KEY, indexed INT, unindexed INT)",
                 "INSERT INTO events SELECT a.n * 100 + b.n, a.n * 100 + b.n, a.n FROM numbers a, numbers b"
                         + " WHERE a.n <= 200 AND b.n <= 100",

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.freno.client.change.plan.Task;
-import dev.freno.client.change.sql.Sessions;
+import dev.freno.client.change.sql.SessionSource;
+import dev.freno.lab.DatabaseAccount;
 import dev.freno.lab.DatabaseServer;
-import dev.freno.lab.LabUser;
 import dev.freno.lab.MySqlServer;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.SharedTestCluster;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -28,7 +28,7 @@ class ScriptIT extends ScriptContract {
     void start(TestInfo test) {
         server = test.getTags().contains("mysql")
                 ? MySqlServer.start(Path.of(System.getProperty("mysql.root", "/")), 1)
-                : SharedLab.cluster().primary();
+                : SharedTestCluster.cluster().primary();
         server.execute("CREATE DATABASE pasted");
     }
 
@@ -83,19 +83,19 @@ class ScriptIT extends ScriptContract {
     @Test
     void set_beforeAStatementWithChunk_isExecuted() throws SQLException {
         assertSameAsPlain(
-                pasted("SET @note = 'old'; UPDATE orders SET note = @note WHERE {chunk};"),
+                scriptTask("SET @note = 'old'; UPDATE orders SET note = @note WHERE {chunk};"),
                 "UPDATE orders SET note = 'old'");
     }
 
     @Test
     void variable_afterAStop_keepsItsValueUntilTheScriptEnds() throws SQLException {
-        Task script = pasted("SET @run = UUID(); UPDATE orders SET note = @run WHERE true");
+        Task script = scriptTask("SET @run = UUID(); UPDATE orders SET note = @run WHERE true");
         assertThat(run(script, null, 0)).isFalse();
         run(script);
-        assertThat(count("(SELECT DISTINCT note FROM orders) notes")).isOne();
-        sql("INSERT INTO old_orders SELECT * FROM orders");
+        assertThat(countRows("(SELECT DISTINCT note FROM orders) notes")).isOne();
+        executeSql("INSERT INTO old_orders SELECT * FROM orders");
         run(script);
-        assertThat(count("orders JOIN old_orders USING (id, note)")).isZero();
+        assertThat(countRows("orders JOIN old_orders USING (id, note)")).isZero();
     }
 
     @ParameterizedTest
@@ -110,7 +110,7 @@ class ScriptIT extends ScriptContract {
                         + " | DELETE a, b FROM orders a, orders b WHERE a.total = b.customer AND a.id < b.id",
             })
     void refusalOfMySql_hasAdviceThatWorks(String script, String cause, String meant) throws SQLException {
-        assertAdviceWorks(pasted(script), cause, meant);
+        assertAdviceWorks(scriptTask(script), cause, meant);
     }
 
     @ParameterizedTest
@@ -131,21 +131,21 @@ class ScriptIT extends ScriptContract {
     /** The printed statement was refused in turn, because it changes rows twice after a stop. */
     @Test
     void advice_forAnAccountWithoutCheckpoints_isOnlyGivenIfTheJobNeedsNone() {
-        LabUser user = new LabUser("pasted_job", "secret");
+        DatabaseAccount user = new DatabaseAccount("pasted_job", "secret");
         server.execute(
                 "CREATE USER pasted_job IDENTIFIED BY 'secret'", "GRANT SELECT, UPDATE ON pasted.orders TO pasted_job");
-        Sessions sessions = () -> {
+        SessionSource sessions = () -> {
             Connection connection = server.connect(user, "&allowPublicKeyRetrieval=true");
             connection.setCatalog("pasted");
             return connection;
         };
         try {
             Refusal adding = catchThrowableOfType(
-                    Refusal.class, () -> Script.check(pasted("UPDATE orders SET total = total + 1"), sessions));
+                    Refusal.class, () -> Script.validate(scriptTask("UPDATE orders SET total = total + 1"), sessions));
             assertThat(adding).hasMessageContainingAll("no WHERE", "needs a checkpoint", "GRANT");
             assertThat(adding.advice()).isEmpty();
             Refusal clearing = catchThrowableOfType(
-                    Refusal.class, () -> Script.check(pasted("UPDATE orders SET total = 0"), sessions));
+                    Refusal.class, () -> Script.validate(scriptTask("UPDATE orders SET total = 0"), sessions));
             assertThat(clearing.advice()).containsExactly("UPDATE orders SET total = 0 WHERE true");
         } finally {
             server.execute("DROP USER pasted_job");
@@ -157,12 +157,12 @@ class ScriptIT extends ScriptContract {
         createEvents("ANALYZE TABLE");
         String grouped = "UPDATE orders o JOIN (SELECT %1$s, COUNT(*) n FROM events GROUP BY %1$s) c ON c.%1$s = o.id"
                 + " SET total = n WHERE true";
-        assertThat(warnings(pasted(grouped.formatted("indexed")))).isEmpty();
-        assertThat(warnings(pasted(grouped.formatted("unindexed"))))
+        assertThat(warnings(scriptTask(grouped.formatted("indexed")))).isEmpty();
+        assertThat(warnings(scriptTask(grouped.formatted("unindexed"))))
                 .singleElement()
                 .asString()
                 .contains("each chunk reads all of events", "ALTER TABLE events ADD INDEX (unindexed)");
-        assertThat(warnings(pasted(
+        assertThat(warnings(scriptTask(
                         "DELETE FROM events WHERE indexed IN (SELECT id FROM orders WHERE total < 50 AND {chunk})",
                         "DELETE FROM orders WHERE total < 50 AND {chunk}")))
                 .isEmpty();

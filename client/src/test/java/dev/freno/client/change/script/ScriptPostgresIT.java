@@ -3,10 +3,10 @@ package dev.freno.client.change.script;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.client.change.plan.Task;
-import dev.freno.client.change.sql.Sessions;
+import dev.freno.client.change.sql.SessionSource;
 import dev.freno.client.change.sql.Sql;
-import dev.freno.lab.LabConfig;
 import dev.freno.lab.PostgresCluster;
+import dev.freno.lab.TestClusterConfig;
 import java.sql.Connection;
 import java.sql.SQLException;
 import org.junit.jupiter.api.AfterAll;
@@ -22,7 +22,7 @@ class ScriptPostgresIT extends ScriptContract {
 
     @BeforeAll
     void start() {
-        lab = PostgresCluster.start(LabConfig.of(0));
+        lab = PostgresCluster.start(TestClusterConfig.ofReplicas(0));
     }
 
     @AfterAll
@@ -96,7 +96,7 @@ class ScriptPostgresIT extends ScriptContract {
                 "SET statement_timeout = 0; DELETE FROM orders WHERE id > 9 | --chunk-time | DELETE FROM orders WHERE id > 9",
             })
     void refusalOfPostgresql_hasAdviceThatWorks(String script, String cause, String meant) throws SQLException {
-        assertAdviceWorks(pasted(script), cause, meant);
+        assertAdviceWorks(scriptTask(script), cause, meant);
     }
 
     @ParameterizedTest
@@ -110,27 +110,27 @@ class ScriptPostgresIT extends ScriptContract {
 
     @Test
     void searchPath_decidesWhichTableIsChanged() throws SQLException {
-        sql("CREATE SCHEMA other", "CREATE TABLE other.orders (LIKE orders INCLUDING ALL)");
-        sql("INSERT INTO other.orders SELECT * FROM orders");
-        run(pasted("SET search_path TO other, public; DELETE FROM orders WHERE id > 10"));
-        assertThat(count("other.orders")).isEqualTo(10);
-        assertThat(count("orders")).isEqualTo(200);
+        executeSql("CREATE SCHEMA other", "CREATE TABLE other.orders (LIKE orders INCLUDING ALL)");
+        executeSql("INSERT INTO other.orders SELECT * FROM orders");
+        run(scriptTask("SET search_path TO other, public; DELETE FROM orders WHERE id > 10"));
+        assertThat(countRows("other.orders")).isEqualTo(10);
+        assertThat(countRows("orders")).isEqualTo(200);
     }
 
     /** Behind PgBouncer, other clients get the session between two transactions. */
     @Test
     void settings_outliveNoTransaction() throws SQLException {
-        Script script = check(pasted("SET work_mem = '7MB'; DELETE FROM orders WHERE true"));
+        Script script = check(scriptTask("SET work_mem = '7MB'; DELETE FROM orders WHERE true"));
         try (Connection session = connect()) {
-            Sessions sessions = new ScriptRun(script, null, notice -> {}).begin(null, () -> session);
+            SessionSource sessions = new ScriptRun(script, null, notice -> {}).beginNextJob(null, () -> session);
             Connection job = sessions.open();
             for (boolean autoCommit : new boolean[] {true, false, false}) {
                 job.setAutoCommit(autoCommit);
-                assertThat(Sql.text(job, "SHOW work_mem")).isEqualTo("7MB");
+                assertThat(Sql.queryString(job, "SHOW work_mem")).isEqualTo("7MB");
                 if (!autoCommit) {
                     job.commit();
                 }
-                assertThat(Sql.text(session, "SHOW work_mem")).isNotEqualTo("7MB");
+                assertThat(Sql.queryString(session, "SHOW work_mem")).isNotEqualTo("7MB");
             }
         }
     }
@@ -138,16 +138,16 @@ class ScriptPostgresIT extends ScriptContract {
     @Test
     void cost_ofAChunkThatReadsAWholeTable_isAvoidedOrAnnounced() throws SQLException {
         createEvents("ANALYZE");
-        sql("ALTER ROLE CURRENT_USER SET random_page_cost = 1");
+        executeSql("ALTER ROLE CURRENT_USER SET random_page_cost = 1");
         String grouped = "UPDATE orders o SET total = n FROM (SELECT %1$s, COUNT(*) n FROM events GROUP BY %1$s) c"
                 + " WHERE c.%1$s = o.id";
-        assertThat(warnings(pasted(grouped.formatted("indexed")))).isEmpty();
-        assertThat(warnings(pasted(grouped.formatted("unindexed"))))
+        assertThat(warnings(scriptTask(grouped.formatted("indexed")))).isEmpty();
+        assertThat(warnings(scriptTask(grouped.formatted("unindexed"))))
                 .singleElement()
                 .asString()
                 .contains("each chunk reads all of events", "CREATE INDEX CONCURRENTLY ON events (unindexed)");
         String unused = "id NOT IN (SELECT indexed FROM events)";
-        assertThat(warnings(pasted("DELETE FROM orders WHERE " + unused))).isEmpty();
+        assertThat(warnings(scriptTask("DELETE FROM orders WHERE " + unused))).isEmpty();
         assertThat(warnings(new Task.Delete("orders", unused, null)))
                 .singleElement()
                 .asString()
@@ -164,7 +164,7 @@ class ScriptPostgresIT extends ScriptContract {
     /** Later chunks computed their average from totals that earlier chunks had changed. */
     @Test
     void update_byAFunctionThatReadsWhatItChanges_isRefused() throws SQLException {
-        sql("CREATE FUNCTION usual(c INT) RETURNS INT STABLE LANGUAGE sql"
+        executeSql("CREATE FUNCTION usual(c INT) RETURNS INT STABLE LANGUAGE sql"
                 + " AS 'SELECT AVG(total) FROM orders WHERE customer = c'");
         assertNoAdvice("UPDATE orders SET total = usual(customer) WHERE true", "order of the rows");
         assertSameAsPlain("UPDATE orders SET note = usual(customer) WHERE true");

@@ -12,8 +12,8 @@ class KeyTest {
         for (List<String> parts :
                 List.of(List.of("42"), List.of("a,b", ""), List.of("", ""), List.of("%2C", "ß +\n", "x"))) {
             Key key = new Key(parts);
-            assertThat(key.encoded()).matches("[!-~]*");
-            assertThat(Key.decoded(key.encoded())).isEqualTo(key);
+            assertThat(key.encode()).matches("[!-~]*");
+            assertThat(Key.decode(key.encode())).isEqualTo(key);
         }
     }
 }

@@ -8,9 +8,9 @@ class MySqlIndexesTest {
     /** The text of such a key is the same for two instants, so a job went back an hour. */
     @Test
     void mayRepeatHours_ofAZoneWithDaylightSavingTime_isTrue() {
-        assertThat(MySqlIndexes.mayRepeatHours("Europe/Berlin")).isTrue();
-        assertThat(MySqlIndexes.mayRepeatHours("CET")).isTrue();
-        assertThat(MySqlIndexes.mayRepeatHours("UTC")).isFalse();
-        assertThat(MySqlIndexes.mayRepeatHours("+02:00")).isFalse();
+        assertThat(MySqlIndexes.mayHaveDaylightSavingTime("Europe/Berlin")).isTrue();
+        assertThat(MySqlIndexes.mayHaveDaylightSavingTime("CET")).isTrue();
+        assertThat(MySqlIndexes.mayHaveDaylightSavingTime("UTC")).isFalse();
+        assertThat(MySqlIndexes.mayHaveDaylightSavingTime("+02:00")).isFalse();
     }
 }

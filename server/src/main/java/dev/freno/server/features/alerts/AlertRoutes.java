@@ -3,15 +3,15 @@ package dev.freno.server.features.alerts;
 import dev.freno.core.rules.Alert;
 import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.RuleCommand;
-import dev.freno.core.rules.Scope;
+import dev.freno.core.rules.RuleScope;
 import dev.freno.server.http.routes.CommandRunner;
-import dev.freno.server.http.routes.RouteTable.Call;
-import dev.freno.server.http.wire.Answer;
-import dev.freno.server.http.wire.NodeParts;
-import dev.freno.server.http.wire.Parameters;
-import dev.freno.server.http.wire.Rejected;
+import dev.freno.server.http.routes.RouteTable.RouteRequest;
+import dev.freno.server.http.wire.HttpAnswer;
+import dev.freno.server.http.wire.NodeComponents;
 import dev.freno.server.http.wire.RequestBody;
-import dev.freno.server.http.wire.TargetText;
+import dev.freno.server.http.wire.RequestParameters;
+import dev.freno.server.http.wire.RequestRejectedException;
+import dev.freno.server.http.wire.RequestTarget;
 import io.vertx.core.buffer.Buffer;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -51,10 +51,10 @@ public final class AlertRoutes {
     private static final Set<String> CLIENT_PARAMETERS = Set.of(STORE, FOR);
     private static final Set<String> FORWARDED_PARAMETERS = Set.of(STORE, FOR, ALERT, OVER, REASON);
 
-    private final NodeParts node;
+    private final NodeComponents node;
     private final CommandRunner commands;
 
-    public AlertRoutes(NodeParts node, CommandRunner commands) {
+    public AlertRoutes(NodeComponents node, CommandRunner commands) {
         this.node = node;
         this.commands = commands;
     }
@@ -63,91 +63,93 @@ public final class AlertRoutes {
      * Handles an Alertmanager notification: throttles the app while the alert group fires, and removes that group's
      * throttle rule once the group is resolved.
      */
-    public Answer handleNotification(Call call) throws Rejected {
-        boolean isForwarded = call.query(ALERT) != null;
+    public HttpAnswer handleNotification(RouteRequest call) throws RequestRejectedException {
+        boolean isForwarded = call.queryParameter(ALERT) != null;
         rejectUnknownParameters(call.target(), isForwarded ? FORWARDED_PARAMETERS : CLIENT_PARAMETERS);
         if (isForwarded) {
-            return commands.carryOut(call, buildCommand(call));
+            return commands.execute(call, buildRuleCommand(call));
         }
         // Validate the URL's parameters first, using a dummy notification, so that an error in the URL is reported
         // before an error in the request body.
-        buildCommand(withMessageInQuery(call, new AlertMessage(new Alert("0", 0), false, "")));
-        RequestBody.demandJson(call.context().request());
-        AlertMessage message = parse(call.body());
-        Call completeCall = withMessageInQuery(call, message);
-        return commands.carryOut(completeCall, buildCommand(completeCall));
+        buildRuleCommand(copyNotificationIntoQuery(call, new AlertmanagerNotification(new Alert("0", 0), false, "")));
+        RequestBody.requireJsonContentType(call.context().request());
+        AlertmanagerNotification message = parse(call.body());
+        RouteRequest completeCall = copyNotificationIntoQuery(call, message);
+        return commands.execute(completeCall, buildRuleCommand(completeCall));
     }
 
     /**
      * Parses an Alertmanager notification. Synchronized, because parsing a large one takes tens of megabytes of memory.
      */
-    private synchronized AlertMessage parse(Buffer body) throws Rejected {
-        return AlertMessage.parse(body.getBytes(), node.moments().now().epochMillis());
+    private synchronized AlertmanagerNotification parse(Buffer body) throws RequestRejectedException {
+        return AlertmanagerNotification.parse(
+                body.getBytes(), node.moments().now().epochMillis());
     }
 
     /**
      * Rejects unknown query parameters. A typo would otherwise throttle the app on all stores, or for the wrong
      * duration.
      */
-    private static void rejectUnknownParameters(String target, Set<String> allowed) throws Rejected {
-        int path = TargetText.pathEnd(target);
+    private static void rejectUnknownParameters(String target, Set<String> allowed) throws RequestRejectedException {
+        int path = RequestTarget.pathEnd(target);
         for (String parameter :
                 target.substring(Math.min(path + 1, target.length())).split("&", -1)) {
             String name = parameter.split("=", 2)[0];
             if (!name.isEmpty() && !allowed.contains(name)) {
-                throw Rejected.badInput(Rejected.quoted(name) + " is no parameter here: there are " + STORE + " and "
-                        + FOR + ", as in /alert/archiver?store=main1&for=15m");
+                throw RequestRejectedException.badRequest(
+                        RequestRejectedException.quote(name) + " is no parameter here: there are " + STORE + " and "
+                                + FOR + ", as in /alert/archiver?store=main1&for=15m");
             }
         }
     }
 
-    private static Call withMessageInQuery(Call call, AlertMessage message) {
+    private static RouteRequest copyNotificationIntoQuery(RouteRequest call, AlertmanagerNotification message) {
         String target = call.target();
         String query = ALERT
                 + '='
                 + URLEncoder.encode(
-                        Objects.requireNonNull(new Scope(null, message.alert()).text()), StandardCharsets.UTF_8)
-                + (message.isOver() ? '&' + OVER + "=true" : "")
+                        Objects.requireNonNull(new RuleScope(null, message.alert()).text()), StandardCharsets.UTF_8)
+                + (message.isResolved() ? '&' + OVER + "=true" : "")
                 + '&'
                 + REASON
                 + '='
                 + URLEncoder.encode(message.reason(), StandardCharsets.UTF_8);
-        return call.with(target + (target.indexOf('?') < 0 ? '?' : '&') + query);
+        return call.withTarget(target + (target.indexOf('?') < 0 ? '?' : '&') + query);
     }
 
-    private RuleCommand buildCommand(Call call) throws Rejected {
-        String app = Parameters.nonInternalApp(call.parameter("app"), "throttled");
-        String store = validateStore(call.query(STORE));
-        String time = call.query(FOR);
+    private RuleCommand buildRuleCommand(RouteRequest call) throws RequestRejectedException {
+        String app = RequestParameters.parseNonInternalAppName(call.pathParameter("app"), "throttled");
+        String store = validateStore(call.queryParameter(STORE));
+        String time = call.queryParameter(FOR);
         Duration duration = time == null ? DEFAULT_DURATION : parseDuration(time);
-        String alertParameter = String.valueOf(call.query(ALERT));
-        Alert alert = Scope.parse(alertParameter).alert();
+        String alertParameter = String.valueOf(call.queryParameter(ALERT));
+        Alert alert = RuleScope.parse(alertParameter).alert();
         if (alert == null) {
-            throw Rejected.badInput(
-                    Rejected.quoted(alertParameter) + " is no alert: Alertmanager sends them in the body");
+            throw RequestRejectedException.badRequest(RequestRejectedException.quote(alertParameter)
+                    + " is no alert: Alertmanager sends them in the body");
         }
-        if ("true".equals(call.query(OVER))) {
-            return new RuleCommand.UnthrottleApp(app, store, alert, commands.origin(call));
+        if ("true".equals(call.queryParameter(OVER))) {
+            return new RuleCommand.UnthrottleApp(app, store, alert, commands.ruleOrigin(call));
         }
         Expiry expiry = new Expiry(node.moments().now().epochMillis() + duration.toMillis());
-        return new RuleCommand.ThrottleApp(app, store, alert, 1.0, expiry, expiry, commands.origin(call));
+        return new RuleCommand.ThrottleApp(app, store, alert, 1.0, expiry, expiry, commands.ruleOrigin(call));
     }
 
     /**
      * Rejects an unknown store name, because a throttle rule for a misspelled store would silently throttle nothing.
      */
-    private @Nullable String validateStore(@Nullable String name) throws Rejected {
-        String store = Parameters.store(name);
+    private @Nullable String validateStore(@Nullable String name) throws RequestRejectedException {
+        String store = RequestParameters.parseStoreName(name);
         if (store == null
                 || node.stores().all().stream()
                         .anyMatch(served -> served.key().name().equals(store)
                                 || served.state().spec().policy().fallback())) {
             return store;
         }
-        throw Rejected.badInput("there is no store " + Rejected.quoted(store));
+        throw RequestRejectedException.badRequest("there is no store " + RequestRejectedException.quote(store));
     }
 
-    private static Duration parseDuration(String text) throws Rejected {
+    private static Duration parseDuration(String text) throws RequestRejectedException {
         Matcher time = DURATION_PATTERN.matcher(text);
         Duration found = !time.matches()
                 ? Duration.ZERO
@@ -157,8 +159,8 @@ public final class AlertRoutes {
                     default -> Duration.ofHours(Long.parseLong(time.group(1)));
                 };
         if (found.isZero() || found.compareTo(MAX_DURATION) > 0) {
-            throw Rejected.badInput(Rejected.quoted(text) + " is not a time to hold an app: 90s, 15m, 2h, up to "
-                    + MAX_DURATION.toHours() + "h");
+            throw RequestRejectedException.badRequest(RequestRejectedException.quote(text)
+                    + " is not a time to hold an app: 90s, 15m, 2h, up to " + MAX_DURATION.toHours() + "h");
         }
         return found;
     }

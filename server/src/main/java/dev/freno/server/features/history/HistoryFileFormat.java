@@ -1,9 +1,9 @@
 package dev.freno.server.features.history;
 
-import dev.freno.server.features.history.SeriesCodec.DictionaryInput;
-import dev.freno.server.features.history.SeriesCodec.DictionaryOutput;
-import dev.freno.server.features.history.StoreSeries.SeriesBudget;
+import dev.freno.server.features.history.StoreTimeSeries.TimeSeriesBudget;
 import dev.freno.server.features.history.TimeRanges.TimeRange;
+import dev.freno.server.features.history.TimeSeriesCodec.DictionaryInputStream;
+import dev.freno.server.features.history.TimeSeriesCodec.DictionaryOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -20,7 +20,7 @@ import java.util.zip.Deflater;
 
 /**
  * The binary format of a history file, which holds the metrics and check counts of all stores for one time range. A
- * header with an index is followed by each store's compressed time series (see {@link SeriesCodec}), so that a query
+ * header with an index is followed by each store's compressed time series (see {@link TimeSeriesCodec}), so that a query
  * for one store can skip the data of the others.
  *
  * <pre>
@@ -57,25 +57,27 @@ final class HistoryFileFormat {
     static byte[] write(HistorySegment block) throws IOException {
         ByteArrayOutputStream bodies = new ByteArrayOutputStream();
         ByteArrayOutputStream headBytes = new ByteArrayOutputStream();
-        DictionaryOutput head = new DictionaryOutput(headBytes);
-        TimeSteps steps = block.steps();
+        DictionaryOutputStream head = new DictionaryOutputStream(headBytes);
+        TimeSteps steps = block.timeSteps();
         head.writeLong(steps.fromMillis());
         head.writeInt(Math.toIntExact(steps.stepMillis()));
         head.writeInt(steps.count());
         for (int i = 0; i < steps.count(); i++) {
-            boolean wasLeader = block.leaderRanges().overlaps(steps.startOf(i), steps.startOf(i + 1));
-            boolean ran = block.runningRanges().overlaps(steps.startOf(i), steps.startOf(i + 1));
+            boolean wasLeader =
+                    block.leadershipRanges().overlaps(steps.stepStartMillis(i), steps.stepStartMillis(i + 1));
+            boolean ran = block.uptimeRanges().overlaps(steps.stepStartMillis(i), steps.stepStartMillis(i + 1));
             head.writeByte(wasLeader ? LEADER : ran ? FOLLOWER : NOT_RUNNING);
         }
-        head.writeInt(block.stores().size());
+        head.writeInt(block.seriesByStore().size());
         Deflater deflater = new Deflater(Deflater.BEST_SPEED);
         try {
-            for (Map.Entry<String, StoreSeries> store : block.stores().entrySet()) {
-                byte[] body = SeriesCodec.write(store.getValue(), deflater);
+            for (Map.Entry<String, StoreTimeSeries> store :
+                    block.seriesByStore().entrySet()) {
+                byte[] body = TimeSeriesCodec.encode(store.getValue(), deflater);
                 head.writeUTF(store.getKey());
                 head.writeInt(body.length);
-                head.writeShort(store.getValue().apps().size());
-                for (String app : store.getValue().apps().keySet()) {
+                head.writeShort(store.getValue().checkCountsByApp().size());
+                for (String app : store.getValue().checkCountsByApp().keySet()) {
                     head.writeText(app);
                 }
                 bodies.write(body);
@@ -107,7 +109,8 @@ final class HistoryFileFormat {
      * @param budget limits how many time series are decoded
      * @throws IOException if the file is truncated or damaged, or has another format version
      */
-    static HistorySegment read(InputStream bytes, long size, History.Query query, SeriesBudget budget)
+    static HistorySegment read(
+            InputStream bytes, long size, HistoryRecorder.HistoryQuery query, TimeSeriesBudget budget)
             throws IOException {
         DataInputStream in = new DataInputStream(bytes);
         if (in.readLong() != MAGIC) {
@@ -130,13 +133,13 @@ final class HistoryFileFormat {
             throw new IOException("its head is damaged");
         }
 
-        DictionaryInput head = new DictionaryInput(new ByteArrayInputStream(headBytes));
+        DictionaryInputStream head = new DictionaryInputStream(new ByteArrayInputStream(headBytes));
         TimeSteps steps = new TimeSteps(head.readLong(), head.readInt(), head.readInt());
         List<TimeRange> runningRanges = new ArrayList<>();
         List<TimeRange> leaderRanges = new ArrayList<>();
         for (int i = 0; i < steps.count(); i++) {
             byte role = head.readByte();
-            TimeRange step = new TimeRange(steps.startOf(i), steps.startOf(i + 1));
+            TimeRange step = new TimeRange(steps.stepStartMillis(i), steps.stepStartMillis(i + 1));
             if (role >= FOLLOWER) {
                 runningRanges.add(step);
             }
@@ -164,7 +167,7 @@ final class HistoryFileFormat {
         for (StoreIndexEntry store : stored) {
             if (store.isWanted) {
                 byte[] body = in.readNBytes(store.length);
-                block.put(store.name, SeriesCodec.read(body, steps.count(), budget));
+                block.putStoreSeries(store.name, TimeSeriesCodec.decode(body, steps.count(), budget));
             } else {
                 in.skipNBytes(store.length);
             }

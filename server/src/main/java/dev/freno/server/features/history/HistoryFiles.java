@@ -35,10 +35,10 @@ final class HistoryFiles implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryFiles.class);
     private static final String LOCK = "lock";
     private static final String DRAFT = "draft";
-    private static final String ASIDE = ".damaged";
-    private static final FileAttribute<Set<PosixFilePermission>> OWN_DIRECTORY =
+    private static final String DAMAGED_SUFFIX = ".damaged";
+    private static final FileAttribute<Set<PosixFilePermission>> DIRECTORY_PERMISSIONS =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
-    private static final FileAttribute<Set<PosixFilePermission>> OWN_FILE =
+    private static final FileAttribute<Set<PosixFilePermission>> FILE_PERMISSIONS =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
     private final @Nullable Path path;
@@ -61,12 +61,12 @@ final class HistoryFiles implements AutoCloseable {
      *
      * @throws IOException if the directory is unusable, or locked by another process
      */
-    static HistoryFiles in(Path path) throws IOException {
+    static HistoryFiles openDirectory(Path path) throws IOException {
         if (!Files.isDirectory(path)) {
-            Files.createDirectories(path, OWN_DIRECTORY);
+            Files.createDirectories(path, DIRECTORY_PERMISSIONS);
         }
         FileChannel lock = FileChannel.open(
-                path.resolve(LOCK), Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), OWN_FILE);
+                path.resolve(LOCK), Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), FILE_PERMISSIONS);
         if (!tryLock(lock)) {
             lock.close();
             throw new IOException("another freno uses it");
@@ -86,7 +86,7 @@ final class HistoryFiles implements AutoCloseable {
         return path == null;
     }
 
-    List<String> names() {
+    List<String> listFileNames() {
         if (path == null) {
             return List.copyOf(memory.keySet());
         }
@@ -112,7 +112,7 @@ final class HistoryFiles implements AutoCloseable {
         return new ByteArrayInputStream(bytes);
     }
 
-    long size(String name) {
+    long fileSize(String name) {
         return path == null
                 ? memory.getOrDefault(name, new byte[0]).length
                 : path.resolve(name).toFile().length();
@@ -126,7 +126,7 @@ final class HistoryFiles implements AutoCloseable {
         }
         Path draft = path.resolve(DRAFT);
         Files.deleteIfExists(draft);
-        Files.write(Files.createFile(draft, OWN_FILE), bytes);
+        Files.write(Files.createFile(draft, FILE_PERMISSIONS), bytes);
         Files.move(draft, path.resolve(name), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
@@ -142,13 +142,14 @@ final class HistoryFiles implements AutoCloseable {
     }
 
     /** Renames an unreadable history file to {@code *.damaged}, so that queries no longer read it. */
-    void setAside(String name) {
+    void markAsDamaged(String name) {
         memory.remove(name);
         try {
             if (path != null) {
-                Files.move(path.resolve(name), path.resolve(name + ASIDE), StandardCopyOption.REPLACE_EXISTING);
-                names().stream()
-                        .filter(other -> other.endsWith(ASIDE))
+                Files.move(
+                        path.resolve(name), path.resolve(name + DAMAGED_SUFFIX), StandardCopyOption.REPLACE_EXISTING);
+                listFileNames().stream()
+                        .filter(other -> other.endsWith(DAMAGED_SUFFIX))
                         .sorted(Comparator.reverseOrder())
                         .skip(MAX_DAMAGED_FILES)
                         .forEach(this::delete);

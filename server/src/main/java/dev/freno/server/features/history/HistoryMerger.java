@@ -24,7 +24,7 @@ public final class HistoryMerger {
     private HistoryMerger() {}
 
     /** One freno node's own history, with the node's name, as input for merging. */
-    public record NodeSegment(String node, HistorySegment segment) {}
+    public record NodeHistory(String node, HistorySegment segment) {}
 
     /**
      * A time range for which the leader's history is unavailable, together with a node that might have had the data,
@@ -33,7 +33,7 @@ public final class HistoryMerger {
      *
      * <p>Immutable.
      */
-    public record HistoryGap(String node, TimeRange span, String why) {}
+    public record HistoryGap(String node, TimeRange span, String reason) {}
 
     /**
      * The merged history of all nodes.
@@ -47,47 +47,53 @@ public final class HistoryMerger {
      * Merges the histories of the nodes that responded.
      *
      * @param responses the histories of one or more nodes, all with the same time steps
-     * @param silent the nodes that did not respond, each with the reason as a phrase that follows the node's name
+     * @param unreachableNodes the nodes that did not respond, each with the reason as a phrase that follows the node's name
      * @param toMillis end of the requested range, which may lie within the last step
      */
-    public static MergedHistory of(List<NodeSegment> responses, Map<String, String> silent, long toMillis) {
-        TimeSteps steps = responses.getFirst().segment().steps();
+    public static MergedHistory merge(
+            List<NodeHistory> responses, Map<String, String> unreachableNodes, long toMillis) {
+        TimeSteps steps = responses.getFirst().segment().timeSteps();
         TimeRanges runningRanges = TimeRanges.NONE;
         TimeRanges leaderRanges = TimeRanges.NONE;
-        for (NodeSegment node : responses) {
-            runningRanges = runningRanges.plus(node.segment().runningRanges());
-            leaderRanges = leaderRanges.plus(node.segment().leaderRanges());
+        for (NodeHistory node : responses) {
+            runningRanges = runningRanges.plus(node.segment().uptimeRanges());
+            leaderRanges = leaderRanges.plus(node.segment().leadershipRanges());
         }
         HistorySegment segment =
-                new HistorySegment(steps, runningRanges, leaderRanges, HistorySegment.newResultBudget(steps));
-        for (NodeSegment node : responses) {
-            node.segment().stores().forEach((name, series) -> {
-                StoreSeries target = segment.of(name);
+                new HistorySegment(steps, runningRanges, leaderRanges, HistorySegment.newResultSeriesBudget(steps));
+        for (NodeHistory node : responses) {
+            node.segment().seriesByStore().forEach((name, series) -> {
+                StoreTimeSeries target = segment.seriesOfStore(name);
                 for (int i = 0; i < steps.count(); i++) {
-                    target.addChecks(i, 1, series, i);
-                    if (node.segment().leaderRanges().overlaps(steps.startOf(i), steps.startOf(i + 1))
-                            || !segment.leaderRanges().overlaps(steps.startOf(i), steps.startOf(i + 1))) {
-                        target.addValues(i, series, i);
+                    target.mergeCheckCounts(i, 1, series, i);
+                    if (node.segment()
+                                    .leadershipRanges()
+                                    .overlaps(steps.stepStartMillis(i), steps.stepStartMillis(i + 1))
+                            || !segment.leadershipRanges()
+                                    .overlaps(steps.stepStartMillis(i), steps.stepStartMillis(i + 1))) {
+                        target.mergeMetricValues(i, series, i);
                     }
                 }
             });
         }
-        TimeRanges unknown = TimeRanges.of(steps.fromMillis(), toMillis).subtract(leaderRanges);
-        return new MergedHistory(segment, findGaps(responses, silent, unknown));
+        TimeRanges rangesWithoutLeader =
+                TimeRanges.of(steps.fromMillis(), toMillis).subtract(leaderRanges);
+        return new MergedHistory(segment, findGaps(responses, unreachableNodes, rangesWithoutLeader));
     }
 
     private static List<HistoryGap> findGaps(
-            List<NodeSegment> responses, Map<String, String> silent, TimeRanges unknown) {
+            List<NodeHistory> responses, Map<String, String> unreachableNodes, TimeRanges rangesWithoutLeader) {
         List<HistoryGap> missing = new ArrayList<>();
-        silent.forEach((node, why) -> unknown.all().forEach(span -> missing.add(new HistoryGap(node, span, why))));
+        unreachableNodes.forEach((node, reason) ->
+                rangesWithoutLeader.all().forEach(span -> missing.add(new HistoryGap(node, span, reason))));
         long first = responses.stream()
-                .flatMap(node -> node.segment().runningRanges().all().stream())
+                .flatMap(node -> node.segment().uptimeRanges().all().stream())
                 .mapToLong(TimeRanges.TimeRange::from)
                 .min()
                 .orElse(Long.MAX_VALUE);
-        TimeRanges recorded = unknown.subtract(TimeRanges.of(Long.MIN_VALUE, first));
-        for (NodeSegment node : responses) {
-            recorded.subtract(node.segment().runningRanges())
+        TimeRanges recorded = rangesWithoutLeader.subtract(TimeRanges.of(Long.MIN_VALUE, first));
+        for (NodeHistory node : responses) {
+            recorded.subtract(node.segment().uptimeRanges())
                     .all()
                     .forEach(span -> missing.add(new HistoryGap(node.node(), span, MissingRange.NOT_RECORDED)));
         }

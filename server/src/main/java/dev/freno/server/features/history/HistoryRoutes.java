@@ -1,18 +1,18 @@
 package dev.freno.server.features.history;
 
-import dev.freno.core.check.Finding;
-import dev.freno.core.check.Reason;
+import dev.freno.core.check.CheckReason;
+import dev.freno.core.check.MetricFinding;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
-import dev.freno.server.counters.CheckAnswer;
+import dev.freno.server.counters.CheckResultCategory;
 import dev.freno.server.http.routes.RouteTable;
-import dev.freno.server.http.routes.RouteTable.Call;
-import dev.freno.server.http.wire.Answer;
-import dev.freno.server.http.wire.Csv;
-import dev.freno.server.http.wire.NodeParts;
-import dev.freno.server.http.wire.Parameters;
-import dev.freno.server.http.wire.Rejected;
-import dev.freno.server.http.wire.TargetText;
+import dev.freno.server.http.routes.RouteTable.RouteRequest;
+import dev.freno.server.http.wire.CsvResponse;
+import dev.freno.server.http.wire.HttpAnswer;
+import dev.freno.server.http.wire.NodeComponents;
+import dev.freno.server.http.wire.RequestParameters;
+import dev.freno.server.http.wire.RequestRejectedException;
+import dev.freno.server.http.wire.RequestTarget;
 import dev.freno.server.net.JsonWriter;
 import dev.freno.server.responses.MetricHistory;
 import dev.freno.server.responses.MissingRange;
@@ -59,14 +59,14 @@ public final class HistoryRoutes {
     private static final int MAX_LONG_QUERIES = 4;
 
     private final Semaphore longQueryPermits = new Semaphore(MAX_LONG_QUERIES);
-    private final NodeParts node;
-    private final @Nullable History history;
+    private final NodeComponents node;
+    private final @Nullable HistoryRecorder history;
     private final RouteTable routes;
 
     /** Builds the HTTP response to a history query that runs on all nodes. */
     @FunctionalInterface
-    interface QueryHandler {
-        Answer answer(GroupHistoryQuery groupQuery) throws Rejected;
+    interface HistoryQueryHandler {
+        HttpAnswer answerHistoryQuery(DistributedHistoryQuery groupQuery) throws RequestRejectedException;
     }
 
     /**
@@ -74,57 +74,58 @@ public final class HistoryRoutes {
      *
      * @param history null if the history is disabled
      */
-    HistoryRoutes(NodeParts node, @Nullable History history, RouteTable routes) {
+    HistoryRoutes(NodeComponents node, @Nullable HistoryRecorder history, RouteTable routes) {
         this.history = history;
         this.node = node;
         this.routes = routes;
     }
 
-    public Answer storeHistory(Call call) throws Rejected {
+    public HttpAnswer serveStoreHistory(RouteRequest call) throws RequestRejectedException {
         String name = storeName(call);
         LiveStore live = findStore(call);
-        ZoneId zone = Parameters.zone(call.query("zone"));
-        boolean asTable = isTable(call);
-        return answer(call, requestPath(call), name, null, STORE_POINTS, groupQuery -> {
-            ThrottledTimeTally tally = groupQuery.newTally(null);
-            if (!asTable) {
-                replay(groupQuery, name, live, List.of(tally));
+        ZoneId zone = RequestParameters.parseTimeZone(call.queryParameter("zone"));
+        boolean asCsv = isCsvRequested(call);
+        return answerHistoryQuery(call, requestPath(call), name, null, STORE_POINTS, groupQuery -> {
+            ThrottledTimeTally tally = groupQuery.newThrottledTimeTally(null);
+            if (!asCsv) {
+                tallyStoreHistory(groupQuery, name, live, List.of(tally));
             }
             // The time series with per-host values can be large, so fetch them after the throttled times are computed,
             // to keep them in memory only briefly.
-            return groupQuery.fetchMerged(merged -> {
-                if (live == null && !merged.segment().stores().containsKey(name)) {
+            return groupQuery.fetchMergedHistory(merged -> {
+                if (live == null && !merged.segment().seriesByStore().containsKey(name)) {
                     throw unknownStoreError(name);
                 }
                 HistoryRenderer renderer = new HistoryRenderer(merged, groupQuery.toMillis());
-                StoreSeries series = merged.segment().of(name);
+                StoreTimeSeries series = merged.segment().seriesOfStore(name);
                 series.setWatchOnlyMetrics(watchOnlyMetrics(live));
                 List<MetricSpec> metrics =
                         live == null ? List.of() : live.state().spec().metrics();
-                return asTable
+                return asCsv
                         ? renderer.renderStoreCsv(series)
                         : renderer.renderStore(name, series, tally, metrics, zone);
             });
         });
     }
 
-    public Answer appHistory(Call call) throws Rejected {
-        String app = call.parameter("app");
-        boolean asTable = isTable(call);
-        return answer(call, requestPath(call), call.text("store"), app, APP_POINTS, groupQuery -> {
-            Map<String, ThrottledTimeTally> tallies = new TreeMap<>();
-            if (!asTable) {
-                replayAll(groupQuery, GroupHistoryQuery.BATCH_STEPS_ONE_STORE, tallies);
-            }
-            return groupQuery.fetchMerged(merged -> {
-                HistoryRenderer renderer = new HistoryRenderer(merged, groupQuery.toMillis());
-                return asTable ? renderer.renderAppCsv(app) : renderer.renderApp(app, tallies);
-            });
-        });
+    public HttpAnswer serveAppHistory(RouteRequest call) throws RequestRejectedException {
+        String app = call.pathParameter("app");
+        boolean asCsv = isCsvRequested(call);
+        return answerHistoryQuery(
+                call, requestPath(call), call.longQueryParameter("store"), app, APP_POINTS, groupQuery -> {
+                    Map<String, ThrottledTimeTally> tallies = new TreeMap<>();
+                    if (!asCsv) {
+                        tallyAllStores(groupQuery, DistributedHistoryQuery.BATCH_STEPS_ONE_STORE, tallies);
+                    }
+                    return groupQuery.fetchMergedHistory(merged -> {
+                        HistoryRenderer renderer = new HistoryRenderer(merged, groupQuery.toMillis());
+                        return asCsv ? renderer.renderAppCsv(app) : renderer.renderApp(app, tallies);
+                    });
+                });
     }
 
     /** Returns how long an app was throttled and which hosts caused it, or a time of zero if {@code app} is null. */
-    static WaitingTime toWaitingTime(@Nullable ThrottledApp app) {
+    static WaitingTime toWaitingTime(@Nullable AppThrottlingStats app) {
         return app == null
                 ? new WaitingTime(0, 0, List.of(), "")
                 : new WaitingTime(
@@ -134,23 +135,23 @@ public final class HistoryRoutes {
                         app.describeCause("by "));
     }
 
-    static String storeName(Call call) {
-        return call.parameter("storeType") + "/" + call.parameter("storeName");
+    static String storeName(RouteRequest call) {
+        return call.pathParameter("storeType") + "/" + call.pathParameter("storeName");
     }
 
-    @Nullable LiveStore findStore(Call call) {
-        return node.stores().find(call.parameter("storeType"), call.parameter("storeName"));
+    @Nullable LiveStore findStore(RouteRequest call) {
+        return node.stores().find(call.pathParameter("storeType"), call.pathParameter("storeName"));
     }
 
-    Rejected unknownStoreError(String name) {
+    RequestRejectedException unknownStoreError(String name) {
         List<String> names = node.stores().all().stream()
                 .map(store -> store.key().toString())
                 .sorted()
                 .toList();
-        String some = String.join(", ", names.subList(0, Math.min(MAX_NAMED, names.size())));
-        return Rejected.general(
+        String examples = String.join(", ", names.subList(0, Math.min(MAX_NAMED, names.size())));
+        return RequestRejectedException.withStatus(
                 HttpResponseStatus.NOT_FOUND,
-                "No store " + Rejected.quoted(name) + ", but " + some
+                "No store " + RequestRejectedException.quote(name) + ", but " + examples
                         + (names.size() > MAX_NAMED ? " and " + (names.size() - MAX_NAMED) + " more" : ""));
     }
 
@@ -158,19 +159,19 @@ public final class HistoryRoutes {
         return store == null
                 ? Set.of()
                 : store.state().spec().metrics().stream()
-                        .filter(MetricSpec::watch)
+                        .filter(MetricSpec::watchOnly)
                         .map(MetricSpec::name)
                         .collect(Collectors.toSet());
     }
 
-    static String requestPath(Call call) {
-        return call.target().substring(0, TargetText.pathEnd(call.target()));
+    static String requestPath(RouteRequest call) {
+        return call.target().substring(0, RequestTarget.pathEnd(call.target()));
     }
 
-    private static boolean isTable(Call call) throws Rejected {
-        String format = call.query("format");
-        return !GroupHistoryQuery.NODE_FORMAT.equals(format)
-                && Csv.isWanted(call.context().request(), format);
+    private static boolean isCsvRequested(RouteRequest call) throws RequestRejectedException {
+        String format = call.queryParameter("format");
+        return !DistributedHistoryQuery.NODE_FORMAT.equals(format)
+                && CsvResponse.isRequested(call.context().request(), format);
     }
 
     /**
@@ -179,43 +180,45 @@ public final class HistoryRoutes {
      *
      * @param defaultPoints number of time steps if the request has no {@code points} parameter
      */
-    Answer answer(
-            Call call,
+    HttpAnswer answerHistoryQuery(
+            RouteRequest call,
             String path,
             @Nullable String store,
             @Nullable String app,
             int defaultPoints,
-            QueryHandler handler)
-            throws Rejected {
-        History localHistory = history;
+            HistoryQueryHandler handler)
+            throws RequestRejectedException {
+        HistoryRecorder localHistory = history;
         if (localHistory == null) {
-            throw Rejected.general(
+            throw RequestRejectedException.withStatus(
                     HttpResponseStatus.NOT_FOUND, "This node keeps no history: HistoryHours is 0 in its configuration");
         }
         long now = node.moments().now().epochMillis();
-        boolean isForNode = GroupHistoryQuery.NODE_FORMAT.equals(call.query("format"));
-        Parameters.TimeRange range = Parameters.timeRange(call.query("from"), call.query("to"), now);
+        boolean isForNode = DistributedHistoryQuery.NODE_FORMAT.equals(call.queryParameter("format"));
+        RequestParameters.TimeRange range =
+                RequestParameters.parseTimeRange(call.queryParameter("from"), call.queryParameter("to"), now);
         long to = isForNode ? range.toMillis() : Math.min(range.toMillis(), now);
         long from = Math.min(range.fromMillis(), to - 1);
-        int points = Parameters.count(call.query("points"), defaultPoints, TimeSteps.MAX_POINTS, "a number of points");
-        History.Query query = new History.Query(
-                store, app, TimeSteps.covering(from, to, points), !"false".equals(call.query("hosts")));
+        int points = RequestParameters.parseCount(
+                call.queryParameter("points"), defaultPoints, TimeSteps.MAX_POINTS, "a number of points");
+        HistoryRecorder.HistoryQuery query = new HistoryRecorder.HistoryQuery(
+                store, app, TimeSteps.coveringRange(from, to, points), !"false".equals(call.queryParameter("hosts")));
         if (isForNode) {
-            return routes.makeOfPast(() -> new Answer(
+            return routes.runOnHistoryThread(() -> new HttpAnswer(
                     HttpResponseStatus.OK.code(),
                     BYTES,
-                    Buffer.buffer(localHistory.read(query).write())));
+                    Buffer.buffer(localHistory.read(query).serialize())));
         }
         long keptFrom = Math.max(from, to - localHistory.retention().toMillis());
         boolean isLong = to - keptFrom > MAX_SHORT_RANGE.toMillis();
         if (isLong && !longQueryPermits.tryAcquire()) {
-            throw Rejected.general(
+            throw RequestRejectedException.withStatus(
                     HttpResponseStatus.SERVICE_UNAVAILABLE,
                     MAX_LONG_QUERIES + " others ask about long times now: ask again soon, or about "
                             + MAX_SHORT_RANGE.toHours() + " hours at most");
         }
         try {
-            return handler.answer(new GroupHistoryQuery(
+            return handler.answerHistoryQuery(new DistributedHistoryQuery(
                     node, localHistory, routes, call, path, query, keptFrom, to, new HashMap<>()));
         } finally {
             if (isLong) {
@@ -228,14 +231,14 @@ public final class HistoryRoutes {
      * Scans the history of one store to sum up how long each app was throttled, and returns the time ranges for which
      * data is missing.
      */
-    static List<HistoryMerger.HistoryGap> replay(
-            GroupHistoryQuery groupQuery, String name, @Nullable LiveStore live, List<ThrottledTimeTally> tallies)
-            throws Rejected {
-        Set<String> watched = watchOnlyMetrics(live);
-        return groupQuery.replay(GroupHistoryQuery.BATCH_STEPS_ONE_STORE, segment -> {
-            StoreSeries series = segment.of(name);
-            series.setWatchOnlyMetrics(watched);
-            tallies.forEach(tally -> tally.add(segment.steps(), series));
+    static List<HistoryMerger.HistoryGap> tallyStoreHistory(
+            DistributedHistoryQuery groupQuery, String name, @Nullable LiveStore live, List<ThrottledTimeTally> tallies)
+            throws RequestRejectedException {
+        Set<String> watchOnly = watchOnlyMetrics(live);
+        return groupQuery.scanInBatches(DistributedHistoryQuery.BATCH_STEPS_ONE_STORE, segment -> {
+            StoreTimeSeries series = segment.seriesOfStore(name);
+            series.setWatchOnlyMetrics(watchOnly);
+            tallies.forEach(tally -> tally.accumulate(segment.timeSteps(), series));
         });
     }
 
@@ -243,20 +246,21 @@ public final class HistoryRoutes {
      * Scans the history of all stores that match the query, to sum up for each store how long each app was throttled.
      * Returns the time ranges for which data is missing.
      */
-    List<HistoryMerger.HistoryGap> replayAll(
-            GroupHistoryQuery groupQuery, int batchSteps, Map<String, ThrottledTimeTally> tallies) throws Rejected {
-        Map<String, Set<String>> watched = new HashMap<>();
-        node.stores().all().forEach(store -> watched.put(store.key().toString(), watchOnlyMetrics(store)));
-        return groupQuery.replay(batchSteps, segment -> {
-            segment.stores()
+    List<HistoryMerger.HistoryGap> tallyAllStores(
+            DistributedHistoryQuery groupQuery, int batchSteps, Map<String, ThrottledTimeTally> tallies)
+            throws RequestRejectedException {
+        Map<String, Set<String>> watchOnly = new HashMap<>();
+        node.stores().all().forEach(store -> watchOnly.put(store.key().toString(), watchOnlyMetrics(store)));
+        return groupQuery.scanInBatches(batchSteps, segment -> {
+            segment.seriesByStore()
                     .keySet()
-                    .forEach(name -> tallies.computeIfAbsent(name, added -> groupQuery.newTally(null)));
+                    .forEach(name -> tallies.computeIfAbsent(name, added -> groupQuery.newThrottledTimeTally(null)));
             // Also process stores that have no data in this part of the history: an app that was refused earlier may
             // still be waiting, and that time counts as throttled.
             tallies.forEach((name, tally) -> {
-                StoreSeries series = segment.of(name);
-                series.setWatchOnlyMetrics(watched.getOrDefault(name, Set.of()));
-                tally.add(segment.steps(), series);
+                StoreTimeSeries series = segment.seriesOfStore(name);
+                series.setWatchOnlyMetrics(watchOnly.getOrDefault(name, Set.of()));
+                tally.accumulate(segment.timeSteps(), series);
             });
         });
     }
@@ -266,8 +270,8 @@ public final class HistoryRoutes {
 
     /** Renders the merged history of all freno nodes as a JSON or CSV response. */
     private record HistoryRenderer(HistoryMerger.MergedHistory merged, long toMillis) {
-        private TimeSteps steps() {
-            return merged.segment().steps();
+        private TimeSteps timeSteps() {
+            return merged.segment().timeSteps();
         }
 
         /**
@@ -277,8 +281,8 @@ public final class HistoryRoutes {
          * @param specs the store's currently configured metrics, which provide the units
          * @param zone time zone for the summary text
          */
-        Answer renderStore(
-                String name, StoreSeries store, ThrottledTimeTally tally, List<MetricSpec> specs, ZoneId zone) {
+        HttpAnswer renderStore(
+                String name, StoreTimeSeries store, ThrottledTimeTally tally, List<MetricSpec> specs, ZoneId zone) {
             String shortName = name.substring(name.indexOf('/') + 1);
             Function<String, @Nullable String> units = metric -> specs.stream()
                     .filter(spec -> spec.name().equals(metric))
@@ -286,9 +290,11 @@ public final class HistoryRoutes {
                     .map(MetricSpec::unit)
                     .orElse(null);
             JsonWriter json = beginResponse("Store", name)
-                    .put("Summary", HistorySummary.of(shortName, steps(), store, tally, toMillis, zone, units))
+                    .put(
+                            "Summary",
+                            HistorySummary.summarize(shortName, timeSteps(), store, tally, toMillis, zone, units))
                     .openArray("Held");
-            for (ThrottledApp app : tally.throttledApps()) {
+            for (AppThrottlingStats app : tally.throttledApps()) {
                 json.openObject()
                         .put("App", app.app())
                         .put("Refused", app.refused())
@@ -298,103 +304,111 @@ public final class HistoryRoutes {
                 json.closeObject();
             }
             json.closeArray();
-            put(json, timestampSeries());
+            writeSeries(json, timestampSeries());
             List<MetricHistory> metrics = new ArrayList<>();
-            store.metrics()
+            store.seriesByMetric()
                     .forEach((metric, findings) -> metrics.add(toMetricHistory(metric, units.apply(metric), findings)));
             MetricHistory.writeAll(json, metrics);
             json.openArray("Hosts");
-            store.hosts().forEach((host, values) -> {
+            store.seriesByHost().forEach((host, values) -> {
                 json.openObject().put("Name", host.host()).put("Metric", host.metric());
-                put(json, hostSeries(host, values)).closeObject();
+                writeSeries(json, hostSeries(host, values)).closeObject();
             });
             json.closeArray().openArray("Apps");
-            store.apps().forEach((app, checks) -> {
+            store.checkCountsByApp().forEach((app, checks) -> {
                 json.openObject().put("Name", app);
-                checkSeries(checks).forEach(series -> put(json, series));
+                checkCountSeries(checks).forEach(series -> writeSeries(json, series));
                 json.closeObject();
             });
-            return finishWithGaps(json.closeArray());
+            return finishResponseWithGaps(json.closeArray());
         }
 
-        Answer renderStoreCsv(StoreSeries store) {
+        HttpAnswer renderStoreCsv(StoreTimeSeries store) {
             List<OutputSeries> columns = new ArrayList<>();
-            store.metrics()
+            store.seriesByMetric()
                     .forEach((metric, findings) ->
                             columns.addAll(toCsvColumns(toMetricHistory(metric, null, findings))));
-            store.hosts().forEach((host, values) -> columns.add(hostSeries(host, values)));
-            store.apps().forEach((app, checks) -> {
-                columns.add(sumChecks("", app + " allowed", checks, CheckAnswer.ALLOWED));
-                columns.add(sumChecks(
-                        "", app + " refused", checks, CheckAnswer.REFUSED_BY_RULE, CheckAnswer.REFUSED_BY_STORE));
+            store.seriesByHost().forEach((host, values) -> columns.add(hostSeries(host, values)));
+            store.checkCountsByApp().forEach((app, checks) -> {
+                columns.add(sumCheckCounts("", app + " allowed", checks, CheckResultCategory.ALLOWED));
+                columns.add(sumCheckCounts(
+                        "",
+                        app + " refused",
+                        checks,
+                        CheckResultCategory.REFUSED_BY_RULE,
+                        CheckResultCategory.REFUSED_BY_STORE));
             });
-            Csv csv = new Csv(Stream.concat(Stream.of("Time"), columns.stream().map(OutputSeries::column))
-                    .toList());
-            addLines(csv, List.of(), columns);
-            return csv.answer();
+            CsvResponse csv = new CsvResponse(
+                    Stream.concat(Stream.of("Time"), columns.stream().map(OutputSeries::column))
+                            .toList());
+            addCsvRows(csv, List.of(), columns);
+            return csv.toAnswer();
         }
 
         /** Renders the history of one app's checks on each store as JSON. */
-        Answer renderApp(String app, Map<String, ThrottledTimeTally> tallies) {
-            JsonWriter json = put(beginResponse("App", app), timestampSeries()).openArray("Stores");
-            merged.segment().stores().forEach((name, store) -> {
-                Map<Reason, int[]> checks = store.apps().getOrDefault(app, Map.of());
+        HttpAnswer renderApp(String app, Map<String, ThrottledTimeTally> tallies) {
+            JsonWriter json =
+                    writeSeries(beginResponse("App", app), timestampSeries()).openArray("Stores");
+            merged.segment().seriesByStore().forEach((name, store) -> {
+                Map<CheckReason, int[]> checks = store.checkCountsByApp().getOrDefault(app, Map.of());
                 ThrottledTimeTally tally = tallies.get(name);
-                toWaitingTime(tally == null ? null : tally.of(app))
+                toWaitingTime(tally == null ? null : tally.statsOfApp(app))
                         .write(json.openObject().put("Store", name));
-                checkSeries(checks).forEach(series -> put(json, series));
+                checkCountSeries(checks).forEach(series -> writeSeries(json, series));
                 json.openObject("Reasons");
                 checks.forEach((reason, counts) -> json.put(
                         reason.name(), Arrays.stream(counts).asLongStream().sum()));
                 json.closeObject().closeObject();
             });
-            return finishWithGaps(json.closeArray());
+            return finishResponseWithGaps(json.closeArray());
         }
 
-        Answer renderAppCsv(String app) {
-            Csv csv = new Csv(List.of("Time", "Store", "Allowed", "RefusedByRule", "RefusedByStore"));
+        HttpAnswer renderAppCsv(String app) {
+            CsvResponse csv = new CsvResponse(List.of("Time", "Store", "Allowed", "RefusedByRule", "RefusedByStore"));
             merged.segment()
-                    .stores()
-                    .forEach((name, store) -> addLines(
-                            csv, List.of(name), checkSeries(store.apps().getOrDefault(app, Map.of()))));
-            return csv.answer();
+                    .seriesByStore()
+                    .forEach((name, store) -> addCsvRows(
+                            csv,
+                            List.of(name),
+                            checkCountSeries(store.checkCountsByApp().getOrDefault(app, Map.of()))));
+            return csv.toAnswer();
         }
 
         /**
          * Adds one CSV row for each time step of the history: the timestamp, constant cells such as the store's name,
          * and the value of each time series.
          */
-        private void addLines(Csv csv, List<String> fixedCells, List<OutputSeries> columns) {
-            for (int i = 0; i < steps().count(); i++) {
+        private void addCsvRows(CsvResponse csv, List<String> fixedCells, List<OutputSeries> columns) {
+            for (int i = 0; i < timeSteps().count(); i++) {
                 List<@Nullable Object> line = new ArrayList<>();
-                line.add(Instant.ofEpochMilli(steps().startOf(i)));
+                line.add(Instant.ofEpochMilli(timeSteps().stepStartMillis(i)));
                 line.addAll(fixedCells);
                 for (OutputSeries column : columns) {
                     line.add(column.at().apply(i));
                 }
-                csv.add(line);
+                csv.addRow(line);
             }
         }
 
         private OutputSeries timestampSeries() {
-            return new OutputSeries("Times", "", steps()::startOf);
+            return new OutputSeries("Times", "", timeSteps()::stepStartMillis);
         }
 
         /**
          * Returns the time series of one metric for a history response: the value, threshold, load, host and status at
          * the worst moment of each time step. Steps without data are null.
          */
-        private MetricHistory toMetricHistory(String name, @Nullable String unit, @Nullable Finding[] findings) {
+        private MetricHistory toMetricHistory(String name, @Nullable String unit, @Nullable MetricFinding[] findings) {
             List<@Nullable Double> values = new ArrayList<>();
             List<@Nullable Double> thresholds = new ArrayList<>();
             List<@Nullable Double> loads = new ArrayList<>();
             List<@Nullable String> hosts = new ArrayList<>();
             List<@Nullable String> reasons = new ArrayList<>();
-            for (int i = 0; i < steps().count(); i++) {
-                Finding finding = findings[i];
+            for (int i = 0; i < timeSteps().count(); i++) {
+                MetricFinding finding = findings[i];
                 values.add(finding == null ? null : valueIfMeasured(finding, finding.value()));
                 thresholds.add(finding == null ? null : roundForDisplay(finding.threshold()));
-                loads.add(finding == null ? null : valueIfMeasured(finding, finding.shownLoad()));
+                loads.add(finding == null ? null : valueIfMeasured(finding, finding.roundedLoad()));
                 hosts.add(finding == null ? null : Objects.toString(finding.host(), null));
                 reasons.add(finding == null ? null : finding.reason().toString());
             }
@@ -410,33 +424,34 @@ public final class HistoryRoutes {
                     new OutputSeries("", metric.name() + " reason", metric.reasons()::get));
         }
 
-        private static @Nullable Double valueIfMeasured(Finding finding, double value) {
+        private static @Nullable Double valueIfMeasured(MetricFinding finding, double value) {
             return finding.reason().hasValue() ? roundForDisplay(value) : null;
         }
 
-        private static OutputSeries hostSeries(StoreSeries.HostMetric host, float[] values) {
+        private static OutputSeries hostSeries(StoreTimeSeries.HostMetric host, float[] values) {
             return new OutputSeries("Values", host.host() + " " + host.metric(), i -> roundForDisplay(values[i]));
         }
 
         private static @Nullable Double roundForDisplay(double value) {
-            return Double.isNaN(value) ? null : (Double) StoreSeries.roundForDisplay(value);
+            return Double.isNaN(value) ? null : (Double) StoreTimeSeries.roundForDisplay(value);
         }
 
         /**
          * Splits an app's check counts into three time series: allowed, refused by a rule, and refused because of the
          * store's state, such as replication lag.
          */
-        private List<OutputSeries> checkSeries(Map<Reason, int[]> checks) {
+        private List<OutputSeries> checkCountSeries(Map<CheckReason, int[]> checks) {
             return List.of(
-                    sumChecks("Allowed", "", checks, CheckAnswer.ALLOWED),
-                    sumChecks("RefusedByRule", "", checks, CheckAnswer.REFUSED_BY_RULE),
-                    sumChecks("RefusedByStore", "", checks, CheckAnswer.REFUSED_BY_STORE));
+                    sumCheckCounts("Allowed", "", checks, CheckResultCategory.ALLOWED),
+                    sumCheckCounts("RefusedByRule", "", checks, CheckResultCategory.REFUSED_BY_RULE),
+                    sumCheckCounts("RefusedByStore", "", checks, CheckResultCategory.REFUSED_BY_STORE));
         }
 
-        private OutputSeries sumChecks(String key, String column, Map<Reason, int[]> checks, CheckAnswer... answers) {
-            long[] sum = new long[steps().count()];
+        private OutputSeries sumCheckCounts(
+                String key, String column, Map<CheckReason, int[]> checks, CheckResultCategory... answers) {
+            long[] sum = new long[timeSteps().count()];
             checks.forEach((reason, counts) -> {
-                if (List.of(answers).contains(CheckAnswer.of(reason))) {
+                if (List.of(answers).contains(CheckResultCategory.of(reason))) {
                     Arrays.setAll(sum, i -> sum[i] + counts[i]);
                 }
             });
@@ -444,31 +459,31 @@ public final class HistoryRoutes {
         }
 
         private JsonWriter beginResponse(String key, String name) {
-            return JsonWriter.object()
+            return JsonWriter.startObject()
                     .put(key, name)
-                    .put("From", Instant.ofEpochMilli(steps().fromMillis()))
+                    .put("From", Instant.ofEpochMilli(timeSteps().fromMillis()))
                     .put("To", Instant.ofEpochMilli(toMillis))
-                    .put("StepMillis", steps().stepMillis());
+                    .put("StepMillis", timeSteps().stepMillis());
         }
 
-        private JsonWriter put(JsonWriter json, OutputSeries series) {
+        private JsonWriter writeSeries(JsonWriter json, OutputSeries series) {
             json.openArray(series.key());
-            for (int i = 0; i < steps().count(); i++) {
+            for (int i = 0; i < timeSteps().count(); i++) {
                 json.add(series.at().apply(i));
             }
             return json.closeArray();
         }
 
-        private Answer finishWithGaps(JsonWriter json) {
+        private HttpAnswer finishResponseWithGaps(JsonWriter json) {
             MissingRange.writeAll(json, toMissingRanges(merged.missing()));
-            return Answer.json(json);
+            return HttpAnswer.json(json);
         }
     }
 
     static List<MissingRange> toMissingRanges(List<HistoryMerger.HistoryGap> gaps) {
         return gaps.stream()
                 .map(gap -> MissingRange.of(
-                        gap.node(), gap.span().from(), gap.span().to(), gap.why()))
+                        gap.node(), gap.span().from(), gap.span().to(), gap.reason()))
                 .toList();
     }
 }

@@ -1,6 +1,6 @@
 package dev.freno.server.features.history;
 
-import dev.freno.server.features.history.StoreSeries.SeriesBudget;
+import dev.freno.server.features.history.StoreTimeSeries.TimeSeriesBudget;
 import dev.freno.server.features.history.TimeRanges.TimeRange;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -22,68 +22,69 @@ import java.util.zip.Deflater;
  */
 public final class HistorySegment {
     /** The placeholder store name under which the history records checks for stores that are not configured. */
-    static final String UNKNOWN = "unknown";
+    static final String UNKNOWN_STORE = "unknown";
 
     // The magic number that starts a history response between nodes: "fhs1" in ASCII.
     private static final int MAGIC = 0x66687331;
     private static final int MAX_SPANS = 100_000;
 
     private final TimeSteps steps;
-    private final SeriesBudget budget;
-    private final SortedMap<String, StoreSeries> stores = new TreeMap<>();
-    private TimeRanges runningRanges;
-    private TimeRanges leaderRanges;
+    private final TimeSeriesBudget budget;
+    private final SortedMap<String, StoreTimeSeries> stores = new TreeMap<>();
+    private TimeRanges uptimeRanges;
+    private TimeRanges leadershipRanges;
 
-    HistorySegment(TimeSteps steps, TimeRanges runningRanges, TimeRanges leaderRanges, SeriesBudget budget) {
+    HistorySegment(TimeSteps steps, TimeRanges uptimeRanges, TimeRanges leadershipRanges, TimeSeriesBudget budget) {
         this.steps = steps;
-        this.runningRanges = runningRanges;
-        this.leaderRanges = leaderRanges;
+        this.uptimeRanges = uptimeRanges;
+        this.leadershipRanges = leadershipRanges;
         this.budget = budget;
     }
 
     /** Creates an empty result for a history query. */
     static HistorySegment empty(TimeSteps steps) {
-        return new HistorySegment(steps, TimeRanges.NONE, TimeRanges.NONE, newResultBudget(steps));
+        return new HistorySegment(steps, TimeRanges.NONE, TimeRanges.NONE, newResultSeriesBudget(steps));
     }
 
     /**
      * Returns how many time series the result of a history query may hold. A query with fewer data points per series
      * may hold more series, so that the maximum memory use stays about the same.
      */
-    static SeriesBudget newResultBudget(TimeSteps steps) {
-        double more = Math.max(1, (double) TimeSteps.MAX_POINTS / steps.count());
-        return new SeriesBudget(
-                (int) Math.min(50 * more, History.MAX_METRICS), (int) Math.min(300 * more, History.MAX_HOSTS), (int)
-                        Math.min(1_200 * more, History.MAX_COUNTS));
+    static TimeSeriesBudget newResultSeriesBudget(TimeSteps steps) {
+        double scale = Math.max(1, (double) TimeSteps.MAX_POINTS / steps.count());
+        return new TimeSeriesBudget(
+                (int) Math.min(50 * scale, HistoryRecorder.MAX_METRICS),
+                (int) Math.min(300 * scale, HistoryRecorder.MAX_HOSTS),
+                (int) Math.min(1_200 * scale, HistoryRecorder.MAX_COUNTS));
     }
 
     /** Returns the time axis (start, resolution and number of data points) that all series of this history share. */
-    public TimeSteps steps() {
+    public TimeSteps timeSteps() {
         return steps;
     }
 
     /** Returns the time ranges in which the node was running. */
-    TimeRanges runningRanges() {
-        return runningRanges;
+    TimeRanges uptimeRanges() {
+        return uptimeRanges;
     }
 
     /** Returns the time ranges in which the node was the leader. */
-    TimeRanges leaderRanges() {
-        return leaderRanges;
+    TimeRanges leadershipRanges() {
+        return leadershipRanges;
     }
 
     /** Returns the time series of each store that has data, keyed by {@code type/name}. */
-    public SortedMap<String, StoreSeries> stores() {
+    public SortedMap<String, StoreTimeSeries> seriesByStore() {
         return Collections.unmodifiableSortedMap(stores);
     }
 
     /** Returns the time series of a store, and creates empty series if the store has none yet. */
-    public StoreSeries of(String store) {
-        return stores.computeIfAbsent(store, added -> new StoreSeries(steps.count(), budget));
+    public StoreTimeSeries seriesOfStore(String store) {
+        return stores.computeIfAbsent(store, added -> new StoreTimeSeries(steps.count(), budget));
     }
 
     /** Sets a store's time series without copying them. The series must have the same time axis as this history. */
-    void put(String store, StoreSeries series) {
+    void putStoreSeries(String store, StoreTimeSeries series) {
         stores.put(store, series);
     }
 
@@ -91,11 +92,12 @@ public final class HistorySegment {
      * Returns a view of this history with only the stores and apps that a query selects. The time series are shared,
      * not copied.
      */
-    HistorySegment select(History.Query query) {
-        HistorySegment part = new HistorySegment(steps, runningRanges, leaderRanges, budget);
+    HistorySegment filterByQuery(HistoryRecorder.HistoryQuery query) {
+        HistorySegment part = new HistorySegment(steps, uptimeRanges, leadershipRanges, budget);
         stores.forEach((name, series) -> {
-            if (query.matchesStore(name, series.apps().keySet())) {
-                part.put(name, query.app() == null ? series : series.ofApp(query.app(), !query.hosts()));
+            if (query.matchesStore(name, series.checkCountsByApp().keySet())) {
+                part.putStoreSeries(
+                        name, query.app() == null ? series : series.filterByApp(query.app(), !query.includesHosts()));
             }
         });
         return part;
@@ -106,32 +108,32 @@ public final class HistorySegment {
      * copied to every time step that it overlaps. A check count is divided among the steps that it overlaps, and is
      * skipped if its own step begins before the range, so that it is not counted twice.
      */
-    void add(HistorySegment other, long fromMillis, long toMillis) {
+    void mergeRange(HistorySegment other, long fromMillis, long toMillis) {
         long from = Math.max(fromMillis, steps.fromMillis());
-        long to = Math.min(toMillis, steps.toMillis());
-        runningRanges = runningRanges.plus(other.runningRanges.intersect(TimeRanges.of(from, to)));
-        leaderRanges = leaderRanges.plus(other.leaderRanges.intersect(TimeRanges.of(from, to)));
-        TimeSteps others = other.steps;
+        long to = Math.min(toMillis, steps.endMillis());
+        uptimeRanges = uptimeRanges.plus(other.uptimeRanges.intersect(TimeRanges.of(from, to)));
+        leadershipRanges = leadershipRanges.plus(other.leadershipRanges.intersect(TimeRanges.of(from, to)));
+        TimeSteps otherSteps = other.steps;
         other.stores.forEach((name, series) -> {
-            StoreSeries target = of(name);
-            for (int i = 0; i < others.count(); i++) {
-                if (others.startOf(i) < to && others.startOf(i + 1) > from) {
-                    int first = steps.nearestStep(others.startOf(i));
-                    int last = steps.nearestStep(others.startOf(i + 1) - 1);
+            StoreTimeSeries target = seriesOfStore(name);
+            for (int i = 0; i < otherSteps.count(); i++) {
+                if (otherSteps.stepStartMillis(i) < to && otherSteps.stepStartMillis(i + 1) > from) {
+                    int first = steps.nearestStepIndex(otherSteps.stepStartMillis(i));
+                    int last = steps.nearestStepIndex(otherSteps.stepStartMillis(i + 1) - 1);
                     for (int step = first; step <= last; step++) {
-                        target.addValues(step, series, i);
+                        target.mergeMetricValues(step, series, i);
                     }
-                    if (others.startOf(i) >= fromMillis) {
-                        target.addChecks(first, last - first + 1, series, i);
+                    if (otherSteps.stepStartMillis(i) >= fromMillis) {
+                        target.mergeCheckCounts(first, last - first + 1, series, i);
                     }
                 }
             }
         });
-        stores.values().removeIf(StoreSeries::isEmpty);
+        stores.values().removeIf(StoreTimeSeries::isEmpty);
     }
 
     /** Serializes this history for the response to another node. */
-    public byte[] write() {
+    public byte[] serialize() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         Deflater deflater = new Deflater(Deflater.BEST_SPEED);
         try (DataOutputStream out = new DataOutputStream(bytes)) {
@@ -141,7 +143,7 @@ public final class HistorySegment {
             // only compares the number with the step length that it requested, cast in the same way.
             out.writeInt((int) steps.stepMillis());
             out.writeInt(steps.count());
-            for (TimeRanges spans : List.of(runningRanges, leaderRanges)) {
+            for (TimeRanges spans : List.of(uptimeRanges, leadershipRanges)) {
                 out.writeInt(spans.all().size());
                 for (TimeRange span : spans.all()) {
                     out.writeLong(span.from());
@@ -149,8 +151,8 @@ public final class HistorySegment {
                 }
             }
             out.writeInt(stores.size());
-            for (Map.Entry<String, StoreSeries> store : stores.entrySet()) {
-                byte[] series = SeriesCodec.write(store.getValue(), deflater);
+            for (Map.Entry<String, StoreTimeSeries> store : stores.entrySet()) {
+                byte[] series = TimeSeriesCodec.encode(store.getValue(), deflater);
                 out.writeUTF(store.getKey());
                 out.writeInt(series.length);
                 out.write(series);
@@ -169,7 +171,7 @@ public final class HistorySegment {
      * @param expected the time steps that were requested
      * @throws IOException if the response is malformed or has other time steps
      */
-    public static HistorySegment read(byte[] bytes, TimeSteps expected) throws IOException {
+    public static HistorySegment deserialize(byte[] bytes, TimeSteps expected) throws IOException {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
         if (in.readInt() != MAGIC
                 || in.readLong() != expected.fromMillis()
@@ -177,19 +179,21 @@ public final class HistorySegment {
                 || in.readInt() != expected.count()) {
             throw new IOException("it is no answer to this question");
         }
-        HistorySegment segment = new HistorySegment(expected, readSpans(in), readSpans(in), newResultBudget(expected));
+        HistorySegment segment =
+                new HistorySegment(expected, readTimeRanges(in), readTimeRanges(in), newResultSeriesBudget(expected));
         for (int left = in.readInt(); left > 0; left--) {
             String name = in.readUTF();
             int length = in.readInt();
             if (length < 0 || length > in.available()) {
                 throw new IOException("it ends too early");
             }
-            segment.put(name, SeriesCodec.read(in.readNBytes(length), expected.count(), segment.budget));
+            segment.putStoreSeries(
+                    name, TimeSeriesCodec.decode(in.readNBytes(length), expected.count(), segment.budget));
         }
         return segment;
     }
 
-    private static TimeRanges readSpans(DataInputStream in) throws IOException {
+    private static TimeRanges readTimeRanges(DataInputStream in) throws IOException {
         int count = in.readInt();
         if (count < 0 || count > MAX_SPANS) {
             throw new IOException("it has " + count + " stretches of time");

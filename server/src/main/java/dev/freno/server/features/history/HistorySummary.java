@@ -1,6 +1,6 @@
 package dev.freno.server.features.history;
 
-import dev.freno.core.check.Finding;
+import dev.freno.core.check.MetricFinding;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.server.events.EventText;
 import java.math.BigDecimal;
@@ -29,7 +29,7 @@ public final class HistorySummary {
     /**
      * The state of a store's worst metric, such as its highest lag, in the time step that starts at {@code atMillis}.
      */
-    private record WorstFinding(long atMillis, Finding finding) {}
+    private record WorstMetricState(long atMillis, MetricFinding finding) {}
 
     private HistorySummary(
             TimeSteps steps,
@@ -59,43 +59,43 @@ public final class HistorySummary {
      * @param zone the reader's time zone, which the text names
      * @param units returns the unit for a metric name, or null for a plain number
      */
-    public static String of(
+    public static String summarize(
             String name,
             TimeSteps steps,
-            StoreSeries store,
+            StoreTimeSeries store,
             ThrottledTimeTally tally,
             long toMillis,
             ZoneId zone,
             Function<String, @Nullable String> units) {
-        List<ThrottledApp> held = tally.throttledApps();
-        String apps = store.apps().isEmpty()
+        List<AppThrottlingStats> throttledApps = tally.throttledApps();
+        String apps = store.checkCountsByApp().isEmpty()
                 ? " No app asked."
-                : held.isEmpty()
+                : throttledApps.isEmpty()
                         ? " No app was held."
                         : " Held: "
-                                + joinNames(held.stream()
+                                + joinNames(throttledApps.stream()
                                         .map(app -> app.app() + " for " + formatDuration(app.millis()))
                                         .toList())
                                 + ".";
         return new HistorySummary(steps, tally, toMillis, zone, units).describeStore(name, store) + apps;
     }
 
-    private String describeStore(String name, StoreSeries store) {
-        List<WorstFinding> recorded = new ArrayList<>();
+    private String describeStore(String name, StoreTimeSeries store) {
+        List<WorstMetricState> recorded = new ArrayList<>();
         for (int i = 0; i < steps.count(); i++) {
-            Finding worst = store.worstFinding(i);
+            MetricFinding worst = store.worstMetricState(i);
             if (worst != null) {
-                recorded.add(new WorstFinding(steps.startOf(i), worst));
+                recorded.add(new WorstMetricState(steps.stepStartMillis(i), worst));
             }
         }
-        List<WorstFinding> refused = recorded.stream()
-                .filter(step -> StoreSeries.refusesWrites(step.finding))
+        List<WorstMetricState> refused = recorded.stream()
+                .filter(step -> StoreTimeSeries.refusesWrites(step.finding))
                 .toList();
         if (recorded.isEmpty()) {
             return "Nothing is known of " + name + " from " + formatTime(steps.fromMillis()) + " to "
                     + formatTime(toMillis) + zone + ".";
         }
-        String range = describeRange(recorded);
+        String range = describeTimeRange(recorded);
         if (refused.isEmpty()) {
             // Write "within its thresholds" rather than "allowed writes": checks may still have been refused because
             // another store that this store depends on was unhealthy.
@@ -103,24 +103,24 @@ public final class HistorySummary {
         }
         long shownMillis = refused.size() * steps.stepMillis();
         long refusedMillis = Math.min(shownMillis, tally.refusedMillis());
-        boolean isAll = refused.size() == recorded.size() && shownMillis - refusedMillis < MINUTE;
+        boolean wasAlwaysRefusing = refused.size() == recorded.size() && shownMillis - refusedMillis < MINUTE;
         String first = formatTime(refused.getFirst().atMillis);
-        String last = formatEnd(refused);
-        String when = isAll && refusedMillis >= MINUTE
+        String last = formatEndTime(refused);
+        String when = wasAlwaysRefusing && refusedMillis >= MINUTE
                 ? range
                 : "for " + formatDuration(refusedMillis)
                         + (first.equals(last) ? " at " + first : " between " + first + " and " + last) + zone;
-        return name + " refused writes " + when + "." + describeCauses(refused);
+        return name + " refused writes " + when + "." + describeRefusalCauses(refused);
     }
 
     /**
      * Formats the time range that the recorded history covers, as "from 10:00 to 11:00", and mentions any time without
      * data, as when no freno node was running.
      */
-    private String describeRange(List<WorstFinding> recorded) {
+    private String describeTimeRange(List<WorstMetricState> recorded) {
         long fromMillis = recorded.getFirst().atMillis;
         long unknownMillis = recorded.getLast().atMillis - fromMillis - (recorded.size() - 1) * steps.stepMillis();
-        String range = "from " + formatTime(fromMillis) + " to " + formatEnd(recorded) + zone;
+        String range = "from " + formatTime(fromMillis) + " to " + formatEndTime(recorded) + zone;
         return unknownMillis == 0
                 ? "all the time " + range
                 : range + "; nothing is known of " + formatDuration(unknownMillis) + " in between";
@@ -130,35 +130,35 @@ public final class HistorySummary {
      * Describes why a store refused writes. The worst measured value, such as the highest lag, is named first. Periods
      * without a value, as at node startup, are mentioned only if they add up to a minute or are the only cause.
      */
-    private String describeCauses(List<WorstFinding> refused) {
-        List<WorstFinding> measured = refused.stream()
+    private String describeRefusalCauses(List<WorstMetricState> refused) {
+        List<WorstMetricState> measured = refused.stream()
                 .filter(step -> step.finding.reason().hasValue())
                 .toList();
-        List<WorstFinding> silent = refused.stream()
+        List<WorstMetricState> withoutValue = refused.stream()
                 .filter(step -> !step.finding.reason().hasValue())
                 .toList();
-        long silentMillis = Math.min(silent.size() * steps.stepMillis(), tally.silentMillis());
+        long withoutValueMillis = Math.min(withoutValue.size() * steps.stepMillis(), tally.missingValueMillis());
         String worst = measured.stream()
-                .reduce((one, other) -> StoreSeries.isWorse(other.finding, one.finding) ? other : one)
+                .reduce((one, other) -> StoreTimeSeries.isWorse(other.finding, one.finding) ? other : one)
                 .map(this::describeWorstValue)
                 .orElse("");
-        return worst.isEmpty() || silentMillis >= MINUTE
-                ? worst + describeMissingValue(silent.getFirst(), silentMillis)
+        return worst.isEmpty() || withoutValueMillis >= MINUTE
+                ? worst + describeMissingValue(withoutValue.getFirst(), withoutValueMillis)
                 : worst;
     }
 
-    private String describeWorstValue(WorstFinding worst) {
-        Finding finding = worst.finding;
+    private String describeWorstValue(WorstMetricState worst) {
+        MetricFinding finding = worst.finding;
         return " The worst was " + finding.host() + " at " + formatTime(worst.atMillis) + ": "
-                + formatAmount(finding.value(), finding) + metricSuffix(finding) + ", the threshold is "
-                + formatAmount(finding.threshold(), finding) + ".";
+                + formatValueWithUnit(finding.value(), finding) + metricNameSuffix(finding) + ", the threshold is "
+                + formatValueWithUnit(finding.threshold(), finding) + ".";
     }
 
-    private String describeMissingValue(WorstFinding first, long millis) {
-        Finding finding = first.finding;
+    private String describeMissingValue(WorstMetricState first, long millis) {
+        MetricFinding finding = first.finding;
         return (finding.host() == null
                         ? " No host counted"
-                        : " " + finding.host() + " had no value" + metricSuffix(finding))
+                        : " " + finding.host() + " had no value" + metricNameSuffix(finding))
                 + (millis < MINUTE ? "" : " for " + formatDuration(millis) + ", first") + " at "
                 + formatTime(first.atMillis)
                 + ".";
@@ -168,7 +168,7 @@ public final class HistorySummary {
      * Returns the words that name a metric in the history summary, such as " of lag", or an empty string for a store's
      * unnamed default metric.
      */
-    private static String metricSuffix(Finding finding) {
+    private static String metricNameSuffix(MetricFinding finding) {
         return finding.metric().equals(MetricSpec.DEFAULT_NAME) ? "" : " of " + finding.metric();
     }
 
@@ -179,18 +179,18 @@ public final class HistorySummary {
         return named.isEmpty() ? last : String.join(", ", named) + " and " + last;
     }
 
-    private String formatAmount(double value, Finding finding) {
+    private String formatValueWithUnit(double value, MetricFinding finding) {
         String unit = units.apply(finding.metric());
         return unit == null
-                ? BigDecimal.valueOf(StoreSeries.roundForDisplay(value))
+                ? BigDecimal.valueOf(StoreTimeSeries.roundForDisplay(value))
                         .stripTrailingZeros()
                         .toPlainString()
-                : EventText.amount(value, unit);
+                : EventText.formatWithUnit(value, unit);
     }
 
     /** Formats the time at which the last of the given history entries ends, as a time of day for the summary. */
-    private String formatEnd(List<WorstFinding> some) {
-        return formatTime(Math.min(toMillis, some.getLast().atMillis + steps.stepMillis()));
+    private String formatEndTime(List<WorstMetricState> entries) {
+        return formatTime(Math.min(toMillis, entries.getLast().atMillis + steps.stepMillis()));
     }
 
     private String formatTime(long millis) {

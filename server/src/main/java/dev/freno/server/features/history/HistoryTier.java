@@ -1,6 +1,6 @@
 package dev.freno.server.features.history;
 
-import dev.freno.server.features.history.StoreSeries.SeriesBudget;
+import dev.freno.server.features.history.StoreTimeSeries.TimeSeriesBudget;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.FileSystemException;
@@ -18,20 +18,20 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stores the metrics history at one resolution (one second or ten seconds). The history is divided into blocks of fixed
- * duration, with one file for each block; the current block is also kept in memory. {@link #add}, {@link #flush} and
- * {@link #deleteBefore} must be called by one thread. Queries are thread-safe.
+ * duration, with one file for each block; the current block is also kept in memory. {@link #addSample}, {@link #flush} and
+ * {@link #deleteFilesBefore} must be called by one thread. Queries are thread-safe.
  */
 final class HistoryTier {
     /** Maximum number of history blocks kept in memory while writes to disk fail. */
-    static final int MAX_UNSTORED = 3;
+    static final int MAX_BLOCKS_IN_MEMORY = 3;
 
     private static final Logger LOG = LoggerFactory.getLogger(HistoryTier.class);
 
     private final String name;
-    private final Pattern names;
+    private final Pattern fileNamePattern;
     private final int stepMillis;
     private final long blockMillis;
-    private final Supplier<SeriesBudget> budgets;
+    private final Supplier<TimeSeriesBudget> budgets;
     private final long maxBytes;
     private final HistoryFiles files;
 
@@ -39,7 +39,7 @@ final class HistoryTier {
      * The blocks of history (one per file) that are still in memory, by id. The last block is still growing, and any
      * earlier blocks await their final write to disk.
      */
-    private final SequencedMap<Long, HistorySegment> unstored = new LinkedHashMap<>();
+    private final SequencedMap<Long, HistorySegment> blocksInMemory = new LinkedHashMap<>();
 
     private volatile boolean hasLoggedNewerVersion;
 
@@ -55,11 +55,11 @@ final class HistoryTier {
             String name,
             int stepMillis,
             int stepsOfBlock,
-            Supplier<SeriesBudget> budgets,
+            Supplier<TimeSeriesBudget> budgets,
             long maxBytes,
             HistoryFiles files) {
         this.name = name;
-        this.names = Pattern.compile(name + "-([0-9]{1,18})");
+        this.fileNamePattern = Pattern.compile(name + "-([0-9]{1,18})");
         this.stepMillis = stepMillis;
         this.blockMillis = (long) stepsOfBlock * stepMillis;
         this.budgets = budgets;
@@ -73,8 +73,8 @@ final class HistoryTier {
 
     /** Returns the ids of all history blocks on disk, oldest first. */
     private List<Long> storedBlockIds() {
-        return files.names().stream()
-                .map(names::matcher)
+        return files.listFileNames().stream()
+                .map(fileNamePattern::matcher)
                 .filter(Matcher::matches)
                 .map(file -> Long.valueOf(file.group(1)))
                 .sorted()
@@ -85,70 +85,70 @@ final class HistoryTier {
      * Returns the end of the time range that a history file covers. Files end at multiples of their fixed duration,
      * such as the full minute, regardless of when the node started.
      */
-    private long endOf(long id) {
+    private long blockEndMillis(long id) {
         return Math.floorDiv(id, blockMillis) * blockMillis + blockMillis;
     }
 
     /**
      * Adds a sample to the current history block, and starts a new block if the sample extends past the block's end.
      */
-    synchronized void add(HistorySegment sample) {
-        long from = sample.steps().fromMillis();
-        while (from < sample.steps().toMillis()) {
+    synchronized void addSample(HistorySegment sample) {
+        long from = sample.timeSteps().fromMillis();
+        while (from < sample.timeSteps().endMillis()) {
             HistorySegment block =
-                    unstored.isEmpty() ? null : unstored.lastEntry().getValue();
-            if (block == null || !block.steps().contains(from)) {
-                block = startBlock(from);
+                    blocksInMemory.isEmpty() ? null : blocksInMemory.lastEntry().getValue();
+            if (block == null || !block.timeSteps().contains(from)) {
+                block = startNewBlock(from);
             }
-            block.add(sample, from, block.steps().toMillis());
-            from = block.steps().toMillis();
+            block.mergeRange(sample, from, block.timeSteps().endMillis());
+            from = block.timeSteps().endMillis();
         }
     }
 
-    private HistorySegment startBlock(long millis) {
-        if (unstored.size() >= MAX_UNSTORED) {
-            unstored.pollFirstEntry();
+    private HistorySegment startNewBlock(long millis) {
+        if (blocksInMemory.size() >= MAX_BLOCKS_IN_MEMORY) {
+            blocksInMemory.pollFirstEntry();
         }
         long from = Math.floorDiv(millis, stepMillis) * stepMillis;
         long id = from;
-        while (unstored.containsKey(id) || files.size(fileName(id)) > 0) {
+        while (blocksInMemory.containsKey(id) || files.fileSize(fileName(id)) > 0) {
             // A history file with this start time already exists, because the clock was set back or the node has just
             // restarted. Use the next free id instead of overwriting the file.
             id++;
         }
-        TimeSteps steps = new TimeSteps(from, stepMillis, Math.toIntExact((endOf(from) - from) / stepMillis));
+        TimeSteps steps = new TimeSteps(from, stepMillis, Math.toIntExact((blockEndMillis(from) - from) / stepMillis));
         HistorySegment block = new HistorySegment(steps, TimeRanges.NONE, TimeRanges.NONE, budgets.get());
-        unstored.put(id, block);
+        blocksInMemory.put(id, block);
         return block;
     }
 
     /** Writes all history blocks in memory to disk, and keeps only the current block in memory. */
     void flush() throws IOException {
-        for (Map.Entry<Long, HistorySegment> block : List.copyOf(unstored.entrySet())) {
+        for (Map.Entry<Long, HistorySegment> block : List.copyOf(blocksInMemory.entrySet())) {
             files.write(fileName(block.getKey()), HistoryFileFormat.write(block.getValue()));
         }
         synchronized (this) {
-            while (unstored.size() > 1) {
-                unstored.pollFirstEntry();
+            while (blocksInMemory.size() > 1) {
+                blocksInMemory.pollFirstEntry();
             }
         }
     }
 
     /** Deletes history files that end by the given time, and the oldest files beyond the size limit. */
-    void deleteBefore(long millis) {
+    void deleteFilesBefore(long millis) {
         long bytes = 0;
         for (long id : storedBlockIds().reversed()) {
-            bytes += files.size(fileName(id));
-            if (endOf(id) <= millis || bytes > maxBytes) {
+            bytes += files.fileSize(fileName(id));
+            if (blockEndMillis(id) <= millis || bytes > maxBytes) {
                 files.delete(fileName(id));
             }
         }
     }
 
     /** Returns the start time of the newest history file, or {@code fallback} if there are no files. */
-    long newestBlockStart(long otherwise) {
+    long newestBlockStart(long fallback) {
         List<Long> ids = storedBlockIds();
-        return ids.isEmpty() ? otherwise : ids.getLast();
+        return ids.isEmpty() ? fallback : ids.getLast();
     }
 
     /**
@@ -156,26 +156,28 @@ final class HistoryTier {
      * {@link Long#MAX_VALUE} if there is no block.
      */
     synchronized long oldestBlockStart(long unit) {
-        return Stream.concat(storedBlockIds().stream(), unstored.keySet().stream())
+        return Stream.concat(storedBlockIds().stream(), blocksInMemory.keySet().stream())
                 .mapToLong(id -> Math.ceilDiv(id, unit) * unit)
                 .min()
                 .orElse(Long.MAX_VALUE);
     }
 
     /** Adds the history of a time range, from memory and from files, to the result of a query. */
-    void read(History.Query query, HistorySegment answer, long fromMillis, long toMillis) {
+    void read(HistoryRecorder.HistoryQuery query, HistorySegment result, long fromMillis, long toMillis) {
         List<Long> inFiles;
         synchronized (this) {
-            unstored.values().forEach(block -> answer.add(block.select(query), fromMillis, toMillis));
+            blocksInMemory
+                    .values()
+                    .forEach(block -> result.mergeRange(block.filterByQuery(query), fromMillis, toMillis));
             inFiles = storedBlockIds().stream()
-                    .filter(id -> !unstored.containsKey(id))
+                    .filter(id -> !blocksInMemory.containsKey(id))
                     .toList();
         }
         long from = Math.max(fromMillis, query.steps().fromMillis());
-        long to = Math.min(toMillis, query.steps().toMillis());
+        long to = Math.min(toMillis, query.steps().endMillis());
         for (long id : inFiles) {
-            if (id < to && endOf(id) > from) {
-                addStored(id, query, answer, fromMillis, toMillis);
+            if (id < to && blockEndMillis(id) > from) {
+                mergeFileIntoResult(id, query, result, fromMillis, toMillis);
             }
         }
     }
@@ -183,13 +185,14 @@ final class HistoryTier {
     /**
      * Adds one history file to a query result. A deleted file is skipped, and a damaged file is skipped and set aside.
      */
-    private void addStored(long id, History.Query query, HistorySegment answer, long fromMillis, long toMillis) {
+    private void mergeFileIntoResult(
+            long id, HistoryRecorder.HistoryQuery query, HistorySegment result, long fromMillis, long toMillis) {
         String file = fileName(id);
         // Read the history file's size before opening it, because an expired file may be deleted at any moment.
-        long size = files.size(file);
+        long size = files.fileSize(file);
         try (InputStream in = files.open(file)) {
-            HistorySegment block = HistoryFileFormat.read(in, size, query, History.newBlockBudget());
-            answer.add(block.select(query), fromMillis, toMillis);
+            HistorySegment block = HistoryFileFormat.read(in, size, query, HistoryRecorder.newFileSeriesBudget());
+            result.mergeRange(block.filterByQuery(query), fromMillis, toMillis);
         } catch (NoSuchFileException e) {
             // The history file has expired, and was deleted after the directory was listed.
         } catch (HistoryFileFormat.NewerVersionException e) {
@@ -202,7 +205,7 @@ final class HistoryTier {
             LOG.warn("{} of the history cannot be opened: {}", file, e.toString());
         } catch (IOException | RuntimeException e) {
             LOG.warn("{} of the history in {} cannot be read and is set aside: {}", file, files, e.toString());
-            files.setAside(file);
+            files.markAsDamaged(file);
         }
     }
 }

@@ -1,10 +1,10 @@
 package dev.freno.server.features.history;
 
-import dev.freno.core.check.Finding;
+import dev.freno.core.check.MetricFinding;
 import dev.freno.core.reading.Reading;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.StoreSpec;
-import dev.freno.server.features.history.StoreSeries.HostMetric;
+import dev.freno.server.features.history.StoreTimeSeries.HostMetric;
 import dev.freno.server.stores.report.StoreListener;
 import java.util.Collection;
 import java.util.HashMap;
@@ -18,11 +18,11 @@ import java.util.Set;
  */
 final class StoreSampler implements StoreListener {
     private final StoreSpec spec;
-    private final Map<HostMetric, Float> newest = new HashMap<>();
+    private final Map<HostMetric, Float> latestHostValues = new HashMap<>();
     /** The latest result of comparing each of the store's metrics with its threshold. */
-    private List<Finding> present = List.of();
+    private List<MetricFinding> currentFindings = List.of();
 
-    private StoreSeries worst = StoreSeries.ofOneStep();
+    private StoreTimeSeries worst = StoreTimeSeries.ofOneTimeStep();
 
     StoreSampler(StoreSpec spec) {
         this.spec = spec;
@@ -31,37 +31,37 @@ final class StoreSampler implements StoreListener {
     @Override
     public synchronized void hostsChanged(Collection<InstanceKey> latest) {
         Set<InstanceKey> hosts = Set.copyOf(latest);
-        newest.keySet().removeIf(known -> !hosts.contains(known.host()));
+        latestHostValues.keySet().removeIf(hostMetric -> !hosts.contains(hostMetric.host()));
     }
 
     @Override
-    public synchronized void accept(InstanceKey host, int metric, Reading reading) {
+    public synchronized void onReading(InstanceKey host, int metric, Reading reading) {
         HostMetric key = new HostMetric(host, spec.metrics().get(metric).name());
         if (reading instanceof Reading.Value measured) {
             float value = (float) measured.value();
-            newest.put(key, value);
-            worst.add(0, key, value);
+            latestHostValues.put(key, value);
+            worst.addDataPoint(0, key, value);
         } else {
-            newest.remove(key);
+            latestHostValues.remove(key);
         }
     }
 
     @Override
-    public synchronized void observe(List<Finding> findings) {
-        present = findings;
-        findings.forEach(finding -> worst.add(0, finding));
+    public synchronized void onFindings(List<MetricFinding> findings) {
+        currentFindings = findings;
+        findings.forEach(finding -> worst.addDataPoint(0, finding));
     }
 
     /**
      * Returns the store's worst metric and host values since the previous call, as one data point for the history.
      * Tracking for the next data point starts from the current values.
      */
-    synchronized StoreSeries takeSample() {
-        observe(present);
-        StoreSeries taken = worst;
-        worst = StoreSeries.ofOneStep();
-        observe(present);
-        newest.forEach((host, value) -> worst.add(0, host, value));
+    synchronized StoreTimeSeries takeSample() {
+        onFindings(currentFindings);
+        StoreTimeSeries taken = worst;
+        worst = StoreTimeSeries.ofOneTimeStep();
+        onFindings(currentFindings);
+        latestHostValues.forEach((host, value) -> worst.addDataPoint(0, host, value));
         return taken;
     }
 }

@@ -1,7 +1,7 @@
 package dev.freno.server.features.history;
 
-import dev.freno.core.check.Finding;
-import dev.freno.core.check.Reason;
+import dev.freno.core.check.CheckReason;
+import dev.freno.core.check.MetricFinding;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreSpec;
@@ -21,16 +21,16 @@ public final class ThresholdSimulation {
 
     private final MetricSpec metric;
     private final double threshold;
-    private final StoreSpec.@Nullable Recovery recovery;
+    private final StoreSpec.@Nullable RecoveryPeriod recovery;
     private boolean isRecovering;
-    private long goodMillis;
-    private double lowest = Double.POSITIVE_INFINITY;
+    private long healthyMillis;
+    private double lowestThreshold = Double.POSITIVE_INFINITY;
     private final String firstMetric;
-    private double highest = Double.NEGATIVE_INFINITY;
-    private double latest = Double.NaN;
+    private double highestThreshold = Double.NEGATIVE_INFINITY;
+    private double latestThreshold = Double.NaN;
 
     /** How the simulated threshold would have changed the checks of one time step. */
-    enum CheckEffect {
+    enum EffectOnChecks {
         AS_IT_WAS,
         /** With the simulated threshold, all checks would have been refused, except those of exempt apps. */
         REFUSED,
@@ -42,8 +42,8 @@ public final class ThresholdSimulation {
      * How the simulated threshold would have changed the checks of one time step, and which host would have exceeded
      * that threshold.
      */
-    record StepOutcome(CheckEffect effect, @Nullable InstanceKey host) {
-        static final StepOutcome AS_IT_WAS = new StepOutcome(CheckEffect.AS_IT_WAS, null);
+    record SimulatedStep(EffectOnChecks effect, @Nullable InstanceKey host) {
+        static final SimulatedStep AS_IT_WAS = new SimulatedStep(EffectOnChecks.AS_IT_WAS, null);
     }
 
     /**
@@ -62,16 +62,16 @@ public final class ThresholdSimulation {
     }
 
     /** Returns whether the replayed history had any data for the metric. */
-    boolean isKnown() {
-        return !Double.isNaN(latest);
+    boolean hasMetricHistory() {
+        return !Double.isNaN(latestThreshold);
     }
 
     /**
      * Returns the threshold that was really configured at the end of the replayed history, or null if the metric has no
      * history or is only monitored.
      */
-    @Nullable Double inForce() {
-        return metric.watch() || !isKnown() ? null : latest;
+    @Nullable Double lastRecordedThreshold() {
+        return metric.watchOnly() || !hasMetricHistory() ? null : latestThreshold;
     }
 
     /**
@@ -80,12 +80,14 @@ public final class ThresholdSimulation {
      * anything.
      */
     public boolean onlyAddsThrottling() {
-        return metric.watch() || threshold <= lowest;
+        return metric.watchOnly() || threshold <= lowestThreshold;
     }
 
     /** Returns whether the simulated threshold equals the recorded threshold throughout the replayed range. */
-    public boolean isInForce() {
-        return !metric.watch() && equalsSimulatedThreshold(lowest) && equalsSimulatedThreshold(highest);
+    public boolean isThresholdUnchanged() {
+        return !metric.watchOnly()
+                && equalsSimulatedThreshold(lowestThreshold)
+                && equalsSimulatedThreshold(highestThreshold);
     }
 
     /**
@@ -96,72 +98,76 @@ public final class ThresholdSimulation {
     }
 
     /** Applies the simulated threshold to the next time step. */
-    StepOutcome simulateStep(StoreSeries store, int step, long stepMillis) {
-        @Nullable Finding[] findings = store.metrics().get(metric.name());
-        Finding found = findings == null ? null : findings[step];
-        if (found == null) {
-            return StepOutcome.AS_IT_WAS;
+    SimulatedStep simulateTimeStep(StoreTimeSeries store, int step, long stepMillis) {
+        @Nullable MetricFinding[] findings = store.seriesByMetric().get(metric.name());
+        MetricFinding finding = findings == null ? null : findings[step];
+        if (finding == null) {
+            return SimulatedStep.AS_IT_WAS;
         }
-        latest = found.threshold();
-        lowest = Math.min(lowest, latest);
-        highest = Math.max(highest, latest);
-        if (!found.reason().hasValue()) {
-            return StepOutcome.AS_IT_WAS;
+        latestThreshold = finding.threshold();
+        lowestThreshold = Math.min(lowestThreshold, latestThreshold);
+        highestThreshold = Math.max(highestThreshold, latestThreshold);
+        if (!finding.reason().hasValue()) {
+            return SimulatedStep.AS_IT_WAS;
         }
-        boolean isHigh = equalsSimulatedThreshold(latest) ? isHigh(found.reason()) : exceedsSimulatedThreshold(found);
-        Finding other = store.worstFinding(step, metric.name());
-        boolean isHighElsewhere = other != null && isHigh(other.reason());
-        boolean refused = !metric.watch() && (isHigh(found.reason()) || found.reason() == Reason.RECOVERING);
-        boolean recovers = advanceRecovery(firstMetricValue(store, step), isHigh || isHighElsewhere, stepMillis);
+        boolean isHigh = equalsSimulatedThreshold(latestThreshold)
+                ? isThresholdExceeded(finding.reason())
+                : exceedsSimulatedThreshold(finding);
+        MetricFinding other = store.worstMetricState(step, metric.name());
+        boolean isHighElsewhere = other != null && isThresholdExceeded(other.reason());
+        boolean refused = !metric.watchOnly()
+                && (isThresholdExceeded(finding.reason()) || finding.reason() == CheckReason.RECOVERING);
+        boolean recovers = simulateRecoveryPeriod(firstMetricValue(store, step), isHigh || isHighElsewhere, stepMillis);
         boolean refuses = isHigh || recovers;
         // The simulated threshold changes nothing if it leads to the recorded decision. The exception is a lower
         // threshold in a time step that already had refusals: it would have refused more of that step's checks.
-        boolean isNothingNew = metric.watch() ? !refuses : refuses == refused && (!refuses || threshold >= latest);
-        if (isNothingNew || (equalsSimulatedThreshold(latest) && !metric.watch())) {
-            return StepOutcome.AS_IT_WAS;
+        boolean isNothingNew =
+                metric.watchOnly() ? !refuses : refuses == refused && (!refuses || threshold >= latestThreshold);
+        if (isNothingNew || (equalsSimulatedThreshold(latestThreshold) && !metric.watchOnly())) {
+            return SimulatedStep.AS_IT_WAS;
         }
         return refuses
-                ? new StepOutcome(CheckEffect.REFUSED, found.host())
-                : isHighElsewhere ? StepOutcome.AS_IT_WAS : new StepOutcome(CheckEffect.ALLOWED, null);
+                ? new SimulatedStep(EffectOnChecks.REFUSED, finding.host())
+                : isHighElsewhere ? SimulatedStep.AS_IT_WAS : new SimulatedStep(EffectOnChecks.ALLOWED, null);
     }
 
     /**
      * Returns the recorded value of the store's first metric in a time step, or NaN if there is none. After an
      * overload, this metric decides when the store allows writes again.
      */
-    private double firstMetricValue(StoreSeries store, int step) {
-        @Nullable Finding[] findings = store.metrics().get(firstMetric);
-        Finding found = findings == null ? null : findings[step];
-        return found == null || !found.reason().hasValue() ? Double.NaN : found.value();
+    private double firstMetricValue(StoreTimeSeries store, int step) {
+        @Nullable MetricFinding[] findings = store.seriesByMetric().get(firstMetric);
+        MetricFinding finding = findings == null ? null : findings[step];
+        return finding == null || !finding.reason().hasValue() ? Double.NaN : finding.value();
     }
 
-    private static boolean isHigh(Reason reason) {
-        return reason == Reason.THRESHOLD_EXCEEDED || reason == Reason.THRESHOLD_AHEAD;
+    private static boolean isThresholdExceeded(CheckReason reason) {
+        return reason == CheckReason.THRESHOLD_EXCEEDED || reason == CheckReason.THRESHOLD_AHEAD;
     }
 
-    private boolean exceedsSimulatedThreshold(Finding found) {
-        if (found.value() > threshold) {
+    private boolean exceedsSimulatedThreshold(MetricFinding finding) {
+        if (finding.value() > threshold) {
             return true;
         }
-        double growth = found.load() - (found.value() == 0 ? 0 : found.value() / found.threshold());
-        return (metric.foresight() || found.reason() == Reason.THRESHOLD_AHEAD)
+        double growth = finding.load() - (finding.value() == 0 ? 0 : finding.value() / finding.threshold());
+        return (metric.foresight() || finding.reason() == CheckReason.THRESHOLD_AHEAD)
                 && growth > LEAST_GROWTH
-                && found.value() / threshold + growth > 1;
+                && finding.value() / threshold + growth > 1;
     }
 
     /**
      * Simulates the store's recovery period: after an excessive value, writes stay refused until the value has been low
      * for the configured time.
      */
-    private boolean advanceRecovery(double value, boolean isHigh, long stepMillis) {
+    private boolean simulateRecoveryPeriod(double value, boolean isHigh, long stepMillis) {
         if (recovery == null) {
             return false;
         }
         if (isHigh) {
             isRecovering = true;
         }
-        goodMillis = isHigh || value > recovery.threshold() ? 0 : goodMillis + stepMillis;
-        isRecovering &= goodMillis * 1_000_000 < recovery.nanos();
+        healthyMillis = isHigh || value > recovery.threshold() ? 0 : healthyMillis + stepMillis;
+        isRecovering &= healthyMillis * 1_000_000 < recovery.nanos();
         return isRecovering;
     }
 }

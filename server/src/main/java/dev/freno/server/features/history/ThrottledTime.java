@@ -18,12 +18,13 @@ import dev.freno.core.check.RetryAfter;
  *
  * @param millis total throttled time
  * @param longestMillis longest uninterrupted wait
- * @param stretchMillis length of the current wait, or 0 if the app is not waiting
- * @param silentMillis time since the app's last refused check, or {@link #NOT_WAITING} if a check may have been allowed
+ * @param currentWaitMillis length of the current wait, or 0 if the app is not waiting
+ * @param sinceRefusalMillis time since the app's last refused check, or {@link #NOT_WAITING} if a check may have been allowed
  *     since
- * @param openMillis the uncounted remainder of the wait's first step, which is added if the wait continues
+ * @param uncountedMillis the uncounted remainder of the wait's first step, which is added if the wait continues
  */
-record ThrottledTime(long millis, long longestMillis, long stretchMillis, long silentMillis, long openMillis) {
+record ThrottledTime(
+        long millis, long longestMillis, long currentWaitMillis, long sinceRefusalMillis, long uncountedMillis) {
     /**
      * Time without checks after which a refused app is assumed to have given up: the longest {@code Retry-After} that
      * freno sends, plus one ten-second step.
@@ -38,15 +39,19 @@ record ThrottledTime(long millis, long longestMillis, long stretchMillis, long s
     static final ThrottledTime NONE = new ThrottledTime(0, 0, 0, NOT_WAITING, 0);
 
     /** Returns the throttled time after one more time step with the given numbers of refused and allowed checks. */
-    ThrottledTime after(long stepMillis, long refused, long allowed) {
+    ThrottledTime afterTimeStep(long stepMillis, long refused, long allowed) {
         if (refused == 0) {
-            return allowed > 0 || silentMillis == NOT_WAITING ? endWait() : afterStepWithoutChecks(stepMillis);
+            return allowed > 0 || sinceRefusalMillis == NOT_WAITING ? endWait() : afterStepWithoutChecks(stepMillis);
         }
-        if (allowed == 0 && silentMillis == NOT_WAITING) {
+        if (allowed == 0 && sinceRefusalMillis == NOT_WAITING) {
             long part = Math.min(stepMillis, refused * MIN_SLEEP_MILLIS);
             ThrottledTime begun = endWait().extendWait(part, 0);
             return new ThrottledTime(
-                    begun.millis, begun.longestMillis, begun.stretchMillis, begun.silentMillis, stepMillis - part);
+                    begun.millis,
+                    begun.longestMillis,
+                    begun.currentWaitMillis,
+                    begun.sinceRefusalMillis,
+                    stepMillis - part);
         }
         if (allowed == 0) {
             return extendWait(stepMillis, 0);
@@ -55,25 +60,26 @@ record ThrottledTime(long millis, long longestMillis, long stretchMillis, long s
         long part = Math.min(stepMillis, refused * rest);
         // This time step has both refused and allowed checks. If the app was already waiting, assume that the refused
         // checks came first and prolonged that wait. Otherwise count them as a new, short wait.
-        return silentMillis == NOT_WAITING
+        return sinceRefusalMillis == NOT_WAITING
                 ? endWait().extendWait(part, NOT_WAITING)
                 : extendWait(part, NOT_WAITING).endWait();
     }
 
     private ThrottledTime afterStepWithoutChecks(long stepMillis) {
-        long left = GIVE_UP_MILLIS - silentMillis;
+        long left = GIVE_UP_MILLIS - sinceRefusalMillis;
         return stepMillis < left
-                ? extendWait(stepMillis, silentMillis + stepMillis)
+                ? extendWait(stepMillis, sinceRefusalMillis + stepMillis)
                 : extendWait(left, NOT_WAITING).endWait();
     }
 
-    private ThrottledTime extendWait(long more, long silent) {
-        long stretch = stretchMillis + openMillis + more;
-        return new ThrottledTime(millis + openMillis + more, Math.max(longestMillis, stretch), stretch, silent, 0);
+    private ThrottledTime extendWait(long extraMillis, long sinceRefusal) {
+        long stretch = currentWaitMillis + uncountedMillis + extraMillis;
+        return new ThrottledTime(
+                millis + uncountedMillis + extraMillis, Math.max(longestMillis, stretch), stretch, sinceRefusal, 0);
     }
 
     private ThrottledTime endWait() {
-        return stretchMillis == 0 && silentMillis == NOT_WAITING
+        return currentWaitMillis == 0 && sinceRefusalMillis == NOT_WAITING
                 ? this
                 : new ThrottledTime(millis, longestMillis, 0, NOT_WAITING, 0);
     }

@@ -2,10 +2,10 @@ package dev.freno.server.features.history;
 
 import dev.freno.core.store.MetricSpec;
 import dev.freno.server.http.routes.RouteTable;
-import dev.freno.server.http.routes.RouteTable.Call;
-import dev.freno.server.http.wire.Answer;
-import dev.freno.server.http.wire.Parameters;
-import dev.freno.server.http.wire.Rejected;
+import dev.freno.server.http.routes.RouteTable.RouteRequest;
+import dev.freno.server.http.wire.HttpAnswer;
+import dev.freno.server.http.wire.RequestParameters;
+import dev.freno.server.http.wire.RequestRejectedException;
 import dev.freno.server.responses.WaitingAppsResponse;
 import dev.freno.server.responses.WaitingAppsResponse.WaitingApp;
 import dev.freno.server.responses.WhatIfResponse;
@@ -39,77 +39,84 @@ public final class ThrottledTimeRoutes {
     }
 
     /** Handles {@code /history/apps}: lists every throttled app on every store. */
-    public Answer listThrottledApps(Call call) throws Rejected {
-        return history.answer(call, HistoryRoutes.requestPath(call), null, null, 1, groupQuery -> {
+    public HttpAnswer listThrottledApps(RouteRequest call) throws RequestRejectedException {
+        return history.answerHistoryQuery(call, HistoryRoutes.requestPath(call), null, null, 1, groupQuery -> {
             Map<String, ThrottledTimeTally> tallies = new TreeMap<>();
-            List<HistoryMerger.HistoryGap> missing =
-                    history.replayAll(groupQuery, GroupHistoryQuery.BATCH_STEPS_ALL_STORES, tallies);
-            return routes.makeOfPast(() -> {
+            List<HistoryMerger.HistoryGap> gaps =
+                    history.tallyAllStores(groupQuery, DistributedHistoryQuery.BATCH_STEPS_ALL_STORES, tallies);
+            return routes.runOnHistoryThread(() -> {
                 List<WaitingApp> apps = new ArrayList<>();
                 tallies.forEach((store, tally) -> tally.throttledApps()
                         .forEach(app -> apps.add(new WaitingApp(app.app(), store, HistoryRoutes.toWaitingTime(app)))));
                 apps.sort(Comparator.comparingLong(app -> -app.time().totalMillis()));
-                return Answer.json(new WaitingAppsResponse(
+                return HttpAnswer.json(new WaitingAppsResponse(
                         formatTime(groupQuery.fromMillis()),
                         formatTime(groupQuery.toMillis()),
                         apps,
-                        HistoryRoutes.toMissingRanges(missing)));
+                        HistoryRoutes.toMissingRanges(gaps)));
             });
         });
     }
 
     /** Handles {@code /what-if}: replays a store's history against another threshold. */
-    public Answer whatIf(Call call) throws Rejected {
+    public HttpAnswer simulateThreshold(RouteRequest call) throws RequestRejectedException {
         String name = HistoryRoutes.storeName(call);
         LiveStore live = history.findStore(call);
         if (live == null) {
             throw history.unknownStoreError(name);
         }
-        String threshold = call.query("threshold");
+        String threshold = call.queryParameter("threshold");
         if (threshold == null || threshold.isEmpty()) {
-            throw Rejected.badInput("the threshold to try is missing: add threshold=0.5");
+            throw RequestRejectedException.badRequest("the threshold to try is missing: add threshold=0.5");
         }
         List<MetricSpec> metrics = live.state().spec().metrics();
-        String wanted = call.query("metric");
+        String wanted = call.queryParameter("metric");
         MetricSpec metric = metrics.stream()
                 .filter(spec ->
                         wanted == null || wanted.isEmpty() || spec.name().equals(wanted))
                 .findFirst()
-                .orElseThrow(() -> Rejected.badInput(Rejected.quoted(String.valueOf(wanted)) + " is no metric of "
-                        + name + ", which has "
-                        + String.join(
-                                ", ", metrics.stream().map(MetricSpec::name).toList())));
-        ThresholdSimulation trial = new ThresholdSimulation(
-                metric, Parameters.threshold(threshold), live.state().spec());
+                .orElseThrow(() -> RequestRejectedException.badRequest(
+                        RequestRejectedException.quote(String.valueOf(wanted)) + " is no metric of "
+                                + name + ", which has "
+                                + String.join(
+                                        ", ",
+                                        metrics.stream().map(MetricSpec::name).toList())));
+        ThresholdSimulation simulation = new ThresholdSimulation(
+                metric,
+                RequestParameters.parseThreshold(threshold),
+                live.state().spec());
         String path = "/history/stores/" + HistoryRoutes.requestPath(call).substring("/what-if/".length());
-        return history.answer(call, path, name, null, 1, groupQuery -> {
-            ThrottledTimeTally was = groupQuery.newTally(null);
-            ThrottledTimeTally wouldBe = groupQuery.newTally(trial);
-            List<HistoryMerger.HistoryGap> missing =
-                    HistoryRoutes.replay(groupQuery, name, live, List.of(was, wouldBe));
-            WhatIfResult result = WhatIfResult.of(was.throttledApps(), wouldBe.throttledApps(), trial);
-            Long knownFrom = was.knownFrom();
+        return history.answerHistoryQuery(call, path, name, null, 1, groupQuery -> {
+            ThrottledTimeTally recorded = groupQuery.newThrottledTimeTally(null);
+            ThrottledTimeTally simulated = groupQuery.newThrottledTimeTally(simulation);
+            List<HistoryMerger.HistoryGap> gaps =
+                    HistoryRoutes.tallyStoreHistory(groupQuery, name, live, List.of(recorded, simulated));
+            ThresholdSimulationResult result =
+                    ThresholdSimulationResult.of(recorded.throttledApps(), simulated.throttledApps(), simulation);
+            Long knownFrom = recorded.firstRecordMillis();
             List<SimulatedApp> apps = result.apps().stream()
                     .map(app -> new SimulatedApp(
                             app.name(),
-                            app.text(),
-                            HistoryRoutes.toWaitingTime(app.was()),
-                            HistoryRoutes.toWaitingTime(app.wouldBe())))
+                            app.describe(),
+                            HistoryRoutes.toWaitingTime(app.recorded()),
+                            HistoryRoutes.toWaitingTime(app.simulated())))
                     .toList();
-            return Answer.json(new WhatIfResponse(
+            return HttpAnswer.json(new WhatIfResponse(
                     name,
                     formatTime(groupQuery.fromMillis()),
                     formatTime(groupQuery.toMillis()),
                     knownFrom == null ? null : formatTime(knownFrom),
                     metric.name(),
                     metric.unit(),
-                    trial.threshold(),
-                    result.inForce() == null ? null : StoreSeries.roundForDisplay(result.inForce()),
-                    result.text(call.parameter("storeName"), MAX_NAMED),
-                    result.bound().name(),
-                    result.bound().text(),
+                    simulation.threshold(),
+                    result.lastRecordedThreshold() == null
+                            ? null
+                            : StoreTimeSeries.roundForDisplay(result.lastRecordedThreshold()),
+                    result.describe(call.pathParameter("storeName"), MAX_NAMED),
+                    result.reliability().name(),
+                    result.reliability().describe(),
                     apps,
-                    HistoryRoutes.toMissingRanges(missing)));
+                    HistoryRoutes.toMissingRanges(gaps)));
         });
     }
 }

@@ -1,9 +1,9 @@
 package dev.freno.server.features.history;
 
-import dev.freno.core.check.Finding;
-import dev.freno.core.check.Reason;
+import dev.freno.core.check.CheckReason;
+import dev.freno.core.check.MetricFinding;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.counters.CheckAnswer;
+import dev.freno.server.counters.CheckResultCategory;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -23,15 +23,15 @@ public final class ThrottledTimeTally {
     private final long toMillis;
     private final @Nullable ThresholdSimulation simulation;
     private final Map<String, AppTotals> apps = new HashMap<>();
-    private long knownFrom = Long.MAX_VALUE;
+    private long firstRecordMillis = Long.MAX_VALUE;
     private long refusedMillis;
-    private long silentMillis;
+    private long missingValueMillis;
 
     /** The running totals of one app's checks and throttled time. */
     private static final class AppTotals {
         ThrottledTime time = ThrottledTime.NONE;
         long allowed;
-        final Map<Reason, Long> refused = new EnumMap<>(Reason.class);
+        final Map<CheckReason, Long> refused = new EnumMap<>(CheckReason.class);
         final Map<InstanceKey, Long> hosts = new HashMap<>();
 
         /**
@@ -57,53 +57,56 @@ public final class ThrottledTimeTally {
     }
 
     /** Adds the next chronological part of the store's history to each app's throttled time. */
-    public void add(TimeSteps steps, StoreSeries store) {
-        store.apps().keySet().stream()
+    public void accumulate(TimeSteps steps, StoreTimeSeries store) {
+        store.checkCountsByApp().keySet().stream()
                 .filter(app -> apps.size() < MAX_APPS)
                 .forEach(app -> apps.computeIfAbsent(app, added -> new AppTotals()));
         for (int i = 0; i < steps.count(); i++) {
-            long millis = Math.min(steps.startOf(i + 1), toMillis) - Math.max(steps.startOf(i), fromMillis);
+            long millis =
+                    Math.min(steps.stepStartMillis(i + 1), toMillis) - Math.max(steps.stepStartMillis(i), fromMillis);
             if (millis > 0) {
-                add(store, i, Math.max(steps.startOf(i), fromMillis), millis);
+                accumulate(store, i, Math.max(steps.stepStartMillis(i), fromMillis), millis);
             }
         }
     }
 
-    private void add(StoreSeries store, int step, long atMillis, long millis) {
-        ThresholdSimulation.StepOutcome simulated = simulation == null
-                ? ThresholdSimulation.StepOutcome.AS_IT_WAS
-                : simulation.simulateStep(store, step, millis);
-        Finding worst = store.worstFinding(step);
+    private void accumulate(StoreTimeSeries store, int step, long atMillis, long millis) {
+        ThresholdSimulation.SimulatedStep simulated = simulation == null
+                ? ThresholdSimulation.SimulatedStep.AS_IT_WAS
+                : simulation.simulateTimeStep(store, step, millis);
+        MetricFinding worst = store.worstMetricState(step);
         if (worst != null) {
-            knownFrom = Math.min(knownFrom, atMillis);
-            refusedMillis += StoreSeries.refusesWrites(worst) ? millis : 0;
-            silentMillis += StoreSeries.refusesWrites(worst) && !worst.reason().hasValue() ? millis : 0;
+            firstRecordMillis = Math.min(firstRecordMillis, atMillis);
+            refusedMillis += StoreTimeSeries.refusesWrites(worst) ? millis : 0;
+            missingValueMillis +=
+                    StoreTimeSeries.refusesWrites(worst) && !worst.reason().hasValue() ? millis : 0;
         }
-        InstanceKey ofStore = worst != null && StoreSeries.refusesWrites(worst) ? worst.host() : null;
+        InstanceKey ofStore = worst != null && StoreTimeSeries.refusesWrites(worst) ? worst.host() : null;
         InstanceKey host = simulated.host() == null ? ofStore : simulated.host();
-        apps.forEach((name, app) -> add(app, store.apps().getOrDefault(name, Map.of()), step, millis, simulated, host));
+        apps.forEach((name, app) ->
+                accumulate(app, store.checkCountsByApp().getOrDefault(name, Map.of()), step, millis, simulated, host));
     }
 
-    private static void add(
+    private static void accumulate(
             AppTotals app,
-            Map<Reason, int[]> checks,
+            Map<CheckReason, int[]> checks,
             int step,
             long millis,
-            ThresholdSimulation.StepOutcome simulated,
+            ThresholdSimulation.SimulatedStep simulated,
             @Nullable InstanceKey host) {
         long refused = 0;
         long allowed = 0;
         boolean isByStore = false;
-        for (Map.Entry<Reason, int[]> counted : checks.entrySet()) {
+        for (Map.Entry<CheckReason, int[]> counted : checks.entrySet()) {
             int count = counted.getValue()[step];
             if (count > 0) {
-                Reason reason = simulatedReason(counted.getKey(), simulated.effect());
-                CheckAnswer answer = CheckAnswer.of(reason);
-                if (answer == CheckAnswer.ALLOWED) {
+                CheckReason reason = simulatedCheckResult(counted.getKey(), simulated.effect());
+                CheckResultCategory answer = CheckResultCategory.of(reason);
+                if (answer == CheckResultCategory.ALLOWED) {
                     allowed += count;
                 } else {
                     refused += count;
-                    isByStore |= answer == CheckAnswer.REFUSED_BY_STORE;
+                    isByStore |= answer == CheckResultCategory.REFUSED_BY_STORE;
                     app.refused.merge(reason, (long) count, Long::sum);
                 }
             }
@@ -114,7 +117,7 @@ public final class ThrottledTimeTally {
             app.host = isByStore ? host : null;
         }
         ThrottledTime before = app.time;
-        app.time = before.after(millis, refused, allowed);
+        app.time = before.afterTimeStep(millis, refused, allowed);
         long held = app.time.millis() - before.millis();
         if (app.isByRule) {
             app.byRuleMillis += held;
@@ -123,21 +126,21 @@ public final class ThrottledTimeTally {
         }
     }
 
-    private static Reason simulatedReason(Reason reason, ThresholdSimulation.CheckEffect effect) {
+    private static CheckReason simulatedCheckResult(CheckReason reason, ThresholdSimulation.EffectOnChecks effect) {
         return switch (effect) {
             case AS_IT_WAS -> reason;
-            case REFUSED -> reason == Reason.OK ? Reason.THRESHOLD_EXCEEDED : reason;
+            case REFUSED -> reason == CheckReason.OK ? CheckReason.THRESHOLD_EXCEEDED : reason;
             case ALLOWED ->
                 switch (reason) {
-                    case THRESHOLD_EXCEEDED, THRESHOLD_AHEAD, RECOVERING, LOW_PRIORITY -> Reason.OK;
+                    case THRESHOLD_EXCEEDED, THRESHOLD_AHEAD, RECOVERING, LOW_PRIORITY -> CheckReason.OK;
                     default -> reason;
                 };
         };
     }
 
     /** Returns the time of the store's first recorded state in epoch milliseconds, or null if nothing was recorded. */
-    public @Nullable Long knownFrom() {
-        return knownFrom == Long.MAX_VALUE ? null : knownFrom;
+    public @Nullable Long firstRecordMillis() {
+        return firstRecordMillis == Long.MAX_VALUE ? null : firstRecordMillis;
     }
 
     /** Returns the total time during which the store refused writes. */
@@ -146,39 +149,39 @@ public final class ThrottledTimeTally {
     }
 
     /** Returns the time during which the store refused writes because a metric had no value. */
-    long silentMillis() {
-        return silentMillis;
+    long missingValueMillis() {
+        return missingValueMillis;
     }
 
     /** Returns the apps that were throttled, ordered by throttled time, longest first. */
-    public List<ThrottledApp> throttledApps() {
+    public List<AppThrottlingStats> throttledApps() {
         return apps.entrySet().stream()
                 .map(app -> summarize(app.getKey(), app.getValue()))
                 .filter(app -> app.refused() > 0)
-                .sorted(Comparator.comparingLong(ThrottledApp::millis)
-                        .thenComparingLong(ThrottledApp::refused)
+                .sorted(Comparator.comparingLong(AppThrottlingStats::millis)
+                        .thenComparingLong(AppThrottlingStats::refused)
                         .reversed()
-                        .thenComparing(ThrottledApp::app))
+                        .thenComparing(AppThrottlingStats::app))
                 .toList();
     }
 
     /** Returns the statistics of one app, or null if the app was never throttled. */
-    public @Nullable ThrottledApp of(String name) {
+    public @Nullable AppThrottlingStats statsOfApp(String name) {
         AppTotals app = apps.get(name);
-        ThrottledApp held = app == null ? null : summarize(name, app);
+        AppThrottlingStats held = app == null ? null : summarize(name, app);
         return held == null || held.refused() == 0 ? null : held;
     }
 
-    private static ThrottledApp summarize(String name, AppTotals app) {
+    private static AppThrottlingStats summarize(String name, AppTotals app) {
         List<InstanceKey> longestFirst = app.hosts.entrySet().stream()
                 .sorted(Map.Entry.<InstanceKey, Long>comparingByValue()
                         .reversed()
                         .thenComparing(Map.Entry.comparingByKey()))
-                .limit(ThrottledApp.MAX_HOSTS)
+                .limit(AppThrottlingStats.MAX_HOSTS)
                 .map(Map.Entry::getKey)
                 .toList();
         long refused = app.refused.values().stream().mapToLong(Long::longValue).sum();
-        return new ThrottledApp(
+        return new AppThrottlingStats(
                 name,
                 refused,
                 app.allowed,

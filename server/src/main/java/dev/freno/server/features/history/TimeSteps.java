@@ -25,7 +25,7 @@ public record TimeSteps(long fromMillis, long stepMillis, int count) {
      * Creates a time axis that covers a time range with at most {@code points} equal intervals, each a whole number of
      * seconds long.
      */
-    public static TimeSteps covering(long fromMillis, long toMillis, int points) {
+    public static TimeSteps coveringRange(long fromMillis, long toMillis, int points) {
         long from = Math.floorDiv(fromMillis, SECOND);
         long seconds = Math.max(1, Math.ceilDiv(toMillis, SECOND) - from);
         long step = Math.ceilDiv(seconds, points);
@@ -33,21 +33,21 @@ public record TimeSteps(long fromMillis, long stepMillis, int count) {
     }
 
     /** Returns the start of a time step in epoch milliseconds. */
-    public long startOf(int step) {
+    public long stepStartMillis(int step) {
         return fromMillis + step * stepMillis;
     }
 
     /** Returns the end of the last time step in epoch milliseconds. */
-    public long toMillis() {
-        return startOf(count);
+    public long endMillis() {
+        return stepStartMillis(count);
     }
 
     /** Returns the index of the step that contains a time, or of the nearest step if the time is outside the axis. */
-    int nearestStep(long millis) {
+    int nearestStepIndex(long millis) {
         return Math.clamp(Math.floorDiv(millis - fromMillis, stepMillis), 0, count - 1);
     }
 
     boolean contains(long millis) {
-        return millis >= fromMillis && millis < toMillis();
+        return millis >= fromMillis && millis < endMillis();
     }
 }

@@ -3,14 +3,14 @@ package dev.freno.server.features.journal;
 import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.time.Moment;
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import dev.freno.server.events.Event;
-import dev.freno.server.events.Event.Outcome;
-import dev.freno.server.events.Event.Sender;
+import dev.freno.server.events.Event.CommandOutcome;
+import dev.freno.server.events.Event.RequestSender;
+import dev.freno.server.net.BackgroundWorker;
 import dev.freno.server.net.JsonWriter;
-import dev.freno.server.net.LineBudget;
-import dev.freno.server.net.Outage;
-import dev.freno.server.net.Worker;
+import dev.freno.server.net.LogRateLimiter;
+import dev.freno.server.net.OutageTracker;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -52,15 +52,15 @@ final class AuditLog implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
 
-    private final Worker writer;
+    private final BackgroundWorker writer;
     private final AuditSettings settings;
     private final String node;
-    private final Moments moments;
+    private final TimeSource moments;
     private final @Nullable RotatingLineFile file;
-    private final BlockingQueue<PendingLine> waiting = new ArrayBlockingQueue<>(MAX_WAITING);
-    private final LineBudget refusals = new LineBudget(MAX_REFUSALS, WINDOW);
-    private final Outage outage = new Outage();
-    private final AtomicLong missing = new AtomicLong();
+    private final BlockingQueue<PendingAuditLine> queue = new ArrayBlockingQueue<>(MAX_WAITING);
+    private final LogRateLimiter refusalRateLimit = new LogRateLimiter(MAX_REFUSALS, WINDOW);
+    private final OutageTracker outage = new OutageTracker();
+    private final AtomicLong totalDrops = new AtomicLong();
 
     /**
      * Number of audit lines that were dropped and not yet reported. The next successful write adds a line with this
@@ -69,10 +69,10 @@ final class AuditLog implements AutoCloseable {
     private final AtomicLong unreportedDrops = new AtomicLong();
 
     /** A queued audit line, and a future that completes when the line is on disk. */
-    private record PendingLine(String text, CompletableFuture<Void> written) {}
+    private record PendingAuditLine(String text, CompletableFuture<Void> written) {}
 
     /** Creates the audit log, which writes nothing if no audit file is configured. */
-    AuditLog(Worker writer, AuditSettings settings, String node, Moments moments) {
+    AuditLog(BackgroundWorker writer, AuditSettings settings, String node, TimeSource moments) {
         this.writer = writer;
         this.settings = settings;
         this.node = node;
@@ -84,7 +84,7 @@ final class AuditLog implements AutoCloseable {
         writer.execute(() -> write(List.of()));
         // Flush the audit log periodically, so that the number of dropped lines reaches the file even if nothing else
         // is audited.
-        writer.repeatAfter(WINDOW, this::flushQueue);
+        writer.runPeriodicallyAfterDelay(WINDOW, this::flushQueue);
     }
 
     void write(Event event, Moment now) {
@@ -93,9 +93,9 @@ final class AuditLog implements AutoCloseable {
             return;
         }
         if (event instanceof Event.LoginRefused || event instanceof Event.RequestRefused) {
-            refusals.tick(now.nanos());
-            if (!refusals.tryTake()) {
-                countDropped(1);
+            refusalRateLimit.advanceWindow(now.nanos());
+            if (!refusalRateLimit.tryAcquire()) {
+                countDroppedLines(1);
                 return;
             }
         }
@@ -112,12 +112,12 @@ final class AuditLog implements AutoCloseable {
      *
      * @throws IOException if the line cannot be written in time
      */
-    void recordBeforeExecution(RuleCommand command, Sender sender) throws IOException {
+    void recordBeforeExecution(RuleCommand command, RequestSender sender) throws IOException {
         if (!settings.required()) {
             return;
         }
         try {
-            enqueue(beginCommandLine(command, sender)
+            enqueue(beginCommandAuditLine(command, sender)
                             .put("outcome", "asked")
                             .closeObject()
                             .text())
@@ -136,20 +136,20 @@ final class AuditLog implements AutoCloseable {
      * Returns the number of audit lines dropped since startup, because of write errors or too many refused requests.
      */
     long droppedLines() {
-        return missing.get();
+        return totalDrops.get();
     }
 
-    private void countDropped(int lines) {
+    private void countDroppedLines(int lines) {
         unreportedDrops.addAndGet(lines);
-        missing.addAndGet(lines);
+        totalDrops.addAndGet(lines);
     }
 
     private CompletableFuture<Void> enqueue(String text) {
-        PendingLine line = new PendingLine(text, new CompletableFuture<>());
-        if (waiting.offer(line)) {
+        PendingAuditLine line = new PendingAuditLine(text, new CompletableFuture<>());
+        if (queue.offer(line)) {
             writer.execute(this::flushQueue);
         } else {
-            countDropped(1);
+            countDroppedLines(1);
             line.written.completeExceptionally(new IOException("too many lines wait for the disk"));
         }
         return line.written;
@@ -157,21 +157,21 @@ final class AuditLog implements AutoCloseable {
 
     /** Writes all queued audit lines with a single sync to disk. */
     private void flushQueue() {
-        List<PendingLine> lines = new ArrayList<>();
-        waiting.drainTo(lines);
+        List<PendingAuditLine> lines = new ArrayList<>();
+        queue.drainTo(lines);
         if (!lines.isEmpty() || unreportedDrops.get() > 0) {
             write(lines);
         }
     }
 
-    private void write(List<PendingLine> lines) {
+    private void write(List<PendingAuditLine> lines) {
         if (file == null) {
             return;
         }
         long unreported = unreportedDrops.getAndSet(0);
         StringBuilder text = new StringBuilder();
         if (unreported > 0) {
-            text.append(beginLine(moments.now().epochMillis(), "left out", null)
+            text.append(beginAuditLine(moments.now().epochMillis(), "left out", null)
                             .put("lines", unreported)
                             .closeObject()
                             .text())
@@ -182,14 +182,14 @@ final class AuditLog implements AutoCloseable {
             file.append(text.toString());
         } catch (IOException | RuntimeException e) {
             unreportedDrops.addAndGet(unreported);
-            countDropped(lines.size());
-            if (outage.begins()) {
+            countDroppedLines(lines.size());
+            if (outage.recordFailure()) {
                 LOG.error("the audit file {} cannot be written: {}", settings.file(), e.toString());
             }
             lines.forEach(line -> line.written.completeExceptionally(e));
             return;
         }
-        if (outage.ends()) {
+        if (outage.recordSuccess()) {
             LOG.info("the audit file {} can be written again, lines left out: {}", settings.file(), unreported);
         }
         lines.forEach(line -> line.written.complete(null));
@@ -198,22 +198,26 @@ final class AuditLog implements AutoCloseable {
     /** Formats an event as an audit line, or returns null for events that are not audited, such as host failures. */
     private @Nullable String formatEvent(Event event, long at) {
         return switch (event) {
-            case Event.RuleCommanded details ->
-                finishLine(beginCommandLine(details.command(), details.sender()), details.outcome());
+            case Event.RuleCommandHandled details ->
+                finishLineWithOutcome(beginCommandAuditLine(details.command(), details.sender()), details.outcome());
             case Event.LoginRefused details ->
-                finishLine(beginLine(at, "login", details.sender()), new Outcome.NotDone(details.why()));
+                finishLineWithOutcome(
+                        beginAuditLine(at, "login", details.sender()), new CommandOutcome.NotDone(details.why()));
             case Event.RequestRefused details ->
-                finishLine(
-                        beginLine(at, "request", details.sender()).put("request", details.request()),
-                        new Outcome.NotDone(details.why()));
+                finishLineWithOutcome(
+                        beginAuditLine(at, "request", details.sender()).put("request", details.request()),
+                        new CommandOutcome.NotDone(details.why()));
             case Event.AccessChanged details ->
-                finishWithChanges(beginLine(at, "access", null), details.added(), details.changed(), details.removed());
+                finishLineWithChanges(
+                        beginAuditLine(at, "access", null), details.added(), details.changed(), details.removed());
             case Event.ConfigurationReloaded details ->
-                finishWithChanges(beginLine(at, "reload", null), details.added(), details.changed(), details.removed());
+                finishLineWithChanges(
+                        beginAuditLine(at, "reload", null), details.added(), details.changed(), details.removed());
             case Event.ConfigurationRefused details ->
-                finishLine(beginLine(at, "reload", null), new Outcome.NotDone("errors: " + details.errors()));
+                finishLineWithOutcome(
+                        beginAuditLine(at, "reload", null), new CommandOutcome.NotDone("errors: " + details.errors()));
             case Event.MembersChanged details ->
-                beginLine(at, "members", null)
+                beginAuditLine(at, "members", null)
                         .put("added", details.added())
                         .put("removed", details.removed())
                         .put("members", details.members())
@@ -221,71 +225,75 @@ final class AuditLog implements AutoCloseable {
                         .closeObject()
                         .text();
             case Event.StoreEvent _, Event.HostEvent _, Event.HostDiscoveryEvent _ -> null;
-            case Event.RuleExpired _, Event.LeadershipChanged _, Event.MemberAnswers _ -> null;
+            case Event.RuleExpired _, Event.LeadershipChanged _, Event.MemberReachabilityChanged _ -> null;
         };
     }
 
-    private JsonWriter beginLine(long atMillis, String what, @Nullable Sender sender) {
-        JsonWriter line = JsonWriter.plainObject()
+    private JsonWriter beginAuditLine(long atMillis, String action, @Nullable RequestSender sender) {
+        JsonWriter line = JsonWriter.startObjectWithoutHtmlEscapes()
                 .put("at", Instant.ofEpochMilli(atMillis))
                 .put("node", node)
-                .put("what", what);
+                .put("what", action);
         return sender == null
                 ? line
-                : line.putKnown("who", sender.who())
-                        .putKnown("from", sender.client())
-                        .putKnown("peer", sender.peer());
+                : line.putIfNotNull("who", sender.who())
+                        .putIfNotNull("from", sender.client())
+                        .putIfNotNull("peer", sender.peer());
     }
 
     /**
      * Starts the JSON audit line of an operator's command. With {@code Audit.Required}, a command gets two lines, one
      * before its execution and one with the outcome, and both carry the command's own timestamp.
      */
-    private JsonWriter beginCommandLine(RuleCommand command, Sender sender) {
+    private JsonWriter beginCommandAuditLine(RuleCommand command, RequestSender sender) {
         long at = command.origin().atMillis();
         JsonWriter line =
                 switch (command) {
                     case RuleCommand.ThrottleApp details ->
-                        putApp(beginLine(at, "throttle-app", sender), details)
+                        writeAppAndStore(beginAuditLine(at, "throttle-app", sender), details)
                                 .put("ratio", details.ratio())
-                                .putKnown("until", formatExpiry(details.expiry()));
-                    case RuleCommand.UnthrottleApp details -> putApp(beginLine(at, "unthrottle-app", sender), details);
+                                .putIfNotNull("until", formatExpiry(details.expiry()));
+                    case RuleCommand.UnthrottleApp details ->
+                        writeAppAndStore(beginAuditLine(at, "unthrottle-app", sender), details);
                     case RuleCommand.ExemptApp details ->
-                        putApp(beginLine(at, "exempt-app", sender), details)
-                                .putKnown("until", formatExpiry(details.expiry()));
-                    case RuleCommand.UnexemptApp details -> putApp(beginLine(at, "unexempt-app", sender), details);
+                        writeAppAndStore(beginAuditLine(at, "exempt-app", sender), details)
+                                .putIfNotNull("until", formatExpiry(details.expiry()));
+                    case RuleCommand.UnexemptApp details ->
+                        writeAppAndStore(beginAuditLine(at, "unexempt-app", sender), details);
                     case RuleCommand.SkipHost details ->
-                        beginLine(at, "skip-host", sender)
+                        beginAuditLine(at, "skip-host", sender)
                                 .put("host", details.host())
-                                .putKnown("until", formatExpiry(details.expiry()));
+                                .putIfNotNull("until", formatExpiry(details.expiry()));
                     case RuleCommand.RecoverHost details ->
-                        beginLine(at, "recover-host", sender).put("host", details.host());
-                    case RuleCommand.DropExpired _ -> beginLine(at, "drop-expired", sender);
+                        beginAuditLine(at, "recover-host", sender).put("host", details.host());
+                    case RuleCommand.DropExpired _ -> beginAuditLine(at, "drop-expired", sender);
                 };
-        return line.putKnown("reason", command.origin().reason());
+        return line.putIfNotNull("reason", command.origin().reason());
     }
 
-    private static JsonWriter putApp(JsonWriter line, RuleCommand.OfApp command) {
-        return line.put("app", command.app()).putKnown("store", command.store());
+    private static JsonWriter writeAppAndStore(JsonWriter line, RuleCommand.AppCommand command) {
+        return line.put("app", command.app()).putIfNotNull("store", command.store());
     }
 
     private static @Nullable Object formatExpiry(@Nullable Expiry expiry) {
         return expiry == null ? null : expiry.isPermanent() ? "for ever" : Instant.ofEpochMilli(expiry.epochMillis());
     }
 
-    private static String finishWithChanges(JsonWriter line, List<?> added, List<?> changed, List<?> removed) {
-        return finishLine(line.put("added", added).put("changed", changed).put("removed", removed), Outcome.DONE);
+    private static String finishLineWithChanges(JsonWriter line, List<?> added, List<?> changed, List<?> removed) {
+        return finishLineWithOutcome(
+                line.put("added", added).put("changed", changed).put("removed", removed), CommandOutcome.DONE);
     }
 
-    private static String finishLine(JsonWriter line, Outcome outcome) {
+    private static String finishLineWithOutcome(JsonWriter line, CommandOutcome outcome) {
         return switch (outcome) {
-            case Outcome.Done _ -> line.put("outcome", "done").closeObject().text();
-            case Outcome.NotDone details ->
+            case CommandOutcome.Done _ ->
+                line.put("outcome", "done").closeObject().text();
+            case CommandOutcome.NotDone details ->
                 line.put("outcome", "refused")
                         .put("why", details.why())
                         .closeObject()
                         .text();
-            case Outcome.Unknown details ->
+            case CommandOutcome.Unknown details ->
                 line.put("outcome", "unknown")
                         .put("why", details.why())
                         .closeObject()

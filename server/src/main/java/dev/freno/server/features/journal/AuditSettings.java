@@ -1,7 +1,7 @@
 package dev.freno.server.features.journal;
 
+import dev.freno.server.config.ConfigSection;
 import dev.freno.server.config.FeatureSettings;
-import dev.freno.server.config.Section;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,19 +23,19 @@ record AuditSettings(@Nullable Path file, long maxBytes, int keep, boolean requi
         Audit.Required | boolean | false | protects | whether freno refuses a command that it cannot write to the audit log
         """;
 
-    static AuditSettings read(Section root) {
-        Section audit = root.section("Audit");
-        Path file = audit.path("File");
-        boolean required = audit.flag("Required");
+    static AuditSettings read(ConfigSection root) {
+        ConfigSection audit = root.subsection("Audit");
+        Path file = audit.readPath("File");
+        boolean required = audit.readBoolean("Required");
         if (required && file == null) {
-            audit.problem("Required", "commands need a line in the audit file, and none is named: set Audit.File");
+            audit.reportError("Required", "commands need a line in the audit file, and none is named: set Audit.File");
         }
-        return new AuditSettings(file, audit.integer("MaxMegabytes") * 1_000_000L, audit.integer("Keep"), required);
+        return new AuditSettings(file, audit.readInt("MaxMegabytes") * 1_000_000L, audit.readInt("Keep"), required);
     }
 
     /** Returns the audit file and its directory, which must be writable because rotation creates new files there. */
     @Override
-    public List<Path> writes() {
+    public List<Path> writtenFiles() {
         if (file == null) {
             return List.of();
         }

@@ -3,17 +3,17 @@ package dev.freno.server.features.journal;
 import dev.freno.core.reading.HostReading;
 import dev.freno.core.rules.SkippedHost;
 import dev.freno.core.store.StoreKey;
-import dev.freno.server.events.Entry;
-import dev.freno.server.events.Event.Topic;
-import dev.freno.server.http.nodes.OtherNodes;
+import dev.freno.server.events.Event.EventTopic;
+import dev.freno.server.events.EventEntry;
+import dev.freno.server.http.nodes.PeerQueryClient;
 import dev.freno.server.http.routes.RouteTable;
-import dev.freno.server.http.routes.RouteTable.Call;
-import dev.freno.server.http.wire.Answer;
-import dev.freno.server.http.wire.Csv;
-import dev.freno.server.http.wire.NodeParts;
-import dev.freno.server.http.wire.Parameters;
-import dev.freno.server.http.wire.Rejected;
-import dev.freno.server.http.wire.TargetText;
+import dev.freno.server.http.routes.RouteTable.RouteRequest;
+import dev.freno.server.http.wire.CsvResponse;
+import dev.freno.server.http.wire.HttpAnswer;
+import dev.freno.server.http.wire.NodeComponents;
+import dev.freno.server.http.wire.RequestParameters;
+import dev.freno.server.http.wire.RequestRejectedException;
+import dev.freno.server.http.wire.RequestTarget;
 import dev.freno.server.responses.EventsResponse;
 import dev.freno.server.responses.MissingRange;
 import dev.freno.server.stores.check.LiveStore;
@@ -36,42 +36,46 @@ final class EventRoutes {
     private static final List<String> COLUMNS =
             List.of("At", "Type", "Topic", "Text", "Node", "Store", "Host", "App", "By", "From", "Reason", "Id");
 
-    private final NodeParts node;
+    private final NodeComponents node;
     private final RouteTable routes;
-    private final Journal journal;
+    private final EventJournal journal;
 
-    EventRoutes(NodeParts node, RouteTable routes, Journal journal) {
+    EventRoutes(NodeComponents node, RouteTable routes, EventJournal journal) {
         this.journal = journal;
         this.node = node;
         this.routes = routes;
     }
 
-    public Answer events(Call call) throws Rejected {
-        Journal.Query query = parseQuery(call);
-        List<OtherNodes.PeerReply> answers = routes.askOthers(call, buildPeerUrl(call, query), member -> true);
-        return routes.make(() -> mergeAndRender(call, query.withHosts(hostNamesOf(query.store())), answers));
+    public HttpAnswer serveEvents(RouteRequest call) throws RequestRejectedException {
+        EventJournal.EventQuery query = parseQuery(call);
+        List<PeerQueryClient.PeerReply> answers =
+                routes.queryOtherNodes(call, buildUrlForOtherNodes(call, query), member -> true);
+        return routes.runOnReportThread(
+                () -> mergeAndRenderEvents(call, query.withHosts(hostNamesOf(query.store())), answers));
     }
 
-    private Journal.Query parseQuery(Call call) throws Rejected {
-        Parameters.TimeRange range = Parameters.timeRange(
-                call.query("from"), call.query("to"), node.moments().now().epochMillis());
-        String topic = call.query("topic");
-        return new Journal.Query(
+    private EventJournal.EventQuery parseQuery(RouteRequest call) throws RequestRejectedException {
+        RequestParameters.TimeRange range = RequestParameters.parseTimeRange(
+                call.queryParameter("from"),
+                call.queryParameter("to"),
+                node.moments().now().epochMillis());
+        String topic = call.queryParameter("topic");
+        return new EventJournal.EventQuery(
                 range.fromMillis(),
                 range.toMillis(),
-                call.query("app"),
-                call.text("store"),
+                call.queryParameter("app"),
+                call.longQueryParameter("store"),
                 Set.of(),
                 topic == null ? null : parseTopic(topic),
-                Parameters.count(call.query("limit"), DEFAULT_LIMIT, MAX_LIMIT, "a limit"));
+                RequestParameters.parseCount(call.queryParameter("limit"), DEFAULT_LIMIT, MAX_LIMIT, "a limit"));
     }
 
-    private static Topic parseTopic(String text) throws Rejected {
-        return Arrays.stream(Topic.values())
+    private static EventTopic parseTopic(String text) throws RequestRejectedException {
+        return Arrays.stream(EventTopic.values())
                 .filter(topic -> topic.name().equalsIgnoreCase(text))
                 .findFirst()
-                .orElseThrow(() -> Rejected.badInput(
-                        Rejected.quoted(text) + " is no topic: there are " + Arrays.toString(Topic.values())));
+                .orElseThrow(() -> RequestRejectedException.badRequest(RequestRejectedException.quote(text)
+                        + " is no topic: there are " + Arrays.toString(EventTopic.values())));
     }
 
     /**
@@ -79,10 +83,10 @@ final class EventRoutes {
      * absolute timestamps, because the nodes' clocks differ. These parameters come first, so they override the client's
      * own {@code from} and {@code to}.
      */
-    private static String buildPeerUrl(Call call, Journal.Query query) {
+    private static String buildUrlForOtherNodes(RouteRequest call, EventJournal.EventQuery query) {
         String clientQuery = call.target()
                 .substring(Math.min(
-                        TargetText.pathEnd(call.target()) + 1, call.target().length()));
+                        RequestTarget.pathEnd(call.target()) + 1, call.target().length()));
         return "/events?format=json&from=" + query.fromMillis() + "&to=" + query.toMillis() + "&" + clientQuery;
     }
 
@@ -111,14 +115,16 @@ final class EventRoutes {
         return names;
     }
 
-    private Answer mergeAndRender(Call call, Journal.Query query, List<OtherNodes.PeerReply> answers) throws Rejected {
-        List<EventSearchResult> all = new ArrayList<>(List.of(journal.find(query)));
+    private HttpAnswer mergeAndRenderEvents(
+            RouteRequest call, EventJournal.EventQuery query, List<PeerQueryClient.PeerReply> answers)
+            throws RequestRejectedException {
+        List<EventSearchResult> all = new ArrayList<>(List.of(journal.findEvents(query)));
         Map<String, String> missing = new LinkedHashMap<>();
-        for (OtherNodes.PeerReply answer : answers) {
+        for (PeerQueryClient.PeerReply answer : answers) {
             String node = answer.member().name();
             switch (answer) {
-                case OtherNodes.PeerReply.Silent silent -> missing.put(node, silent.why());
-                case OtherNodes.PeerReply.Answered reply -> {
+                case PeerQueryClient.PeerReply.Failed failure -> missing.put(node, failure.why());
+                case PeerQueryClient.PeerReply.Answered reply -> {
                     try {
                         all.add(EventSearchResult.parse(reply.body().getBytes()));
                     } catch (IOException e) {
@@ -128,22 +134,23 @@ final class EventRoutes {
             }
         }
         EventSearchResult found = EventSearchResult.merge(all, query.limit());
-        return Csv.isWanted(call.context().request(), call.query("format"))
+        return CsvResponse.isRequested(call.context().request(), call.queryParameter("format"))
                 ? renderCsv(found)
                 : renderJson(found, query, missing);
     }
 
-    private static Answer renderJson(EventSearchResult found, Journal.Query query, Map<String, String> missing) {
+    private static HttpAnswer renderJson(
+            EventSearchResult found, EventJournal.EventQuery query, Map<String, String> missing) {
         List<MissingRange> ranges = new ArrayList<>();
         missing.forEach((node, why) -> ranges.add(MissingRange.of(node, query.fromMillis(), query.toMillis(), why)));
-        return Answer.json(
-                new EventsResponse(found.entries().stream().map(Entry::toLine).toList(), found.more(), ranges));
+        return HttpAnswer.json(new EventsResponse(
+                found.entries().stream().map(EventEntry::toEventLine).toList(), found.hasMore(), ranges));
     }
 
-    private static Answer renderCsv(EventSearchResult found) {
-        Csv csv = new Csv(COLUMNS);
-        for (Entry entry : found.entries()) {
-            csv.add(Arrays.asList(
+    private static HttpAnswer renderCsv(EventSearchResult found) {
+        CsvResponse csv = new CsvResponse(COLUMNS);
+        for (EventEntry entry : found.entries()) {
+            csv.addRow(Arrays.asList(
                     entry.at(),
                     entry.kind(),
                     entry.topic(),
@@ -157,6 +164,6 @@ final class EventRoutes {
                     entry.reason(),
                     entry.id()));
         }
-        return csv.answer();
+        return csv.toAnswer();
     }
 }

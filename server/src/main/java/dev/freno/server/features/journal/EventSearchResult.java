@@ -1,8 +1,8 @@
 package dev.freno.server.features.journal;
 
-import dev.freno.server.events.Entry;
-import dev.freno.server.events.Event.Topic;
-import dev.freno.server.net.Fields;
+import dev.freno.server.events.Event.EventTopic;
+import dev.freno.server.events.EventEntry;
+import dev.freno.server.net.JsonFields;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,14 +12,14 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * The events that match a {@link Journal.Query}, from one node or merged from several.
+ * The events that match a {@link EventJournal.EventQuery}, from one node or merged from several.
  *
  * <p>Immutable.
  *
  * @param entries the events, newest first
- * @param more whether older matching events were cut off by the limit
+ * @param hasMore whether older matching events were cut off by the limit
  */
-public record EventSearchResult(List<Entry> entries, boolean more) {
+public record EventSearchResult(List<EventEntry> entries, boolean hasMore) {
     /**
      * If several freno nodes report the same event about a database host within this time, the event is listed only
      * once. The window is wide because followers probe less often than the leader.
@@ -27,8 +27,8 @@ public record EventSearchResult(List<Entry> entries, boolean more) {
     static final Duration DUPLICATE_WINDOW = Duration.ofSeconds(15);
 
     /** An event in the merged event list of all freno nodes, with the names of the nodes that reported it. */
-    private record MergedEvent(Entry entry, Set<String> nodes) {
-        boolean isDuplicatedBy(Entry other) {
+    private record MergedEvent(EventEntry entry, Set<String> nodes) {
+        boolean isDuplicatedBy(EventEntry other) {
             return !nodes.contains(other.node())
                     && entry.kind() == other.kind()
                     && entry.topic() == other.topic()
@@ -49,40 +49,40 @@ public record EventSearchResult(List<Entry> entries, boolean more) {
      * @param limit maximum number of events
      */
     public static EventSearchResult merge(List<EventSearchResult> answers, int limit) {
-        List<Entry> oldestFirst = answers.stream()
+        List<EventEntry> oldestFirst = answers.stream()
                 .flatMap(answer -> answer.entries.stream())
                 // Remove exact duplicates: a node started from a copy of another node's files reports the same events.
                 .distinct()
-                .sorted(Entry.NEWEST_FIRST.reversed())
+                .sorted(EventEntry.NEWEST_FIRST.reversed())
                 .toList();
         List<MergedEvent> kept = new ArrayList<>();
-        for (Entry entry : oldestFirst) {
+        for (EventEntry entry : oldestFirst) {
             if (!mergeIfDuplicate(kept, entry)) {
                 kept.add(new MergedEvent(entry, new HashSet<>(Set.of(entry.node()))));
             }
         }
         // If the limit truncated one node's event list, drop all events older than that list's oldest event. Otherwise
         // the merged list would silently lack that node's older events.
-        long complete = answers.stream()
-                .filter(answer -> answer.more && !answer.entries.isEmpty())
+        long completeSinceMillis = answers.stream()
+                .filter(answer -> answer.hasMore && !answer.entries.isEmpty())
                 .mapToLong(answer -> answer.entries.getLast().atMillis())
                 .max()
                 .orElse(Long.MIN_VALUE);
-        List<Entry> merged = kept.stream()
+        List<EventEntry> merged = kept.stream()
                 .map(MergedEvent::entry)
-                .filter(entry -> entry.atMillis() >= complete)
-                .sorted(Entry.NEWEST_FIRST)
+                .filter(entry -> entry.atMillis() >= completeSinceMillis)
+                .sorted(EventEntry.NEWEST_FIRST)
                 .limit(limit)
                 .toList();
-        return new EventSearchResult(merged, merged.size() < kept.size() || complete > Long.MIN_VALUE);
+        return new EventSearchResult(merged, merged.size() < kept.size() || completeSinceMillis > Long.MIN_VALUE);
     }
 
     /**
      * Returns whether an event about a database host duplicates one that another freno node reported shortly before. If
      * so, the event's node is added to the reporters of the earlier event.
      */
-    private static boolean mergeIfDuplicate(List<MergedEvent> kept, Entry entry) {
-        if (entry.topic() != Topic.HOSTS && entry.topic() != Topic.HOST_SOURCES) {
+    private static boolean mergeIfDuplicate(List<MergedEvent> kept, EventEntry entry) {
+        if (entry.topic() != EventTopic.HOSTS && entry.topic() != EventTopic.HOST_SOURCES) {
             return false;
         }
         for (MergedEvent before : kept.reversed()) {
@@ -103,18 +103,18 @@ public record EventSearchResult(List<Entry> entries, boolean more) {
      * @throws IOException if the response is malformed
      */
     public static EventSearchResult parse(byte[] json) throws IOException {
-        Fields answer = Fields.parse(json);
-        List<Entry> entries = new ArrayList<>();
-        for (Object event : answer.list("Events")) {
-            if (!(event instanceof Fields fields)) {
+        JsonFields answer = JsonFields.parse(json);
+        List<EventEntry> entries = new ArrayList<>();
+        for (Object event : answer.getList("Events")) {
+            if (!(event instanceof JsonFields fields)) {
                 throw new IOException("no event");
             }
             // Skip an event that only a newer freno can parse, and keep the other events.
-            Entry entry = Entry.of(fields);
+            EventEntry entry = EventEntry.of(fields);
             if (entry != null) {
                 entries.add(entry);
             }
         }
-        return new EventSearchResult(entries, answer.flag("More"));
+        return new EventSearchResult(entries, answer.isTrue("More"));
     }
 }

@@ -3,17 +3,17 @@ package dev.freno.server.features.journal;
 import static dev.freno.server.config.AccessLevel.OBSERVE;
 
 import dev.freno.core.rules.RuleCommand;
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.NodeConfig;
 import dev.freno.server.counters.MetricWriter;
-import dev.freno.server.events.Entry;
 import dev.freno.server.events.Event;
-import dev.freno.server.events.Event.Sender;
+import dev.freno.server.events.Event.RequestSender;
+import dev.freno.server.events.EventEntry;
 import dev.freno.server.features.Feature;
-import dev.freno.server.features.Node;
+import dev.freno.server.features.FeatureContext;
 import dev.freno.server.http.routes.RouteTable;
-import dev.freno.server.http.wire.NodeParts;
-import dev.freno.server.net.Worker;
+import dev.freno.server.http.wire.NodeComponents;
+import dev.freno.server.net.BackgroundWorker;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,41 +35,41 @@ final class JournalFeature implements Feature {
     /** Time limit for the final writes at shutdown, so that a hung disk cannot keep the node from exiting. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
-    private final NodeParts node;
-    private final Worker journalWriter;
-    private final Worker auditWriter;
-    private final Journal journal;
+    private final NodeComponents node;
+    private final BackgroundWorker journalWriter;
+    private final BackgroundWorker auditWriter;
+    private final EventJournal journal;
     private final AuditLog audit;
 
-    JournalFeature(Node node) {
+    JournalFeature(FeatureContext node) {
         this.node = node.parts();
         NodeConfig config = node.parts().config();
-        Moments moments = node.parts().moments();
-        this.journalWriter = new Worker("freno-journal", moments);
-        this.auditWriter = new Worker("freno-audit", moments);
+        TimeSource moments = node.parts().moments();
+        this.journalWriter = new BackgroundWorker("freno-journal", moments);
+        this.auditWriter = new BackgroundWorker("freno-audit", moments);
         Path state = config.stateDirectory();
-        this.journal = new Journal(
+        this.journal = new EventJournal(
                 journalWriter,
                 node.name(),
-                config.keptPast().isZero() || state == null ? null : state.resolve("events"),
-                Collections.max(List.of(config.keptPast(), MIN_RETENTION)),
+                config.historyRetention().isZero() || state == null ? null : state.resolve("events"),
+                Collections.max(List.of(config.historyRetention(), MIN_RETENTION)),
                 moments,
-                node.events()::remember);
+                node.events()::addRecentEntries);
         this.audit = new AuditLog(
                 auditWriter,
-                config.settings(AuditSettings.class),
+                config.featureSettings(AuditSettings.class),
                 node.parts().hostName() + ":" + config.listenPort(),
                 moments);
     }
 
     @Override
-    public void onEvent(Event event, Entry entry) {
+    public void onEvent(Event event, EventEntry entry) {
         audit.write(event, node.moments().now());
-        journal.add(event, entry);
+        journal.addEvent(event, entry);
     }
 
     @Override
-    public void onCommand(RuleCommand command, Sender sender) throws IOException {
+    public void beforeCommand(RuleCommand command, RequestSender sender) throws IOException {
         audit.recordBeforeExecution(command, sender);
     }
 
@@ -80,7 +80,7 @@ final class JournalFeature implements Feature {
 
     @Override
     public void addRoutes(RouteTable routes) {
-        routes.waiting("/events", OBSERVE, new EventRoutes(node, routes, journal)::events);
+        routes.addBlockingRoute("/events", OBSERVE, new EventRoutes(node, routes, journal)::serveEvents);
     }
 
     @Override

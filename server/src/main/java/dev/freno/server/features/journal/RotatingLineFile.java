@@ -28,7 +28,7 @@ public final class RotatingLineFile implements AutoCloseable {
     private final int keep;
     private final boolean syncsToDisk;
     private @Nullable FileChannel channel;
-    private @Nullable Object identity;
+    private @Nullable Object fileKey;
 
     /**
      * Prepares to append to a file, and keeps any existing content.
@@ -102,7 +102,7 @@ public final class RotatingLineFile implements AutoCloseable {
 
     private FileChannel ensureOpen() throws IOException {
         FileChannel current = channel;
-        if (current != null && current.isOpen() && Objects.equals(identity, identityOf(file))) {
+        if (current != null && current.isOpen() && Objects.equals(fileKey, readFileKey(file))) {
             return current;
         }
         close();
@@ -112,11 +112,11 @@ public final class RotatingLineFile implements AutoCloseable {
                 Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         channel = created;
-        identity = identityOf(file);
+        fileKey = readFileKey(file);
         return created;
     }
 
-    private static @Nullable Object identityOf(Path file) throws IOException {
+    private static @Nullable Object readFileKey(Path file) throws IOException {
         try {
             return Files.readAttributes(file, BasicFileAttributes.class).fileKey();
         } catch (NoSuchFileException gone) {

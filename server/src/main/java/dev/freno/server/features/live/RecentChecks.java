@@ -1,14 +1,14 @@
 package dev.freno.server.features.live;
 
-import dev.freno.core.check.Reason;
+import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.RetryAfter;
 import dev.freno.core.rules.AppName;
 import dev.freno.core.store.StoreKey;
-import dev.freno.server.counters.CheckAnswer;
 import dev.freno.server.counters.CheckCounters;
 import dev.freno.server.counters.CheckCounters.CheckCountConsumer;
+import dev.freno.server.counters.CheckResultCategory;
 import dev.freno.server.net.JsonWriter;
-import dev.freno.server.stores.check.Waiting;
+import dev.freno.server.stores.check.WaitingCheckCounts;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RecentChecks {
     /**
-     * The length of the time buckets in which recent checks are counted. {@link #endStep} must be called this often.
+     * The length of the time buckets in which recent checks are counted. {@link #startNextInterval} must be called this often.
      */
     static final Duration STEP = Duration.ofSeconds(5);
 
@@ -37,13 +37,13 @@ final class RecentChecks {
      * The web page shows an app as waiting for this many five-second intervals after a store refused the app's check,
      * even if the store allows writes again.
      */
-    private static final int WAITS_STEPS = 2;
+    private static final int WAITING_STEPS = 2;
 
     /**
      * For this many five-second intervals after a refused check, the web page assumes that the app is sleeping before a
      * retry, and shows it as throttled. This is the longest {@code Retry-After} that freno sends, plus ten seconds.
      */
-    private static final int HELD_STEPS =
+    private static final int THROTTLED_STEPS =
             (int) Duration.ofSeconds(RetryAfter.LONGEST_SECONDS + 10).dividedBy(STEP);
 
     /** An app that sends no check for this many five-second intervals (five minutes) disappears from the web page. */
@@ -51,26 +51,26 @@ final class RecentChecks {
 
     private final Consumer<CheckCountConsumer> checks;
     private final NavigableMap<String, NavigableMap<StoreKey, CheckCounts>> apps = new TreeMap<>();
-    private int knownSteps = 1;
+    private int recordedSteps = 1;
 
     /** The numbers of one app's allowed and refused checks on one store, in five-second intervals, newest first. */
     private static final class CheckCounts {
         private final long[] allowed = new long[STEPS];
         private final long[] byRule = new long[STEPS];
         private final long[] byStore = new long[STEPS];
-        private int silentSteps;
+        private int idleSteps;
 
         /**
          * Number of five-second intervals since a throttle rule last refused the app's check. Set to the maximum,
-         * {@link #HELD_STEPS}, once a later check is allowed.
+         * {@link #THROTTLED_STEPS}, once a later check is allowed.
          */
-        private int deniedSteps = HELD_STEPS;
+        private int deniedSteps = THROTTLED_STEPS;
 
         /**
          * Number of five-second intervals since the store's state, such as lag, last caused the app's check to be
-         * refused. Set to the maximum, {@link #HELD_STEPS}, once a later check has another result.
+         * refused. Set to the maximum, {@link #THROTTLED_STEPS}, once a later check has another result.
          */
-        private int refusedSteps = HELD_STEPS;
+        private int refusedSteps = THROTTLED_STEPS;
 
         /** Number of the app's pending checks that wait for the store to allow writes. */
         private int waiting;
@@ -83,8 +83,8 @@ final class RecentChecks {
             return sum(allowed, from, to) + sum(byRule, from, to) + sum(byStore, from, to);
         }
 
-        private long refusedLately() {
-            return waiting + sum(byStore, 0, WAITS_STEPS);
+        private long recentRefusalCount() {
+            return waiting + sum(byStore, 0, WAITING_STEPS);
         }
 
         /**
@@ -92,13 +92,13 @@ final class RecentChecks {
          * total is that of the last minute, but the proportions are those of the newest checks, so that the web page
          * shows at once when a store starts to refuse writes.
          */
-        private long[] checksPerMinute(int knownSteps) {
+        private long[] checksPerMinute(int recordedSteps) {
             int from = 0;
-            while (from < STEPS - WAITS_STEPS && sum(from, from + WAITS_STEPS) == 0) {
+            while (from < STEPS - WAITING_STEPS && sum(from, from + WAITING_STEPS) == 0) {
                 from++;
             }
-            int to = from + WAITS_STEPS;
-            double scale = (double) sum(0, STEPS) * STEPS / knownSteps / Math.max(1, sum(from, to));
+            int to = from + WAITING_STEPS;
+            double scale = (double) sum(0, STEPS) * STEPS / recordedSteps / Math.max(1, sum(from, to));
             return new long[] {
                 Math.round(sum(allowed, from, to) * scale),
                 Math.round(sum(byRule, from, to) * scale),
@@ -108,35 +108,36 @@ final class RecentChecks {
     }
 
     RecentChecks(CheckCounters counters) {
-        this.checks = counters.reader();
+        this.checks = counters.newDeltaReader();
     }
 
     /** Updates the web page's check statistics with the checks that the node has answered since the previous call. */
-    void readCounters() {
-        checks.accept(this::add);
+    void readCheckCounters() {
+        checks.accept(this::addCheckCount);
     }
 
-    private void add(String app, @Nullable StoreKey store, Reason reason, long count) {
+    private void addCheckCount(String app, @Nullable StoreKey store, CheckReason reason, long count) {
         if (store != null && !AppName.isInternal(app)) {
-            CheckCounts tally = countsFor(app, store);
+            CheckCounts tally = checkCountsFor(app, store);
             long[] steps =
-                    switch (CheckAnswer.of(reason)) {
+                    switch (CheckResultCategory.of(reason)) {
                         case ALLOWED -> tally.allowed;
                         case REFUSED_BY_RULE -> tally.byRule;
                         case REFUSED_BY_STORE -> tally.byStore;
                     };
             steps[0] += count;
-            tally.silentSteps = 0;
-            if (reason == Reason.APP_DENIED) {
+            tally.idleSteps = 0;
+            if (reason == CheckReason.APP_DENIED) {
                 tally.deniedSteps = 0;
-            } else if (CheckAnswer.of(reason) == CheckAnswer.ALLOWED && tally.deniedSteps > 0) {
-                tally.deniedSteps = HELD_STEPS;
+            } else if (CheckResultCategory.of(reason) == CheckResultCategory.ALLOWED && tally.deniedSteps > 0) {
+                tally.deniedSteps = THROTTLED_STEPS;
             }
-            tally.refusedSteps = CheckAnswer.of(reason) == CheckAnswer.REFUSED_BY_STORE ? 0 : HELD_STEPS;
+            tally.refusedSteps =
+                    CheckResultCategory.of(reason) == CheckResultCategory.REFUSED_BY_STORE ? 0 : THROTTLED_STEPS;
         }
     }
 
-    private CheckCounts countsFor(String app, StoreKey store) {
+    private CheckCounts checkCountsFor(String app, StoreKey store) {
         return apps.computeIfAbsent(app, name -> new TreeMap<>()).computeIfAbsent(store, key -> new CheckCounts());
     }
 
@@ -144,44 +145,44 @@ final class RecentChecks {
      * Records how many checks of each app are currently blocked by their {@code wait} parameter. The check counters
      * include such a check only when it is answered, which may be a minute later.
      */
-    void recordWaiting(Map<StoreKey, List<Waiting.App>> waiting) {
+    void recordWaitingChecks(Map<StoreKey, List<WaitingCheckCounts.WaitingApp>> waiting) {
         apps.values().forEach(stores -> stores.values().forEach(tally -> tally.waiting = 0));
         waiting.forEach((store, all) -> all.stream()
                 .filter(app -> !app.name().isEmpty() && !AppName.isInternal(app.name()))
                 .filter(app -> apps.containsKey(app.name()) || apps.size() < CheckCounters.MAX_APPS)
                 .forEach(app -> {
-                    CheckCounts tally = countsFor(app.name(), store);
+                    CheckCounts tally = checkCountsFor(app.name(), store);
                     tally.waiting = app.checks();
-                    tally.silentSteps = 0;
+                    tally.idleSteps = 0;
                 }));
     }
 
-    void endStep() {
-        readCounters();
-        knownSteps = Math.min(knownSteps + 1, STEPS);
+    void startNextInterval() {
+        readCheckCounters();
+        recordedSteps = Math.min(recordedSteps + 1, STEPS);
         for (NavigableMap<StoreKey, CheckCounts> stores : apps.values()) {
             for (CheckCounts tally : stores.values()) {
-                tally.silentSteps++;
-                tally.deniedSteps = Math.min(tally.deniedSteps + 1, HELD_STEPS);
-                tally.refusedSteps = Math.min(tally.refusedSteps + 1, HELD_STEPS);
+                tally.idleSteps++;
+                tally.deniedSteps = Math.min(tally.deniedSteps + 1, THROTTLED_STEPS);
+                tally.refusedSteps = Math.min(tally.refusedSteps + 1, THROTTLED_STEPS);
                 for (long[] steps : List.of(tally.allowed, tally.byRule, tally.byStore)) {
                     System.arraycopy(steps, 0, steps, 1, STEPS - 1);
                     steps[0] = 0;
                 }
             }
-            stores.values().removeIf(tally -> tally.silentSteps >= KEPT_STEPS);
+            stores.values().removeIf(tally -> tally.idleSteps >= KEPT_STEPS);
         }
         apps.values().removeIf(Map::isEmpty);
     }
 
     /** Adds each app's checks per minute on each store to the web page's live data. */
-    void put(LiveSnapshot snapshot) {
+    void addToSnapshot(WebPageSnapshot snapshot) {
         apps.forEach((app, stores) -> {
             Map<StoreKey, long[]> now = new TreeMap<>();
-            stores.forEach((store, tally) -> now.put(store, tally.checksPerMinute(knownSteps)));
+            stores.forEach((store, tally) -> now.put(store, tally.checksPerMinute(recordedSteps)));
             // Detect changes of the check rates on a logarithmic scale, so that most changes below 10 % cause no update
             // to be sent to browsers.
-            List<?> look = now.entrySet().stream()
+            List<?> changeKey = now.entrySet().stream()
                     .map(each -> List.of(
                             each.getKey(),
                             Arrays.stream(each.getValue())
@@ -189,8 +190,8 @@ final class RecentChecks {
                                     .boxed()
                                     .toList()))
                     .toList();
-            snapshot.apps.put(app, look, () -> {
-                JsonWriter json = JsonWriter.object().put("Name", app).openArray("Now");
+            snapshot.apps.putFragment(app, changeKey, () -> {
+                JsonWriter json = JsonWriter.startObject().put("Name", app).openArray("Now");
                 now.forEach((store, counts) -> json.openObject()
                         .put("Store", store.toString())
                         .put("Allowed", counts[0])
@@ -200,14 +201,14 @@ final class RecentChecks {
                 return json.closeArray().closeObject().text();
             });
         });
-        snapshot.apps.retain(apps::containsKey);
+        snapshot.apps.removeFragmentsExcept(apps::containsKey);
     }
 
     /** Returns, for each store, the apps that a rule refused recently and that have not been allowed since. */
     Map<StoreKey, Set<String>> appsDeniedByRule() {
         Map<StoreKey, Set<String>> denied = new HashMap<>();
         apps.forEach((app, stores) -> stores.forEach((store, tally) -> {
-            if (tally.deniedSteps < HELD_STEPS) {
+            if (tally.deniedSteps < THROTTLED_STEPS) {
                 denied.computeIfAbsent(store, key -> new TreeSet<>()).add(app);
             }
         }));
@@ -223,8 +224,8 @@ final class RecentChecks {
     Map<StoreKey, List<String>> appsWaitingByStore(Set<StoreKey> refusing) {
         Map<StoreKey, NavigableMap<String, Long>> refused = new HashMap<>();
         apps.forEach((app, stores) -> stores.forEach((store, tally) -> {
-            if (tally.refusedLately() > 0 || (tally.refusedSteps < HELD_STEPS && refusing.contains(store))) {
-                refused.computeIfAbsent(store, key -> new TreeMap<>()).put(app, tally.refusedLately());
+            if (tally.recentRefusalCount() > 0 || (tally.refusedSteps < THROTTLED_STEPS && refusing.contains(store))) {
+                refused.computeIfAbsent(store, key -> new TreeMap<>()).put(app, tally.recentRefusalCount());
             }
         }));
         Map<StoreKey, List<String>> waiting = new HashMap<>();

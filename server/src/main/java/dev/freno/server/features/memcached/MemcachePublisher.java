@@ -1,14 +1,14 @@
 package dev.freno.server.features.memcached;
 
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.AccessLevel;
 import dev.freno.server.counters.MetricWriter;
 import dev.freno.server.features.Feature;
 import dev.freno.server.http.routes.RouteTable;
-import dev.freno.server.http.wire.Answer;
+import dev.freno.server.http.wire.HttpAnswer;
 import dev.freno.server.net.JsonWriter;
 import dev.freno.server.stores.check.Checker;
-import dev.freno.server.stores.check.Stores;
+import dev.freno.server.stores.check.StoreRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -26,7 +26,7 @@ final class MemcachePublisher implements Feature {
     private static final Logger LOG = LoggerFactory.getLogger(MemcachePublisher.class);
 
     private final MemcacheSettings settings;
-    private final Moments moments;
+    private final TimeSource moments;
     private final List<MemcacheWriter> servers;
     private volatile boolean isClosed;
 
@@ -36,17 +36,21 @@ final class MemcachePublisher implements Feature {
      * @param leading whether this node is currently the leader; polled continuously
      */
     MemcachePublisher(
-            MemcacheSettings settings, Stores stores, Checker checker, BooleanSupplier leading, Moments moments) {
+            MemcacheSettings settings,
+            StoreRegistry stores,
+            Checker checker,
+            BooleanSupplier leading,
+            TimeSource moments) {
         this(settings, stores, checker, leading, moments, MemcacheSocket::connect);
     }
 
     MemcachePublisher(
             MemcacheSettings settings,
-            Stores stores,
+            StoreRegistry stores,
             Checker checker,
             BooleanSupplier leading,
-            Moments moments,
-            MemcacheSocket.Connector connector) {
+            TimeSource moments,
+            MemcacheSocket.MemcacheConnector connector) {
         this.settings = settings;
         this.moments = moments;
         BooleanSupplier publishes = () -> !isClosed && leading.getAsBoolean();
@@ -63,17 +67,17 @@ final class MemcachePublisher implements Feature {
 
     @Override
     public void addRoutes(RouteTable routes) {
-        routes.reply(
+        routes.addEventLoopRoute(
                 "/config/memcache",
                 AccessLevel.OBSERVE,
-                call -> Answer.json(JsonWriter.object()
+                call -> HttpAnswer.json(JsonWriter.startObject()
                         .put("MemcacheServers", settings.servers())
                         .put("MemcachePath", settings.path())));
     }
 
     @Override
     public void addMetrics(MetricWriter metrics) {
-        servers.forEach(server -> server.addTo(metrics));
+        servers.forEach(server -> server.addMetricsTo(metrics));
     }
 
     /** Starts deleting the published entries. Entries on an unreachable memcached server expire by themselves. */
@@ -96,7 +100,7 @@ final class MemcachePublisher implements Feature {
         long deadline = moments.now().nanos() + CLOSE_LIMIT.toNanos();
         for (MemcacheWriter server : servers) {
             if (!server.worker().close(Duration.ofNanos(deadline - moments.now().nanos()))) {
-                LOG.warn("freno-memcached-{} is still waiting for its server; it ends by itself", server.name());
+                LOG.warn("freno-memcached-{} is still waiting for its server; it ends by itself", server.serverName());
             }
         }
     }

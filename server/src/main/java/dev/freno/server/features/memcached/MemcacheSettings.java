@@ -1,8 +1,8 @@
 package dev.freno.server.features.memcached;
 
 import dev.freno.core.store.InstanceKey;
+import dev.freno.server.config.ConfigSection;
 import dev.freno.server.config.FeatureSettings;
-import dev.freno.server.config.Section;
 import java.util.List;
 
 /** The memcached servers to which store values are published, and the prefix of the keys. */
@@ -17,14 +17,14 @@ record MemcacheSettings(List<String> servers, String path) implements FeatureSet
     /** Maximum length of the key prefix, which leaves room for a store's type and name in memcached's 250-byte keys. */
     private static final int MAX_PATH = 100;
 
-    static MemcacheSettings read(Section root) {
-        String path = root.text("MemcachePath");
+    static MemcacheSettings read(ConfigSection root) {
+        String path = root.readString("MemcachePath");
         if (path.length() > MAX_PATH || !path.matches("[\\x21-\\x7e]*")) {
             String allowed = "at most " + MAX_PATH + " visible ASCII characters";
-            root.problem("MemcachePath", "'" + path + "' is not the beginning of a memcached key: " + allowed);
+            root.reportError("MemcachePath", "'" + path + "' is not the beginning of a memcached key: " + allowed);
         }
         return new MemcacheSettings(
-                root.items(
+                root.readList(
                         "MemcacheServers",
                         text -> InstanceKey.parse(text, DEFAULT_PORT).toString()),
                 path);

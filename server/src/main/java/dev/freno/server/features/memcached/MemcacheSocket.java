@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** A connection to one memcached server, using the text protocol. Not thread-safe. */
 class MemcacheSocket implements AutoCloseable {
     /** Timeout for connecting to memcached, and for the reply to a batch of commands. */
-    static final Duration LIMIT = Duration.ofMillis(500);
+    static final Duration TIMEOUT = Duration.ofMillis(500);
 
     /**
      * Size of the send buffer of a memcached connection: larger than a full batch of commands with the longest keys,
@@ -31,23 +31,23 @@ class MemcacheSocket implements AutoCloseable {
 
     /** Opens connections to memcached servers. Thread-safe. */
     @FunctionalInterface
-    interface Connector {
+    interface MemcacheConnector {
         MemcacheSocket connect(InstanceKey server, int attempt) throws IOException;
     }
 
     /**
      * A memcached set or delete command for one key.
      *
-     * @param value the new value, which expires within {@link PublishableValue#LIFETIME}; null deletes the entry
+     * @param value the new value, which expires within {@link MemcacheStoreValue#LIFETIME}; null deletes the entry
      */
-    record WriteCommand(String key, @Nullable String value) {}
+    record MemcacheCommand(String key, @Nullable String value) {}
 
     MemcacheSocket(Socket socket) {
         this.socket = socket;
     }
 
     /**
-     * Connects to a memcached server. Blocks for the DNS lookup, and then for at most {@link #LIMIT}.
+     * Connects to a memcached server. Blocks for the DNS lookup, and then for at most {@link #TIMEOUT}.
      *
      * @param attempt the attempt's number, used to try the addresses of a host name in turn
      * @throws IOException if the connection fails, with the cause in the message
@@ -62,8 +62,8 @@ class MemcacheSocket implements AutoCloseable {
             // SO_LINGER 0 discards unsent data on close. Otherwise the kernel could deliver stale values to memcached
             // later.
             socket.setSoLinger(true, 0);
-            socket.setSoTimeout((int) LIMIT.toMillis());
-            socket.connect(new InetSocketAddress(address, server.port()), (int) LIMIT.toMillis());
+            socket.setSoTimeout((int) TIMEOUT.toMillis());
+            socket.connect(new InetSocketAddress(address, server.port()), (int) TIMEOUT.toMillis());
             return new MemcacheSocket(socket);
         } catch (UnknownHostException e) {
             throw new IOException("no address is known for this name", e);
@@ -79,14 +79,14 @@ class MemcacheSocket implements AutoCloseable {
      * @param batch at least one command
      * @throws IOException if the execution was not confirmed; the connection must then be discarded
      */
-    void execute(List<WriteCommand> batch) throws IOException {
+    void executeBatch(List<MemcacheCommand> batch) throws IOException {
         // memcached executes the commands of a connection in order, so the reply to the last command confirms the whole
         // batch.
         StringBuilder commands = new StringBuilder();
-        for (WriteCommand write : batch.subList(0, batch.size() - 1)) {
+        for (MemcacheCommand write : batch.subList(0, batch.size() - 1)) {
             commands.append(formatCommand(write, " noreply"));
         }
-        WriteCommand last = batch.getLast();
+        MemcacheCommand last = batch.getLast();
         commands.append(formatCommand(last, ""));
         socket.getOutputStream().write(commands.toString().getBytes(StandardCharsets.UTF_8));
         String reply = readReply();
@@ -97,12 +97,12 @@ class MemcacheSocket implements AutoCloseable {
         }
     }
 
-    private static String formatCommand(WriteCommand write, String noReply) {
+    private static String formatCommand(MemcacheCommand write, String noReply) {
         String value = write.value();
         return value == null
                 ? "delete " + write.key() + noReply + "\r\n"
-                : "set " + write.key() + " 0 " + PublishableValue.LIFETIME.toSeconds() + " " + value.length() + noReply
-                        + "\r\n" + value + "\r\n";
+                : "set " + write.key() + " 0 " + MemcacheStoreValue.LIFETIME.toSeconds() + " " + value.length()
+                        + noReply + "\r\n" + value + "\r\n";
     }
 
     private String readReply() throws IOException {
@@ -116,7 +116,7 @@ class MemcacheSocket implements AutoCloseable {
                 line.append((char) next);
             }
         } catch (SocketTimeoutException e) {
-            throw new IOException("no answer within " + LIMIT.toMillis() + " ms", e);
+            throw new IOException("no answer within " + TIMEOUT.toMillis() + " ms", e);
         }
         return line.toString().strip();
     }

@@ -4,14 +4,14 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.Moment;
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import dev.freno.server.counters.MetricWriter;
-import dev.freno.server.features.memcached.MemcacheSocket.WriteCommand;
-import dev.freno.server.net.Outage;
-import dev.freno.server.net.Worker;
+import dev.freno.server.features.memcached.MemcacheSocket.MemcacheCommand;
+import dev.freno.server.net.BackgroundWorker;
+import dev.freno.server.net.OutageTracker;
 import dev.freno.server.stores.check.Checker;
 import dev.freno.server.stores.check.LiveStore;
-import dev.freno.server.stores.check.Stores;
+import dev.freno.server.stores.check.StoreRegistry;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
@@ -68,20 +68,20 @@ final class MemcacheWriter {
 
     private final MemcacheSettings settings;
     private final String name;
-    private final Stores stores;
+    private final StoreRegistry stores;
     private final Checker checker;
-    private final MemcacheSocket.Connector connector;
-    private final BooleanSupplier leading;
-    private final Moments moments;
-    private final Worker worker;
+    private final MemcacheSocket.MemcacheConnector connector;
+    private final BooleanSupplier isLeader;
+    private final TimeSource moments;
+    private final BackgroundWorker worker;
 
-    private final Map<String, StoreEntry> entries = new LinkedHashMap<>();
+    private final Map<String, PublishedStoreEntry> entries = new LinkedHashMap<>();
     private List<LiveStore> lastStores = List.of();
     private @Nullable MemcacheSocket connection;
     private int attempts;
     private long nextAttemptNanos;
     private long lastWriteNanos;
-    private final Outage outage = new Outage();
+    private final OutageTracker outage = new OutageTracker();
 
     private volatile boolean isUsed;
     private volatile boolean isConnected;
@@ -91,7 +91,7 @@ final class MemcacheWriter {
     private final LongAdder failures = new LongAdder();
 
     /** The state of one store's entry in memcached. */
-    private final class StoreEntry {
+    private final class PublishedStoreEntry {
         private final String key;
         private final StoreKey store;
 
@@ -102,11 +102,11 @@ final class MemcacheWriter {
          * The store's value formatted for memcached. Cached, because formatting the number for every write would
          * dominate the cost of publishing.
          */
-        private String decimals = "";
+        private String formattedValue = "";
 
         private long mayExistUntilNanos;
 
-        private StoreEntry(String key, StoreKey store) {
+        private PublishedStoreEntry(String key, StoreKey store) {
             this.key = key;
             this.store = store;
         }
@@ -115,37 +115,37 @@ final class MemcacheWriter {
          * Returns the memcached command (set or delete) that brings this store's entry up to date, or null if none is
          * needed.
          */
-        private @Nullable WriteCommand pendingCommand(Moment now) {
+        private @Nullable MemcacheCommand pendingCommand(Moment now) {
             LiveStore live = stores.find(store);
-            PublishableValue found = live == null ? null : PublishableValue.of(live, stores, checker, now);
-            if (found != null && !found.isLate()) {
+            MemcacheStoreValue found = live == null ? null : MemcacheStoreValue.of(live, stores, checker, now);
+            if (found != null && !found.isAlmostStale()) {
                 if (found.value() != value) {
                     value = found.value();
-                    decimals = new BigDecimal(value)
+                    formattedValue = new BigDecimal(value)
                             .setScale(DECIMALS, RoundingMode.HALF_EVEN)
                             .toPlainString();
                 }
                 mayExistUntilNanos = now.nanos() + STALE_WRITE_WINDOW.toNanos();
-                return new WriteCommand(key, now.epochMillisOf(found.atNanos()) + ":" + decimals);
+                return new MemcacheCommand(key, now.epochMillisOf(found.atNanos()) + ":" + formattedValue);
             }
             // If the published value is unchanged but about to become stale, neither rewrite nor delete the memcached
             // entry: the entry expires by itself before the value is stale.
-            boolean isLeft = found != null && found.value() == value;
-            return isLeft || !mayStillExist(now) ? null : delete();
+            boolean isLeftToExpire = found != null && found.value() == value;
+            return isLeftToExpire || !mayStillBeInMemcached(now) ? null : deleteCommand();
         }
 
-        private WriteCommand delete() {
+        private MemcacheCommand deleteCommand() {
             value = Double.NaN;
-            return new WriteCommand(key, null);
+            return new MemcacheCommand(key, null);
         }
 
-        private boolean mayStillExist(Moment now) {
+        private boolean mayStillBeInMemcached(Moment now) {
             return now.nanos() < mayExistUntilNanos;
         }
 
         private boolean isPublished(Moment now) {
             long writtenNanos = mayExistUntilNanos - STALE_WRITE_WINDOW.toNanos();
-            return !Double.isNaN(value) && now.nanos() - writtenNanos < PublishableValue.LIFETIME.toNanos();
+            return !Double.isNaN(value) && now.nanos() - writtenNanos < MemcacheStoreValue.LIFETIME.toNanos();
         }
     }
 
@@ -154,33 +154,33 @@ final class MemcacheWriter {
      *
      * @param name one of the configured servers; a server that is listed several times gets the keys of all its
      *     positions
-     * @param leading whether this node is currently the leader; polled continuously
+     * @param isLeader whether this node is currently the leader; polled continuously
      */
     MemcacheWriter(
             MemcacheSettings settings,
             String name,
-            Stores stores,
+            StoreRegistry stores,
             Checker checker,
-            MemcacheSocket.Connector connector,
-            BooleanSupplier leading,
-            Moments moments) {
+            MemcacheSocket.MemcacheConnector connector,
+            BooleanSupplier isLeader,
+            TimeSource moments) {
         this.settings = settings;
         this.name = name;
         this.stores = stores;
         this.checker = checker;
         this.connector = connector;
-        this.leading = leading;
+        this.isLeader = isLeader;
         this.moments = moments;
-        this.worker = new Worker("freno-memcached-" + name, moments);
-        trackStores(moments.now());
+        this.worker = new BackgroundWorker("freno-memcached-" + name, moments);
+        updateStoreList(moments.now());
     }
 
-    String name() {
+    String serverName() {
         return name;
     }
 
     /** Returns the thread on which all I/O with this memcached server runs. */
-    Worker worker() {
+    BackgroundWorker worker() {
         return worker;
     }
 
@@ -188,7 +188,7 @@ final class MemcacheWriter {
      * Returns the index of the memcached server that holds a key: the key's CRC-32 (IEEE) modulo the number of servers,
      * as in gomemcache.
      */
-    static int serverIndexOf(String key, int servers) {
+    static int serverIndexForKey(String key, int servers) {
         CRC32 checksum = new CRC32();
         checksum.update(key.getBytes(StandardCharsets.UTF_8));
         return (int) (checksum.getValue() % servers);
@@ -206,67 +206,67 @@ final class MemcacheWriter {
      */
     // Comparing the lists of stores by identity is enough, because every change of the stores creates a new list.
     @SuppressWarnings("ReferenceEquality")
-    private void trackStores(Moment now) {
-        entries.values().removeIf(entry -> !entry.mayStillExist(now) && stores.find(entry.store) == null);
+    private void updateStoreList(Moment now) {
+        entries.values().removeIf(entry -> !entry.mayStillBeInMemcached(now) && stores.find(entry.store) == null);
         List<LiveStore> all = stores.all();
         if (all != lastStores) {
             lastStores = all;
             for (LiveStore store : all) {
                 String key = settings.path() + "/" + store.key();
                 if (settings.servers()
-                        .get(serverIndexOf(key, settings.servers().size()))
+                        .get(serverIndexForKey(key, settings.servers().size()))
                         .equals(name)) {
-                    add(key, store, now);
+                    addStoreEntry(key, store, now);
                 }
             }
         }
         isUsed = !entries.isEmpty();
     }
 
-    private void add(String key, LiveStore store, Moment now) {
+    private void addStoreEntry(String key, LiveStore store, Moment now) {
         if (!isValidKey(key)) {
             LOG.warn("{}: not published, '{}' is not a key that memcached takes", store.key(), key);
             return;
         }
         for (MetricSpec metric : store.state().spec().metrics()) {
-            if (!metric.watch() && metric.freshnessNanos() <= PublishableValue.LIFETIME.toNanos()) {
+            if (!metric.watchOnly() && metric.freshnessNanos() <= MemcacheStoreValue.LIFETIME.toNanos()) {
                 LOG.warn(
                         "{}: not published, memcached keeps a value for up to {} ms and metric {} is stale after {} ms",
                         store.key(),
-                        PublishableValue.LIFETIME.toMillis(),
+                        MemcacheStoreValue.LIFETIME.toMillis(),
                         metric.name(),
                         metric.freshnessNanos() / 1_000_000);
             }
         }
-        entries.computeIfAbsent(key, added -> new StoreEntry(key, store.key())).mayExistUntilNanos =
+        entries.computeIfAbsent(key, added -> new PublishedStoreEntry(key, store.key())).mayExistUntilNanos =
                 now.nanos() + STALE_WRITE_WINDOW.toNanos();
     }
 
     /** Starts the periodic writes to memcached. Called once. */
     void start() {
-        worker.repeatAfter(TICK, this::tick);
+        worker.runPeriodicallyAfterDelay(TICK, this::runPublishCycle);
     }
 
     /**
      * Runs one publishing cycle: connects or writes the current values, or withdraws the entries if this node is not
      * the leader.
      */
-    void tick() {
+    void runPublishCycle() {
         Moment now = moments.now();
-        trackStores(now);
-        if (entries.isEmpty() || !leading.getAsBoolean()) {
+        updateStoreList(now);
+        if (entries.isEmpty() || !isLeader.getAsBoolean()) {
             deleteEntriesAndDisconnect();
             return;
         }
         try {
             if (connection != null) {
-                write(connection);
+                writeCurrentValues(connection);
             } else if (now.nanos() >= nextAttemptNanos) {
                 connect();
             }
         } catch (IOException | RuntimeException | Error e) {
             failures.increment();
-            if (outage.begins()) {
+            if (outage.recordFailure()) {
                 LOG.warn(
                         "memcached {}: {}; the values of {} stores are missing there, trying again every {} ms",
                         name,
@@ -282,20 +282,20 @@ final class MemcacheWriter {
     private void connect() throws IOException {
         MemcacheSocket open = connector.connect(InstanceKey.parse(name, 0), attempts++);
         connection = open;
-        execute(open, true);
+        sendCommands(open, true);
         isConnected = true;
-        outage.ends();
+        outage.recordSuccess();
         LOG.info("memcached {}: connected, the values of {} stores go there", name, entries.size());
         // Read the clock again, because connecting to memcached may have taken a long time.
         long mayExistUntilNanos = moments.now().nanos() + STALE_WRITE_WINDOW.toNanos();
         entries.values().forEach(entry -> entry.mayExistUntilNanos = mayExistUntilNanos);
     }
 
-    private void write(MemcacheSocket open) throws IOException {
-        execute(open, false);
+    private void writeCurrentValues(MemcacheSocket open) throws IOException {
+        sendCommands(open, false);
         Moment now = moments.now();
         if (now.nanos() - lastWriteNanos >= IDLE.toNanos()) {
-            execute(open, List.of(entries.values().iterator().next().delete()));
+            sendCommands(open, List.of(entries.values().iterator().next().deleteCommand()));
         }
         publishedEntries = entries.values().stream()
                 .filter(entry -> entry.isPublished(now))
@@ -307,26 +307,26 @@ final class MemcacheWriter {
      * before it is sent, because during the previous batch this node may have lost leadership, or a value may have come
      * close to being stale.
      */
-    private void execute(MemcacheSocket open, boolean deletesAll) throws IOException {
-        List<StoreEntry> all = List.copyOf(entries.values());
+    private void sendCommands(MemcacheSocket open, boolean deletesAll) throws IOException {
+        List<PublishedStoreEntry> all = List.copyOf(entries.values());
         for (int from = 0; from < all.size(); from += MAX_BATCH) {
             Moment now = moments.now();
-            boolean deletes = deletesAll || !leading.getAsBoolean();
-            List<WriteCommand> batch = new ArrayList<>();
-            for (StoreEntry entry : all.subList(from, Math.min(from + MAX_BATCH, all.size()))) {
-                WriteCommand write = deletes ? entry.delete() : entry.pendingCommand(now);
+            boolean deletes = deletesAll || !isLeader.getAsBoolean();
+            List<MemcacheCommand> batch = new ArrayList<>();
+            for (PublishedStoreEntry entry : all.subList(from, Math.min(from + MAX_BATCH, all.size()))) {
+                MemcacheCommand write = deletes ? entry.deleteCommand() : entry.pendingCommand(now);
                 if (write != null) {
                     batch.add(write);
                 }
             }
             if (!batch.isEmpty()) {
-                execute(open, batch);
+                sendCommands(open, batch);
             }
         }
     }
 
-    private void execute(MemcacheSocket open, List<WriteCommand> batch) throws IOException {
-        open.execute(batch);
+    private void sendCommands(MemcacheSocket open, List<MemcacheCommand> batch) throws IOException {
+        open.executeBatch(batch);
         lastWriteNanos = moments.now().nanos();
         long values = batch.stream().filter(write -> write.value() != null).count();
         sets.add(values);
@@ -341,7 +341,7 @@ final class MemcacheWriter {
         MemcacheSocket open = connection;
         if (open != null) {
             try {
-                execute(open, true);
+                sendCommands(open, true);
             } catch (IOException | RuntimeException e) {
                 LOG.warn(
                         "memcached {}: cannot delete the entries, which expire by themselves: {}",
@@ -367,7 +367,7 @@ final class MemcacheWriter {
     }
 
     /** Writes the metrics of this memcached server, unless no key maps to it. May be called on any thread. */
-    void addTo(MetricWriter metrics) {
+    void addMetricsTo(MetricWriter metrics) {
         if (isUsed) {
             metrics.add("freno_memcache_connected", isConnected ? 1 : 0, name);
             metrics.add("freno_memcache_entries", publishedEntries, name);

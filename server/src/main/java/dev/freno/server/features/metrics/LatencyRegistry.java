@@ -1,7 +1,7 @@
 package dev.freno.server.features.metrics;
 
 import com.sun.management.OperatingSystemMXBean;
-import dev.freno.server.counters.Latency;
+import dev.freno.server.counters.LatencyRecorder;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -40,30 +40,31 @@ final class LatencyRegistry implements AutoCloseable {
     /**
      * Creates the Micrometer registry, and registers the JVM and system metrics.
      *
-     * @param others collects freno's remaining metrics, which are included in each scrape
+     * @param frenoMetrics collects freno's remaining metrics, which are included in each scrape
      */
-    LatencyRegistry(MetricCatalog catalog, MultiCollector others) {
+    LatencyRegistry(MetricCatalog catalog, MultiCollector frenoMetrics) {
         this.catalog = catalog;
-        registerJvm();
-        registry.getPrometheusRegistry().register(others);
+        registerJvmMetrics();
+        registry.getPrometheusRegistry().register(frenoMetrics);
     }
 
-    MeterRegistry meters() {
+    MeterRegistry meterRegistry() {
         return registry;
     }
 
     /** Publishes a latency as a histogram with the given upper bucket bounds. */
-    void registerHistogram(String name, Latency latency, long... limitsMicros) {
+    void registerHistogram(String name, LatencyRecorder latency, long... limitsMicros) {
         Timer timer = Timer.builder(name)
-                .description(catalog.of(name.replace('.', '_') + "_seconds").help())
+                .description(catalog.definitionOf(name.replace('.', '_') + "_seconds")
+                        .helpText())
                 .serviceLevelObjectives(LongStream.of(limitsMicros)
                         .mapToObj(micros -> Duration.ofNanos(micros * 1_000))
                         .toArray(Duration[]::new))
                 .register(registry);
-        latency.listen(nanos -> timer.record(nanos, TimeUnit.NANOSECONDS));
+        latency.setListener(nanos -> timer.record(nanos, TimeUnit.NANOSECONDS));
     }
 
-    private void registerJvm() {
+    private void registerJvmMetrics() {
         // Prometheus's linter (promtool check metrics) rejects Micrometer's names process.cpu.time and
         // system.cpu.count, so the same values are registered under conventional names.
         Set<String> misnamed = Set.of("process.cpu.time", "system.cpu.count");

@@ -13,11 +13,11 @@ import java.util.stream.Stream;
  * {@code /debug/vars} and {@code docs/metrics.md} all follow this catalog.
  *
  * <p>Names that end in {@code _total} are counters, and the others are gauges. In a {@code /debug/vars} key, labels
- * appear in angle brackets, and {@code mysql.<store>} stands for the store's type and name. {@link MetricSamples#debugVars}
+ * appear in angle brackets, and {@code mysql.<store>} stands for the store's type and name. {@link MetricSamples#toDebugVars}
  * explains how labels that a key omits are aggregated.
  */
 final class MetricCatalog {
-    private static final String OF_THE_CORE = """
+    private static final String CORE_DEFINITIONS = """
             freno_checks_total | app, store, outcome | | Checks answered, for at most %d apps and %d pairs of app and \
             store. The outcome is allowed, refused, or failed (status 500). The app `freno` is freno's own check.
             freno_checks_waiting | | checks.waiting | Checks with a `wait` parameter that have not been answered yet. \
@@ -91,29 +91,29 @@ final class MetricCatalog {
             """.formatted(
                     CheckCounters.MAX_APPS,
                     CheckCounters.MAX_PAIRS,
-                    StoreSamples.MAX_HOSTS,
+                    StoreMetricsCollector.MAX_HOSTS,
                     HostCheckMeters.MAX_STATUSES,
-                    Metrics.MAX_RULES);
+                    MetricsExporter.MAX_RULES);
 
-    private final List<Metric> metrics;
-    private final Map<String, Metric> byName;
+    private final List<MetricDefinition> metrics;
+    private final Map<String, MetricDefinition> byName;
 
     /**
      * Builds the catalog of exported metrics from the definitions of the server's core and of its features.
      *
-     * @param ofFeatures the catalog lines that the features contribute
+     * @param featureDefinitions the catalog lines that the features contribute
      */
-    MetricCatalog(List<String> ofFeatures) {
-        metrics = Stream.concat(Stream.of(OF_THE_CORE), ofFeatures.stream())
+    MetricCatalog(List<String> featureDefinitions) {
+        metrics = Stream.concat(Stream.of(CORE_DEFINITIONS), featureDefinitions.stream())
                 .flatMap(String::lines)
                 .map(line -> line.split(" *\\| *", -1))
-                .map(cell -> new Metric(
+                .map(cell -> new MetricDefinition(
                         cell[0], cell[1].isEmpty() ? List.of() : List.of(cell[1].split(", ")), cell[2], cell[3]))
                 .toList();
-        byName = metrics.stream().collect(Collectors.toMap(Metric::name, Function.identity()));
+        byName = metrics.stream().collect(Collectors.toMap(MetricDefinition::name, Function.identity()));
     }
 
-    List<Metric> metrics() {
+    List<MetricDefinition> metrics() {
         return metrics;
     }
 
@@ -121,17 +121,17 @@ final class MetricCatalog {
      * The definition of one exported metric.
      *
      * @param name the Prometheus name; a latency also has a second series that ends in {@code _max}
-     * @param var the key in {@code /debug/vars}, or empty if the metric does not appear there
+     * @param debugVarsKey the key in {@code /debug/vars}, or empty if the metric does not appear there
      * @param meaning the help text, in Markdown
      */
-    record Metric(String name, List<String> labels, String var, String meaning) {
-        String help() {
+    record MetricDefinition(String name, List<String> labels, String debugVarsKey, String meaning) {
+        String helpText() {
             return meaning.replace("`", "");
         }
     }
 
-    Metric of(String name) {
-        Metric metric = byName.get(name);
+    MetricDefinition definitionOf(String name) {
+        MetricDefinition metric = byName.get(name);
         if (metric == null) {
             throw new IllegalArgumentException(name + " is not in the catalog");
         }

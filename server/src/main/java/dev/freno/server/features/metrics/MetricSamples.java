@@ -1,7 +1,7 @@
 package dev.freno.server.features.metrics;
 
 import dev.freno.server.counters.MetricWriter;
-import dev.freno.server.features.metrics.MetricCatalog.Metric;
+import dev.freno.server.features.metrics.MetricCatalog.MetricDefinition;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
@@ -28,31 +28,31 @@ final class MetricSamples implements MetricWriter {
     private static final String INFO = "_info";
 
     private final MetricCatalog catalog;
-    private final Map<Metric, List<Sample>> samples = new HashMap<>();
+    private final Map<MetricDefinition, List<LabeledValue>> samples = new HashMap<>();
 
     MetricSamples(MetricCatalog catalog) {
         this.catalog = catalog;
     }
 
-    private record Sample(Labels labels, double value) {}
+    private record LabeledValue(Labels labels, double value) {}
 
     @Override
     public void add(String name, Number value, String... labels) {
-        Metric metric = catalog.of(name);
+        MetricDefinition metric = catalog.definitionOf(name);
         samples.computeIfAbsent(metric, first -> new ArrayList<>())
-                .add(new Sample(Labels.of(metric.labels().toArray(String[]::new), labels), value.doubleValue()));
+                .add(new LabeledValue(Labels.of(metric.labels().toArray(String[]::new), labels), value.doubleValue()));
     }
 
-    public MetricSnapshots snapshots() {
+    public MetricSnapshots toPrometheusSnapshots() {
         return new MetricSnapshots(samples.entrySet().stream()
-                .map(metric -> snapshot(metric.getKey(), metric.getValue()))
+                .map(metric -> toPrometheusSnapshot(metric.getKey(), metric.getValue()))
                 .toList());
     }
 
-    private static MetricSnapshot snapshot(Metric metric, List<Sample> found) {
+    private static MetricSnapshot toPrometheusSnapshot(MetricDefinition metric, List<LabeledValue> found) {
         // Strip the _total or _info suffix, because the Prometheus text writer appends it again.
-        MetricMetadata named =
-                new MetricMetadata(metric.name().replaceFirst("(" + COUNTER + "|" + INFO + ")$", ""), metric.help());
+        MetricMetadata named = new MetricMetadata(
+                metric.name().replaceFirst("(" + COUNTER + "|" + INFO + ")$", ""), metric.helpText());
         if (metric.name().endsWith(COUNTER)) {
             return new CounterSnapshot(
                     named,
@@ -78,11 +78,11 @@ final class MetricSamples implements MetricWriter {
      * Returns the metric values under their {@code /debug/vars} keys. Several Prometheus series can map to one key, if
      * the key omits one of their labels. Counters are then summed, and gauges take the first value.
      */
-    public SortedMap<String, Number> debugVars() {
+    public SortedMap<String, Number> toDebugVars() {
         SortedMap<String, Number> vars = new TreeMap<>();
         samples.forEach((metric, found) -> {
-            for (Sample sample : metric.var().isEmpty() ? List.<Sample>of() : found) {
-                String key = metric.var();
+            for (LabeledValue sample : metric.debugVarsKey().isEmpty() ? List.<LabeledValue>of() : found) {
+                String key = metric.debugVarsKey();
                 for (String label : metric.labels()) {
                     String value = String.valueOf(sample.labels.get(label));
                     key = label.equals("store")

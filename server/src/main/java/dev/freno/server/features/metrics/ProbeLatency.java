@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe.
  */
 final class ProbeLatency {
-    /** Interval at which the moving averages of the probe rate must be updated by calling {@link #tick}. */
+    /** Interval at which the moving averages of the probe rate must be updated by calling {@link #updateProbeRates}. */
     static final Duration TICK = Duration.ofSeconds(5);
 
     private static final double[] PERCENTILES = {0.5, 0.75, 0.95, 0.99, 0.999};
@@ -36,10 +36,13 @@ final class ProbeLatency {
     /** Probes per second as exponential moving averages over one, five and fifteen minutes, like Unix load averages. */
     private record ProbeRates(double one, double five, double fifteen) {
         ProbeRates update(double latest) {
-            return new ProbeRates(decay(one, latest, 1), decay(five, latest, 5), decay(fifteen, latest, 15));
+            return new ProbeRates(
+                    exponentialMovingAverage(one, latest, 1),
+                    exponentialMovingAverage(five, latest, 5),
+                    exponentialMovingAverage(fifteen, latest, 15));
         }
 
-        private static double decay(double before, double latest, int minutes) {
+        private static double exponentialMovingAverage(double before, double latest, int minutes) {
             return before + (1 - Math.exp(-TICK.toSeconds() / (60.0 * minutes))) * (latest - before);
         }
     }
@@ -53,7 +56,7 @@ final class ProbeLatency {
                 .distributionStatisticExpiry(WINDOW)
                 .distributionStatisticBufferLength(5)
                 .register(registry);
-        probes.latency().listen(nanos -> {
+        probes.latency().setListener(nanos -> {
             latency.record(nanos, TimeUnit.NANOSECONDS);
             least.accumulate(nanos);
             squares.add((double) nanos * nanos);
@@ -61,7 +64,7 @@ final class ProbeLatency {
     }
 
     /** Updates the moving averages of the probe rate. Called by one thread, once every {@link #TICK}. */
-    void tick() {
+    void updateProbeRates() {
         long count = probes.successes();
         double latest = (count - lastCount) / (double) TICK.toSeconds();
         lastCount = count;
@@ -70,7 +73,7 @@ final class ProbeLatency {
     }
 
     /** Adds the {@code probes.latency.*} keys of {@code /debug/vars}, with times in nanoseconds. */
-    void addTo(Map<String, Number> vars, double uptimeSeconds) {
+    void addToDebugVars(Map<String, Number> vars, double uptimeSeconds) {
         HistogramSnapshot snapshot = latency.takeSnapshot();
         long count = snapshot.count();
         double mean = snapshot.mean(TimeUnit.NANOSECONDS);

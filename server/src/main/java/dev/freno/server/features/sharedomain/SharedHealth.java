@@ -1,7 +1,7 @@
 package dev.freno.server.features.sharedomain;
 
 import dev.freno.core.store.StoreKey;
-import dev.freno.server.stores.check.Stores;
+import dev.freno.server.stores.check.StoreRegistry;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -19,7 +19,7 @@ import java.util.function.Predicate;
  * <p>Updated by one thread. {@link #isHealthy} may be called on any thread, and costs one volatile read and a hash
  * lookup. It tests expiry against the given time, so reports expire even if the updating thread stalls.
  */
-final class SharedHealth implements Stores.SharedHealth {
+final class SharedHealth implements StoreRegistry.SharedHealth {
     /** How long a health report from another freno group's leader stays valid. */
     static final Duration REPORT_LIFETIME = Duration.ofSeconds(5);
 
@@ -31,7 +31,7 @@ final class SharedHealth implements Stores.SharedHealth {
 
     private final Predicate<StoreKey> stores;
     private final Map<String, PeerReport> reports = new HashMap<>();
-    private volatile Map<StoreKey, UnhealthyReport> objections = Map.of();
+    private volatile Map<StoreKey, UnhealthyStoreReport> unhealthyStores = Map.of();
 
     /**
      * A report by the leader of another freno group that a store is unhealthy.
@@ -40,14 +40,14 @@ final class SharedHealth implements Stores.SharedHealth {
      * @param seconds the unhealthy time that the peer reported
      * @param untilNanos when the report expires unless it is renewed
      */
-    record UnhealthyReport(String peer, long seconds, long untilNanos) {
-        UnhealthyReport merge(UnhealthyReport other) {
-            UnhealthyReport longer = other.seconds > seconds ? other : this;
-            return new UnhealthyReport(longer.peer, longer.seconds, Math.max(untilNanos, other.untilNanos));
+    record UnhealthyStoreReport(String peer, long seconds, long untilNanos) {
+        UnhealthyStoreReport merge(UnhealthyStoreReport other) {
+            UnhealthyStoreReport longer = other.seconds > seconds ? other : this;
+            return new UnhealthyStoreReport(longer.peer, longer.seconds, Math.max(untilNanos, other.untilNanos));
         }
     }
 
-    private record PeerReport(Map<StoreKey, UnhealthyReport> objections, long untilNanos) {}
+    private record PeerReport(Map<StoreKey, UnhealthyStoreReport> unhealthyStores, long untilNanos) {}
 
     /**
      * Creates an empty record of the other freno groups' health reports. The predicate selects the stores that this
@@ -60,38 +60,38 @@ final class SharedHealth implements Stores.SharedHealth {
     /** Returns true unless an unexpired report from another leader marks the store as unhealthy. */
     @Override
     public boolean isHealthy(StoreKey store, long nowNanos) {
-        UnhealthyReport objection = objections.get(store);
-        return objection == null || nowNanos >= objection.untilNanos;
+        UnhealthyStoreReport unhealthyReport = unhealthyStores.get(store);
+        return unhealthyReport == null || nowNanos >= unhealthyReport.untilNanos;
     }
 
     /**
      * Returns the stores that other freno groups report as unhealthy. An expired report is included until the next call
-     * of {@link #accept} or {@link #dropExpiredReports}.
+     * of {@link #recordPeerReport} or {@link #dropExpiredReports}.
      */
-    Map<StoreKey, UnhealthyReport> unhealthy() {
-        return objections;
+    Map<StoreKey, UnhealthyStoreReport> unhealthyStores() {
+        return unhealthyStores;
     }
 
     /** Records the health report of another freno group's leader, replacing that leader's previous report. */
-    void accept(String peer, PeerHealth peerHealth, long nowNanos) {
+    void recordPeerReport(String peer, PeerHealthReport peerHealth, long nowNanos) {
         long until = nowNanos + REPORT_LIFETIME.toNanos();
-        Map<StoreKey, UnhealthyReport> against = new HashMap<>();
-        peerHealth.seconds().forEach((store, seconds) -> {
+        Map<StoreKey, UnhealthyStoreReport> reportedUnhealthy = new HashMap<>();
+        peerHealth.secondsSinceHealthy().forEach((store, seconds) -> {
             if (seconds >= UNHEALTHY_SECONDS && stores.test(store)) {
-                against.put(store, new UnhealthyReport(peer, seconds, until));
+                reportedUnhealthy.put(store, new UnhealthyStoreReport(peer, seconds, until));
             }
         });
-        reports.put(peer, new PeerReport(against, until));
+        reports.put(peer, new PeerReport(reportedUnhealthy, until));
         dropExpiredReports(nowNanos);
     }
 
     /** Drops the expired health reports of other freno groups, and recomputes the set of unhealthy stores. */
     void dropExpiredReports(long nowNanos) {
         reports.values().removeIf(report -> nowNanos >= report.untilNanos);
-        Map<StoreKey, UnhealthyReport> all = new HashMap<>();
+        Map<StoreKey, UnhealthyStoreReport> all = new HashMap<>();
         reports.values()
-                .forEach(report -> report.objections.forEach(
-                        (store, objection) -> all.merge(store, objection, UnhealthyReport::merge)));
-        objections = Map.copyOf(all);
+                .forEach(report -> report.unhealthyStores.forEach(
+                        (store, unhealthyReport) -> all.merge(store, unhealthyReport, UnhealthyStoreReport::merge)));
+        unhealthyStores = Map.copyOf(all);
     }
 }

@@ -1,6 +1,6 @@
 package dev.freno.server.features.webhooks;
 
-import dev.freno.server.config.PlainText;
+import dev.freno.server.config.TextSanitizer;
 import dev.freno.server.features.webhooks.WebhookOutbox.QueuedEvent;
 import dev.freno.server.net.JsonWriter;
 import java.util.ArrayList;
@@ -33,9 +33,9 @@ final class ChatMessage {
     /**
      * Builds the JSON body of one webhook message from the queued events.
      *
-     * @param leftOut number of events that were dropped before the ones in this message
+     * @param droppedEvents number of events that were dropped before the ones in this message
      */
-    static String of(List<QueuedEvent> lines, long leftOut) {
+    static String formatJson(List<QueuedEvent> lines, long droppedEvents) {
         List<String> sentences = new ArrayList<>();
         int length = 0;
         for (QueuedEvent line : lines) {
@@ -46,14 +46,14 @@ final class ChatMessage {
             }
             sentences.add(sentence);
         }
-        long more = leftOut + lines.size() - sentences.size();
-        if (more > 0) {
-            sentences.add("And " + more + " more: freno events");
+        long omittedEvents = droppedEvents + lines.size() - sentences.size();
+        if (omittedEvents > 0) {
+            sentences.add("And " + omittedEvents + " more: freno events");
         }
-        JsonWriter json = JsonWriter.plainObject()
+        JsonWriter json = JsonWriter.startObjectWithoutHtmlEscapes()
                 .put("text", String.join("\n", sentences))
                 .openArray("events");
-        lines.forEach(line -> json.addRaw(line.entry().json()));
+        lines.forEach(line -> json.addRaw(line.entry().toJson()));
         return json.closeArray().closeObject().text();
     }
 
@@ -62,7 +62,7 @@ final class ChatMessage {
      * a link or add formatting. Special characters are replaced by look-alikes, or separated by a zero-width space.
      */
     private static String escapeForChat(String sentence) {
-        String text = PlainText.line(sentence);
+        String text = TextSanitizer.sanitizeLine(sentence);
         StringBuilder shown = new StringBuilder();
         for (int i = 0; i < text.length(); i++) {
             shown.append(

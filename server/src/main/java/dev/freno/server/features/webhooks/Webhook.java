@@ -3,12 +3,12 @@ package dev.freno.server.features.webhooks;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.Moment;
-import dev.freno.server.events.Entry;
 import dev.freno.server.events.Event;
-import dev.freno.server.events.Event.Topic;
+import dev.freno.server.events.Event.EventTopic;
+import dev.freno.server.events.EventEntry;
 import dev.freno.server.events.EventText;
 import dev.freno.server.features.webhooks.Webhooks.LeaderLocation;
-import dev.freno.server.net.Worker;
+import dev.freno.server.net.BackgroundWorker;
 import dev.freno.server.stores.report.StoreReport;
 import java.time.Duration;
 import java.util.HashMap;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides which events are sent to one webhook. A problem is reported once it has lasted for {@code AfterSeconds}, and
  * then its end is reported too. Other events are reported at once. In a group, the leader sends the reports. Everything
- * except {@link #publish}, {@link #apply} and {@link #close} runs on the webhook's own thread.
+ * except {@link #publish}, {@link #applySettings} and {@link #close} runs on the webhook's own thread.
  */
 final class Webhook implements AutoCloseable {
     /** Maximum number of events queued for the webhook's thread; further events are dropped. */
@@ -34,15 +34,15 @@ final class Webhook implements AutoCloseable {
      */
     private static final Duration RELOAD_GRACE = Duration.ofSeconds(1);
 
-    private final Webhooks.SharedContext context;
-    private final Worker worker;
+    private final Webhooks.WebhookContext context;
+    private final BackgroundWorker worker;
     private final WebhookOutbox outbox;
 
     /**
      * The failures that have begun and not yet ended, keyed by what is failing: a store, a host, a store's host
      * discovery or a freno node. The webhook is notified once a failure has lasted for {@code AfterSeconds}.
      */
-    private final Map<Object, Problem> problems = new LinkedHashMap<>();
+    private final Map<Object, TrackedFailure> failures = new LinkedHashMap<>();
 
     private volatile WebhookSettings settings;
     private @Nullable Moment withoutLeaderSince;
@@ -52,14 +52,14 @@ final class Webhook implements AutoCloseable {
      * A failure that has begun and not yet ended, such as an unreachable replica. {@code isDue} is set once it has
      * lasted for {@code AfterSeconds}, when the leader notifies the webhook.
      */
-    private static final class Problem {
+    private static final class TrackedFailure {
         private final Event event;
-        private final Entry entry;
+        private final EventEntry entry;
         private Moment since;
         private Moment lastSeen;
         private boolean isDue;
 
-        private Problem(Event event, Entry entry, Moment since) {
+        private TrackedFailure(Event event, EventEntry entry, Moment since) {
             this.event = event;
             this.entry = entry;
             this.since = since;
@@ -67,25 +67,25 @@ final class Webhook implements AutoCloseable {
         }
     }
 
-    Webhook(WebhookSettings settings, Webhooks.SharedContext context) {
+    Webhook(WebhookSettings settings, Webhooks.WebhookContext context) {
         this.settings = settings;
         this.context = context;
-        this.worker = new Worker("freno-webhook-" + settings.name(), context.moments());
+        this.worker = new BackgroundWorker("freno-webhook-" + settings.name(), context.moments());
         this.outbox = new WebhookOutbox(settings, worker, context);
-        worker.repeatAfter(context.timing().checkInterval(), this::reportDueProblems);
+        worker.runPeriodicallyAfterDelay(context.timing().checkInterval(), this::reportLongFailures);
     }
 
     /** Applies the webhook's settings after a configuration reload. */
-    void apply(WebhookSettings latest) {
+    void applySettings(WebhookSettings latest) {
         if (!latest.equals(settings)) {
             settings = latest;
-            worker.execute(() -> outbox.apply(latest));
+            worker.execute(() -> outbox.applySettings(latest));
         }
     }
 
-    void publish(Event event, Entry entry) {
+    void publish(Event event, EventEntry entry) {
         boolean removes = event instanceof Event.ConfigurationReloaded || event instanceof Event.LeadershipChanged;
-        if ((isSubscribedTo(event) || removes) && worker.waiting() < MAX_EVENTS) {
+        if ((isSubscribedTo(event) || removes) && worker.queuedTaskCount() < MAX_EVENTS) {
             Moment now = context.moments().now();
             worker.execute(() -> handleEvent(event, entry, now));
         }
@@ -95,81 +95,86 @@ final class Webhook implements AutoCloseable {
         return isSubscribedTo(event.topic());
     }
 
-    private boolean isSubscribedTo(Topic topic) {
+    private boolean isSubscribedTo(EventTopic topic) {
         return settings.topics().contains(topic.name().toLowerCase(Locale.ROOT));
     }
 
-    private void handleEvent(Event event, Entry entry, Moment at) {
+    private void handleEvent(Event event, EventEntry entry, Moment at) {
         switch (event) {
-            case Event.StoreRefuses details -> beginProblem(details.store(), event, entry, at);
-            case Event.StoreTakes details -> {
-                problems.values()
-                        .removeIf(problem -> problem.event instanceof Event.SilentWriter writer
+            case Event.StoreRefusesWrites details -> recordFailureStart(details.store(), event, entry, at);
+            case Event.StoreAllowsWrites details -> {
+                failures.values()
+                        .removeIf(failure -> failure.event instanceof Event.UnthrottledWriter writer
                                 && writer.store().equals(details.store()));
                 // The store allows writes again. If it refused them for AfterSeconds or longer, notify the webhook even
                 // if this node did not see the refusal begin, because a previous leader may have reported the
                 // beginning.
-                endProblem(details.store(), event, entry, details.refusedFor().compareTo(settings.after()) >= 0);
+                recordFailureEnd(
+                        details.store(),
+                        event,
+                        entry,
+                        details.refusedFor().compareTo(settings.minFailureDuration()) >= 0);
             }
-            case Event.SilentWriter details -> {
+            case Event.UnthrottledWriter details -> {
                 // A database account that writes heavily without sending checks is reported once. Its delay
                 // (AfterSeconds) counts from when the store began to refuse writes, so it is reported together with
                 // that refusal or later.
-                Problem refusal = problems.get(details.store());
+                TrackedFailure refusal = failures.get(details.store());
                 Moment since = refusal == null ? at : refusal.since;
-                problems.putIfAbsent(
-                        List.of(details.store(), "writer", details.account()), new Problem(event, entry, since));
+                failures.putIfAbsent(
+                        List.of(details.store(), "writer", details.account()), new TrackedFailure(event, entry, since));
             }
             case Event.HostFails details ->
-                beginProblem(List.of(details.store(), details.host(), details.metric()), event, entry, at);
-            case Event.HostIsBack details ->
-                endProblem(List.of(details.store(), details.host(), details.metric()), event, entry, false);
-            case Event.HostSourceFails details -> beginProblem(List.of(details.store()), event, entry, at);
-            case Event.HostSourceIsBack details -> endProblem(List.of(details.store()), event, entry, false);
-            case Event.MemberAnswers details -> {
-                if (details.answers()) {
-                    endProblem(details.member(), event, entry, false);
+                recordFailureStart(List.of(details.store(), details.host(), details.metric()), event, entry, at);
+            case Event.HostRecovered details ->
+                recordFailureEnd(List.of(details.store(), details.host(), details.metric()), event, entry, false);
+            case Event.HostDiscoveryFailed details -> recordFailureStart(List.of(details.store()), event, entry, at);
+            case Event.HostDiscoveryRecovered details ->
+                recordFailureEnd(List.of(details.store()), event, entry, false);
+            case Event.MemberReachabilityChanged details -> {
+                if (details.isReachable()) {
+                    recordFailureEnd(details.member(), event, entry, false);
                 } else {
-                    beginProblem(details.member(), event, entry, at);
+                    recordFailureStart(details.member(), event, entry, at);
                 }
             }
             case Event.MembersChanged details -> {
-                details.removed().forEach(problems::remove);
+                details.removed().forEach(failures::remove);
                 reportEvent(event, entry);
             }
             case Event.ConfigurationReloaded details -> {
                 // After a configuration reload, forget the failures of removed stores. Keep the failures of a changed
                 // store and its hosts, because no new event is published if they continue. The exception is host
                 // discovery, which publishes its failure again after a reload.
-                problems.values()
-                        .removeIf(problem -> concernsAnyOf(details.removed(), problem)
-                                || (problem.event instanceof Event.HostSourceFails
-                                        && concernsAnyOf(details.changed(), problem)
-                                        && at.nanos() - problem.lastSeen.nanos() >= RELOAD_GRACE.toNanos()));
+                failures.values()
+                        .removeIf(failure -> concernsAnyStore(details.removed(), failure)
+                                || (failure.event instanceof Event.HostDiscoveryFailed
+                                        && concernsAnyStore(details.changed(), failure)
+                                        && at.nanos() - failure.lastSeen.nanos() >= RELOAD_GRACE.toNanos()));
                 reportEvent(event, entry);
             }
             // When leadership changes, forget the failures of stores and freno nodes: only the leader monitors them,
             // and the new leader publishes them again. Failures of hosts and host discovery are kept, because every
             // node monitors those.
             case Event.LeadershipChanged _ ->
-                problems.values()
-                        .removeIf(problem ->
-                                problem.event instanceof Event.StoreEvent || problem.event instanceof Event.GroupEvent);
+                failures.values()
+                        .removeIf(failure ->
+                                failure.event instanceof Event.StoreEvent || failure.event instanceof Event.GroupEvent);
             // Do not notify the webhook when freno merely slows down or resumes the probing of a store that no client
             // checks.
-            case Event.StoreDormant _, Event.StoreAwake _ -> {}
+            case Event.StoreBecameDormant _, Event.StoreBecameActive _ -> {}
             default -> reportEvent(event, entry);
         }
     }
 
-    private static boolean concernsAnyOf(List<StoreKey> stores, Problem problem) {
-        return problem.event.store() != null && stores.contains(problem.event.store());
+    private static boolean concernsAnyStore(List<StoreKey> stores, TrackedFailure failure) {
+        return failure.event.store() != null && stores.contains(failure.event.store());
     }
 
-    private void beginProblem(Object problemKey, Event event, Entry entry, Moment at) {
-        problems.computeIfAbsent(problemKey, _ -> new Problem(event, entry, at)).lastSeen = at;
-        if (settings.after().isZero()) {
-            reportDueProblems();
+    private void recordFailureStart(Object failureKey, Event event, EventEntry entry, Moment at) {
+        failures.computeIfAbsent(failureKey, _ -> new TrackedFailure(event, entry, at)).lastSeen = at;
+        if (settings.minFailureDuration().isZero()) {
+            reportLongFailures();
         }
     }
 
@@ -179,9 +184,9 @@ final class Webhook implements AutoCloseable {
      *
      * @param wasLong whether the event itself shows that the problem lasted long enough to be reported
      */
-    private void endProblem(Object problemKey, Event event, Entry entry, boolean wasLong) {
-        Problem problem = problems.remove(problemKey);
-        if (wasLong || (problem != null && problem.isDue)) {
+    private void recordFailureEnd(Object failureKey, Event event, EventEntry entry, boolean wasLong) {
+        TrackedFailure failure = failures.remove(failureKey);
+        if (wasLong || (failure != null && failure.isDue)) {
             reportEvent(event, entry);
         }
     }
@@ -190,21 +195,22 @@ final class Webhook implements AutoCloseable {
      * Notifies the webhook of the failures that have now lasted for {@code AfterSeconds}. While the freno group has no
      * leader, the notifications are postponed.
      */
-    private void reportDueProblems() {
+    private void reportLongFailures() {
         Moment now = context.moments().now();
         LeaderLocation leader = context.leader().get();
         reportLeaderLoss(leader, now);
-        reconcileWithStores(now);
-        for (Problem problem : leader == LeaderLocation.NOBODY ? List.<Problem>of() : List.copyOf(problems.values())) {
-            Duration lasted = Duration.ofNanos(now.nanos() - problem.since.nanos());
-            if (!problem.isDue && lasted.compareTo(settings.after()) >= 0) {
-                problem.isDue = true;
-                if (leader == LeaderLocation.HERE && isSubscribedTo(problem.event)) {
-                    outbox.add(
-                            problem.entry,
-                            settings.after().isZero() || problem.event instanceof Event.SilentWriter
+        discardObsoleteFailures(now);
+        for (TrackedFailure failure :
+                leader == LeaderLocation.NOBODY ? List.<TrackedFailure>of() : List.copyOf(failures.values())) {
+            Duration lasted = Duration.ofNanos(now.nanos() - failure.since.nanos());
+            if (!failure.isDue && lasted.compareTo(settings.minFailureDuration()) >= 0) {
+                failure.isDue = true;
+                if (leader == LeaderLocation.HERE && isSubscribedTo(failure.event)) {
+                    outbox.enqueueEvent(
+                            failure.entry,
+                            settings.minFailureDuration().isZero() || failure.event instanceof Event.UnthrottledWriter
                                     ? ""
-                                    : " This has lasted for " + EventText.time(lasted) + ".");
+                                    : " This has lasted for " + EventText.formatDuration(lasted) + ".");
                 }
             }
         }
@@ -214,24 +220,24 @@ final class Webhook implements AutoCloseable {
      * Prevents notifications about failures that may have ended without a recovery event: a failing host or metric may
      * have been removed, and a store that is rarely probed because no client checks it may have recovered unnoticed.
      */
-    private void reconcileWithStores(Moment now) {
+    private void discardObsoleteFailures(Moment now) {
         Map<StoreKey, StoreReport> reports = new HashMap<>();
-        problems.forEach((problemKey, problem) -> {
-            StoreKey store = problem.event.store();
+        failures.forEach((failureKey, failure) -> {
+            StoreKey store = failure.event.store();
             StoreReport report = store == null ? null : reports.computeIfAbsent(store, context.reports());
             if (report == null) {
                 // There is no store state to compare with: the failure concerns a freno node, or a store that is not
                 // served yet.
                 return;
             }
-            boolean isGone = problem.event instanceof Event.HostFails details && !isStillFailing(details, report);
-            if (isGone || (problem.event instanceof Event.StoreEvent && report.dormant())) {
-                problem.since = now;
+            boolean isGone = failure.event instanceof Event.HostFails details && !isStillFailing(details, report);
+            if (isGone || (failure.event instanceof Event.StoreEvent && report.dormant())) {
+                failure.since = now;
             }
             if (isGone) {
                 // Forget the host's failure only after the queued events have been handled. If the host's recovery
                 // event is among them, the webhook must still be notified of the recovery.
-                worker.execute(() -> problems.remove(problemKey, problem));
+                worker.execute(() -> failures.remove(failureKey, failure));
             }
         });
     }
@@ -239,7 +245,7 @@ final class Webhook implements AutoCloseable {
     private static boolean isStillFailing(Event.HostFails details, StoreReport report) {
         return report.state().spec().metrics().stream()
                 .anyMatch(metric -> metric.name().equals(details.metric())
-                        && report.failsSinceNanos(metric, details.host()) != null);
+                        && report.failureStartNanos(metric, details.host()) != null);
     }
 
     /**
@@ -249,7 +255,7 @@ final class Webhook implements AutoCloseable {
     private void reportLeaderLoss(LeaderLocation leader, Moment now) {
         if (leader != LeaderLocation.NOBODY) {
             if (isLackOfLeaderReported) {
-                queueGroupMessage(context.node() + " sees a leader again.", now);
+                queueLeadershipMessage(context.node() + " sees a leader again.", now);
             }
             withoutLeaderSince = null;
             isLackOfLeaderReported = false;
@@ -260,11 +266,11 @@ final class Webhook implements AutoCloseable {
         Duration lasted = Duration.ofNanos(now.nanos() - since.nanos());
         // Wait a few seconds before reporting a missing leader even if AfterSeconds is 0, because a normal leader
         // election takes a second or two.
-        boolean isLong = lasted.compareTo(settings.after()) >= 0
-                && lasted.compareTo(context.timing().collect()) >= 0;
-        if (isLong && !isLackOfLeaderReported && isSubscribedTo(Topic.GROUP)) {
+        boolean isLong = lasted.compareTo(settings.minFailureDuration()) >= 0
+                && lasted.compareTo(context.timing().batchDelay()) >= 0;
+        if (isLong && !isLackOfLeaderReported && isSubscribedTo(EventTopic.GROUP)) {
             isLackOfLeaderReported = true;
-            queueGroupMessage(
+            queueLeadershipMessage(
                     context.node()
                             + " sees no leader, so it allows no writes. If the other nodes see none either, no app may"
                             + " write to any store.",
@@ -276,16 +282,20 @@ final class Webhook implements AutoCloseable {
      * Queues a webhook message about losing or regaining the leader. No event exists for this message, so it gets an
      * artificial event id that ends in 0, whereas real events are numbered from 1.
      */
-    private void queueGroupMessage(String text, Moment at) {
+    private void queueLeadershipMessage(String text, Moment at) {
         String id = Long.toString(at.epochMillis(), Character.MAX_RADIX) + "-0";
-        outbox.add(new Entry(id, at.epochMillis(), Event.Kind.GROUP, Topic.GROUP, text, context.node()), "");
+        outbox.enqueueEvent(
+                new EventEntry(id, at.epochMillis(), Event.EventKind.GROUP, EventTopic.GROUP, text, context.node()),
+                "");
     }
 
     /** Queues an event for the webhook, unless another node is the leader and reports the event itself. */
-    private void reportEvent(Event event, Entry entry) {
+    private void reportEvent(Event event, EventEntry entry) {
         boolean leadsElsewhere = context.leader().get() == LeaderLocation.ELSEWHERE;
         if (isSubscribedTo(event) && (!leadsElsewhere || isLocalEvent(event))) {
-            outbox.add(entry, describeOrigin(event) + (leadsElsewhere ? " Reported by " + context.node() + "." : ""));
+            outbox.enqueueEvent(
+                    entry,
+                    describeAuthorAndReason(event) + (leadsElsewhere ? " Reported by " + context.node() + "." : ""));
         }
     }
 
@@ -293,8 +303,8 @@ final class Webhook implements AutoCloseable {
      * Returns the text "By alice. Reason: ..." for an operator's command, or an empty string for other events. The text
      * is appended to the webhook message, because chats do not display the event's JSON fields.
      */
-    private static String describeOrigin(Event event) {
-        if (!(event instanceof Event.RuleCommanded commanded)) {
+    private static String describeAuthorAndReason(Event event) {
+        if (!(event instanceof Event.RuleCommandHandled commanded)) {
             return "";
         }
         RuleOrigin origin = commanded.command().origin();
@@ -311,7 +321,7 @@ final class Webhook implements AutoCloseable {
     private static boolean isLocalEvent(Event event) {
         return event instanceof Event.AccessEvent
                 || event instanceof Event.ConfigurationEvent
-                || event instanceof Event.RuleCommanded;
+                || event instanceof Event.RuleCommandHandled;
     }
 
     /** Stops the webhook, and discards unsent events. */

@@ -1,10 +1,10 @@
 package dev.freno.server.features.webhooks;
 
-import dev.freno.server.events.Entry;
+import dev.freno.server.events.EventEntry;
+import dev.freno.server.net.BackgroundWorker;
 import dev.freno.server.net.FetchException;
 import dev.freno.server.net.HttpFetcher;
-import dev.freno.server.net.Outage;
-import dev.freno.server.net.Worker;
+import dev.freno.server.net.OutageTracker;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -29,12 +29,12 @@ final class WebhookOutbox implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(WebhookOutbox.class);
 
-    private final Worker worker;
-    private final Webhooks.SharedContext context;
-    private final Outage outage = new Outage();
-    private final Deque<QueuedEvent> waiting = new ArrayDeque<>();
+    private final BackgroundWorker worker;
+    private final Webhooks.WebhookContext context;
+    private final OutageTracker outage = new OutageTracker();
+    private final Deque<QueuedEvent> queue = new ArrayDeque<>();
     private WebhookSettings settings;
-    private long leftOut;
+    private long droppedEvents;
     /**
      * Current limit on events per webhook message. It is lowered to half the message's events when the receiver rejects
      * a message with HTTP 400 or 413.
@@ -56,12 +56,12 @@ final class WebhookOutbox implements AutoCloseable {
      *
      * @param text the event's sentence, followed by additions such as the problem's duration
      */
-    record QueuedEvent(Entry entry, String text) {}
+    record QueuedEvent(EventEntry entry, String text) {}
 
     /** The cause of a failed delivery, and whether the receiver rejected the message's content (HTTP 400 or 413). */
-    private record DeliveryFailure(String why, boolean isOfContent) {}
+    private record DeliveryFailure(String reason, boolean isContentRejected) {}
 
-    WebhookOutbox(WebhookSettings settings, Worker worker, Webhooks.SharedContext context) {
+    WebhookOutbox(WebhookSettings settings, BackgroundWorker worker, Webhooks.WebhookContext context) {
         this.settings = settings;
         this.worker = worker;
         this.context = context;
@@ -72,32 +72,32 @@ final class WebhookOutbox implements AutoCloseable {
      * Applies new webhook settings and retries queued events soon, because the new settings may have fixed a delivery
      * failure.
      */
-    void apply(WebhookSettings latest) {
+    void applySettings(WebhookSettings latest) {
         settings = latest;
         settingsVersion++;
         isSendingLater = false;
         notBeforeNanos = Long.MIN_VALUE;
         retry = context.timing().firstRetry();
-        if (!waiting.isEmpty()) {
-            sendLater(context.timing().collect());
+        if (!queue.isEmpty()) {
+            scheduleSend(context.timing().batchDelay());
         }
     }
 
     /**
      * Queues an event for the next webhook message, and drops the oldest event if the queue is full.
      *
-     * @param more text to append to the event's sentence
+     * @param suffix text to append to the event's sentence
      */
-    void add(Entry entry, String more) {
-        waiting.addLast(new QueuedEvent(entry, entry.text() + more));
-        if (waiting.size() > MAX_EVENTS) {
-            waiting.removeFirst();
-            leftOut++;
+    void enqueueEvent(EventEntry entry, String suffix) {
+        queue.addLast(new QueuedEvent(entry, entry.text() + suffix));
+        if (queue.size() > MAX_EVENTS) {
+            queue.removeFirst();
+            droppedEvents++;
         }
-        sendLater(context.timing().collect());
+        scheduleSend(context.timing().batchDelay());
     }
 
-    private void sendLater(Duration delay) {
+    private void scheduleSend(Duration delay) {
         if (!isSendingLater) {
             isSendingLater = true;
             long rest = notBeforeNanos == Long.MIN_VALUE
@@ -106,69 +106,73 @@ final class WebhookOutbox implements AutoCloseable {
             int scheduledVersion = settingsVersion;
             worker.executeAfter(Duration.ofNanos(Math.max(delay.toNanos(), rest)), () -> {
                 if (scheduledVersion == settingsVersion) {
-                    send();
+                    sendQueuedEvents();
                 }
             });
         }
     }
 
-    private void send() {
+    private void sendQueuedEvents() {
         isSendingLater = false;
-        List<QueuedEvent> sent = waiting.stream().limit(batchLimit).toList();
+        List<QueuedEvent> sent = queue.stream().limit(batchLimit).toList();
         if (sent.isEmpty()) {
             // Nothing is left to send, because the webhook's receiver rejected the last queued event, which was then
             // dropped.
             return;
         }
-        DeliveryFailure failure = post(sent);
+        DeliveryFailure failure = postMessage(sent);
         notBeforeNanos =
-                context.moments().now().nanos() + context.timing().between().toNanos();
+                context.moments().now().nanos() + context.timing().minInterval().toNanos();
         if (failure == null) {
-            sent.forEach(_ -> waiting.removeFirst());
-            leftOut = 0;
+            sent.forEach(_ -> queue.removeFirst());
+            droppedEvents = 0;
             retry = context.timing().firstRetry();
-            if (outage.ends()) {
+            if (outage.recordSuccess()) {
                 LOG.info("the webhook {} takes messages again", settings.name());
             }
-            if (waiting.isEmpty()) {
+            if (queue.isEmpty()) {
                 batchLimit = MAX_EVENTS;
             } else {
-                sendLater(context.timing().collect());
+                scheduleSend(context.timing().batchDelay());
             }
             return;
         }
         if (isClosed) {
             return;
         }
-        if (outage.begins()) {
+        if (outage.recordFailure()) {
             LOG.warn(
                     "the webhook {} takes no messages: {}. freno tries again and again, and keeps the last {} events",
                     settings.name(),
-                    failure.why(),
+                    failure.reason(),
                     MAX_EVENTS);
         }
-        if (failure.isOfContent()) {
+        if (failure.isContentRejected()) {
             // The webhook's receiver rejected the message's content. Retrying the same message would fail forever and
             // block later events, so retry with half as many events, or drop the event if there was only one.
             batchLimit = Math.max(1, sent.size() / 2);
             if (sent.size() == 1) {
-                waiting.removeFirst();
-                leftOut++;
+                queue.removeFirst();
+                droppedEvents++;
             }
         }
         notBeforeNanos = Long.MIN_VALUE;
-        sendLater(retry);
+        scheduleSend(retry);
         retry = Collections.min(List.of(retry.multipliedBy(2), context.timing().longestRetry()));
     }
 
     /** Posts one message to the webhook, and returns the failure, or null on success. */
-    private @Nullable DeliveryFailure post(List<QueuedEvent> lines) {
+    private @Nullable DeliveryFailure postMessage(List<QueuedEvent> lines) {
         Map<String, String> headers = new HashMap<>();
         settings.headers().forEach((name, value) -> headers.put(name, value.reveal()));
-        Buffer message = Buffer.buffer(ChatMessage.of(lines, leftOut));
+        Buffer message = Buffer.buffer(ChatMessage.formatJson(lines, droppedEvents));
         try {
             int status = HttpFetcher.await(context.http()
-                    .post(settings.address(), headers, message, context.timing().deadline())
+                    .post(
+                            settings.revealUrl(),
+                            headers,
+                            message,
+                            context.timing().deadline())
                     .toCompletionStage()
                     .toCompletableFuture());
             return status / 100 == 2

@@ -1,8 +1,8 @@
 package dev.freno.server.features.webhooks;
 
+import dev.freno.server.config.ConfigSection;
 import dev.freno.server.config.FeatureSettings;
 import dev.freno.server.config.Secret;
-import dev.freno.server.config.Section;
 import dev.freno.server.config.Urls;
 import java.net.URI;
 import java.time.Duration;
@@ -19,7 +19,8 @@ import java.util.regex.Pattern;
  *
  * @param url the address to post to; kept secret, because a chat's webhook URL works as a password
  */
-record WebhookSettings(String name, Secret url, Map<String, Secret> headers, Set<String> topics, Duration after) {
+record WebhookSettings(
+        String name, Secret url, Map<String, Secret> headers, Set<String> topics, Duration minFailureDuration) {
     /** The topics that a webhook can subscribe to, named as in {@code /events}. */
     static final Set<String> TOPICS =
             Set.of("stores", "hosts", "host_sources", "rules", "configuration", "access", "group");
@@ -34,49 +35,50 @@ record WebhookSettings(String name, Secret url, Map<String, Secret> headers, Set
     }
 
     /** The settings of all configured webhooks. */
-    record AllWebhooks(List<WebhookSettings> webhooks) implements FeatureSettings {
-        AllWebhooks {
+    record WebhookList(List<WebhookSettings> webhooks) implements FeatureSettings {
+        WebhookList {
             webhooks = List.copyOf(webhooks);
         }
     }
 
     /** Reads the {@code Webhooks} section, in which a plain string is short for an object with only a {@code URL}. */
-    static AllWebhooks readAll(Section root) {
-        return new AllWebhooks(root.members("Webhooks", null, URL).entrySet().stream()
+    static WebhookList readAll(ConfigSection root) {
+        return new WebhookList(root.namedSubsections("Webhooks", null, URL).entrySet().stream()
                 .map(named -> read(named.getKey(), named.getValue()))
                 .toList());
     }
 
-    private static WebhookSettings read(String name, Section given) {
-        Secret url = given.secret(URL);
+    private static WebhookSettings read(String name, ConfigSection section) {
+        Secret url = section.readSecret(URL);
         if (!isUrl(url.reveal())) {
             // The error message omits the webhook's URL, because the URL may contain a secret token.
-            given.problem(URL, url.reveal().isEmpty() ? "required" : "is not a URL of http or https");
+            section.reportError(URL, url.reveal().isEmpty() ? "required" : "is not a URL of http or https");
         }
         Map<String, Secret> headers = new LinkedHashMap<>();
-        Section more = given.section("Headers");
-        for (String header : new TreeSet<>(more.names())) {
-            Secret value = more.secret(header);
+        ConfigSection headerSection = section.subsection("Headers");
+        for (String header : new TreeSet<>(headerSection.keyNames())) {
+            Secret value = headerSection.readSecret(header);
             if (!HEADER.matcher(header).matches() || !value.isValidHeaderValue()) {
-                more.problem(header, "cannot be a header of HTTP");
+                headerSection.reportError(header, "cannot be a header of HTTP");
             }
             headers.put(header, value);
         }
-        Secret token = given.secret("Token");
+        Secret token = section.readSecret("Token");
         if (!token.isValidHeaderValue()) {
-            given.problem("Token", "has characters that no header can have");
+            section.reportError("Token", "has characters that no header can have");
         }
         if (!token.reveal().isEmpty()) {
             headers.put("authorization", new Secret("Bearer " + token.reveal()));
         }
-        List<String> topics = given.items("Topics", WebhookSettings::parseTopic);
-        Duration after = Duration.ofSeconds(given.integer("AfterSeconds"));
-        return new WebhookSettings(name, url, headers, topics.isEmpty() ? DEFAULT_TOPICS : Set.copyOf(topics), after);
+        List<String> topics = section.readList("Topics", WebhookSettings::parseTopic);
+        Duration minFailureDuration = Duration.ofSeconds(section.readInt("AfterSeconds"));
+        return new WebhookSettings(
+                name, url, headers, topics.isEmpty() ? DEFAULT_TOPICS : Set.copyOf(topics), minFailureDuration);
     }
 
     private static boolean isUrl(String text) {
         try {
-            Urls.url(text);
+            Urls.parseHttpUrl(text);
             return true;
         } catch (IllegalArgumentException refused) {
             return false;
@@ -92,7 +94,7 @@ record WebhookSettings(String name, Secret url, Map<String, Secret> headers, Set
     }
 
     /** Returns the webhook's URL in clear text, for posting messages. */
-    URI address() {
+    URI revealUrl() {
         return URI.create(url.reveal());
     }
 }

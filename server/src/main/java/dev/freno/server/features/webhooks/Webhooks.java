@@ -1,10 +1,10 @@
 package dev.freno.server.features.webhooks;
 
 import dev.freno.core.store.StoreKey;
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.NodeConfig;
-import dev.freno.server.events.Entry;
 import dev.freno.server.events.Event;
+import dev.freno.server.events.EventEntry;
 import dev.freno.server.features.Feature;
 import dev.freno.server.net.HttpFetcher;
 import dev.freno.server.stores.report.StoreReport;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * thread, so a slow receiver delays neither the other webhooks nor the rest of freno.
  */
 final class Webhooks implements Feature {
-    private final SharedContext context;
+    private final WebhookContext context;
     private final List<WebhookSettings> initialSettings;
     private volatile Map<String, Webhook> byName = Map.of();
 
@@ -39,10 +39,10 @@ final class Webhooks implements Feature {
      * @param leader supplies where the group's leader currently is
      * @param reports returns a store's current report, or null if the store is not served
      */
-    record SharedContext(
+    record WebhookContext(
             HttpFetcher http,
             String node,
-            Moments moments,
+            TimeSource moments,
             DeliveryTiming timing,
             Supplier<LeaderLocation> leader,
             Function<StoreKey, @Nullable StoreReport> reports) {}
@@ -51,20 +51,20 @@ final class Webhooks implements Feature {
      * The intervals and timeouts for sending webhook messages.
      *
      * @param checkInterval interval for testing whether a problem has lasted long enough to be reported
-     * @param collect how long the first event waits for further events to join its message
-     * @param between minimum time between two messages
+     * @param batchDelay how long the first event waits for further events to join its message
+     * @param minInterval minimum time between two messages
      * @param deadline timeout for delivering one message
      * @param firstRetry delay before the first retry, which doubles with each further failure
      * @param longestRetry maximum delay between retries
      */
     record DeliveryTiming(
             Duration checkInterval,
-            Duration collect,
-            Duration between,
+            Duration batchDelay,
+            Duration minInterval,
             Duration deadline,
             Duration firstRetry,
             Duration longestRetry) {
-        static final DeliveryTiming USUAL = new DeliveryTiming(
+        static final DeliveryTiming DEFAULT = new DeliveryTiming(
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(5),
                 Duration.ofSeconds(30),
@@ -74,27 +74,27 @@ final class Webhooks implements Feature {
     }
 
     /** Creates the webhook feature, which sends no messages before {@link #start}. */
-    Webhooks(SharedContext context, List<WebhookSettings> initialSettings) {
+    Webhooks(WebhookContext context, List<WebhookSettings> initialSettings) {
         this.context = context;
         this.initialSettings = initialSettings;
     }
 
     @Override
     public void start() {
-        apply(initialSettings);
+        applySettings(initialSettings);
     }
 
     /**
      * Adds, updates and removes webhooks to match the configuration. An updated webhook keeps its unsent events and its
      * record of ongoing failures.
      */
-    synchronized void apply(List<WebhookSettings> latest) {
+    synchronized void applySettings(List<WebhookSettings> latest) {
         Map<String, Webhook> before = byName;
         Map<String, Webhook> after = new HashMap<>();
         for (WebhookSettings settings : latest) {
             Webhook existing = before.get(settings.name());
             if (existing != null) {
-                existing.apply(settings);
+                existing.applySettings(settings);
             }
             after.put(settings.name(), existing == null ? new Webhook(settings, context) : existing);
         }
@@ -107,18 +107,18 @@ final class Webhooks implements Feature {
     }
 
     @Override
-    public void onEvent(Event event, Entry entry) {
+    public void onEvent(Event event, EventEntry entry) {
         byName.values().forEach(webhook -> webhook.publish(event, entry));
     }
 
     @Override
     public void onReload(NodeConfig latest) {
-        apply(latest.settings(WebhookSettings.AllWebhooks.class).webhooks());
+        applySettings(latest.featureSettings(WebhookSettings.WebhookList.class).webhooks());
     }
 
     @Override
     public void close() {
-        apply(List.of());
+        applySettings(List.of());
         context.http().close();
     }
 }

@@ -22,51 +22,52 @@ final class BackendConnection {
      */
     private static final long SKIP_VALIDATION_NANOS = Duration.ofMillis(400).toNanos();
 
-    private final Backend backend;
-    private final Duration limit;
+    private final BackendConnector backend;
+    private final Duration timeout;
     private long answeredNanos;
     private volatile @Nullable MySqlConnection connection;
     private volatile boolean isClosed;
 
     /** A sequence of SQL statements that run on one connection, under one timeout. */
-    interface Work<T> {
-        T run(Connection open) throws SQLException;
+    interface SqlOperation<T> {
+        T run(Connection connection) throws SQLException;
     }
 
     /**
      * Creates the backend connection without opening it yet.
      *
-     * @param limit the timeout of each operation, and separately of connecting and of each round trip of the login
+     * @param timeout the timeout of each operation, and separately of connecting and of each round trip of the login
      */
-    BackendConnection(Backend backend, Duration limit) {
+    BackendConnection(BackendConnector backend, Duration timeout) {
         this.backend = backend;
-        this.limit = limit;
+        this.timeout = timeout;
     }
 
     /**
      * Runs SQL statements under the timeout, connecting first if necessary. Blocks. A runtime exception of the
      * statements is rethrown as {@link SQLException}, like a server error.
      */
-    <T> T run(Work<T> work) throws SQLException {
+    <T> T run(SqlOperation<T> work) throws SQLException {
         if (isClosed) {
             throw new SQLException("the group is closed");
         }
         MySqlConnection open = ensureConnected();
         // The driver's timeout applies to each round trip; this timeout covers the whole operation.
-        CompletableFuture<Void> end = new CompletableFuture<Void>().orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS);
+        CompletableFuture<Void> end =
+                new CompletableFuture<Void>().orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
         var _ = end.exceptionally(late -> {
             open.abort();
             return null;
         });
         try {
-            T done = work.run(open.driver());
+            T done = work.run(open.jdbcConnection());
             answeredNanos = backend.nowNanos();
             return done;
         } catch (SQLException | RuntimeException e) {
             abortConnection();
             if (end.isCompletedExceptionally()) {
                 throw new SQLException(
-                        new SocketTimeoutException(backend + ": no answer within " + limit.toMillis() + " ms"));
+                        new SocketTimeoutException(backend + ": no answer within " + timeout.toMillis() + " ms"));
             }
             throw e instanceof SQLException failure ? failure : new SQLException(e.toString(), e);
         } finally {
@@ -79,9 +80,9 @@ final class BackendConnection {
         MySqlConnection open = connection;
         if (open == null
                 || (backend.nowNanos() - answeredNanos > SKIP_VALIDATION_NANOS
-                        && !open.driver().isValid(1))) {
+                        && !open.jdbcConnection().isValid(1))) {
             abortConnection();
-            open = backend.connect(limit);
+            open = backend.connect(timeout);
             connection = open;
             if (isClosed) {
                 abortConnection();

@@ -1,7 +1,7 @@
 package dev.freno.server.group.mysql;
 
 import dev.freno.server.net.MySqlFailure;
-import dev.freno.server.net.Outage;
+import dev.freno.server.net.OutageTracker;
 import java.sql.SQLException;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -17,38 +17,38 @@ final class BackendErrors {
     /**
      * MySQL error codes for a missing schema, table, column or collation, for missing privileges, and for a bad login.
      */
-    private static final Set<Integer> NEEDS_OPERATOR =
+    private static final Set<Integer> SCHEMA_OR_PRIVILEGE_ERRORS =
             Set.of(1044, 1045, 1049, 1054, 1142, 1143, 1146, 1227, 1273, 1698);
 
     /**
      * MySQL error codes for a value that is missing, too long, out of range, an invalid time, or incompatible with the
      * column's character set or collation.
      */
-    private static final Set<Integer> DOES_NOT_FIT =
+    private static final Set<Integer> INVALID_VALUE_ERRORS =
             Set.of(1048, 1264, 1265, 1267, 1271, 1292, 1364, 1366, 1406, 3854, 3988);
 
     private static final int NO_SUCH_TABLE = 1146;
     private static final int DUPLICATE = 1062;
 
     /** Returns whether the error will persist until an operator changes the schema, the account or its privileges. */
-    static boolean needsOperator(SQLException error) {
-        return NEEDS_OPERATOR.contains(error.getErrorCode()) || doesNotFit(error);
+    static boolean isSchemaOrPrivilegeError(SQLException error) {
+        return SCHEMA_OR_PRIVILEGE_ERRORS.contains(error.getErrorCode()) || isInvalidValueError(error);
     }
 
-    static boolean doesNotFit(SQLException error) {
-        return DOES_NOT_FIT.contains(error.getErrorCode());
+    static boolean isInvalidValueError(SQLException error) {
+        return INVALID_VALUE_ERRORS.contains(error.getErrorCode());
     }
 
     static boolean isMissingTable(SQLException error) {
         return error.getErrorCode() == NO_SUCH_TABLE;
     }
 
-    static boolean isDuplicate(SQLException error) {
+    static boolean isDuplicateKey(SQLException error) {
         return error.getErrorCode() == DUPLICATE;
     }
 
     /** Returns a short description of the error, without the account name that "Access denied" messages contain. */
-    static String reason(SQLException error) {
+    static String describeError(SQLException error) {
         return MySqlFailure.of(error).detail();
     }
 
@@ -58,7 +58,7 @@ final class BackendErrors {
      * Tracks the current outage of the MySQL backend, so that it is logged once. If a transient error turns into one
      * that an operator must fix, or the reverse, that counts as a new outage.
      */
-    private final Outage outage = new Outage();
+    private final OutageTracker outage = new OutageTracker();
 
     /**
      * Creates the failure log of one backend operation.
@@ -72,32 +72,32 @@ final class BackendErrors {
     }
 
     /** An operation on the MySQL backend that may fail. */
-    interface Attempt {
+    interface BackendOperation {
         void run() throws SQLException;
     }
 
     /** Runs the operation, logs a new failure or a recovery, and returns whether the operation succeeded. */
-    boolean runAndLogFailure(Attempt attempt) {
+    boolean runAndLogFailure(BackendOperation attempt) {
         try {
             attempt.run();
         } catch (SQLException e) {
             boolean needsOperator =
-                    needsOperator(e) || MySqlFailure.of(e).retry().isRefusal();
-            if (!outage.begins(needsOperator)) {
+                    isSchemaOrPrivilegeError(e) || MySqlFailure.of(e).retry().needsOperatorAction();
+            if (!outage.recordFailure(needsOperator)) {
                 return false;
             }
             if (needsOperator) {
                 LOG.error(
                         "{}: {}. This lasts until the schema or the account is mended: `freno schema` prints the tables. {}",
                         failureMessage,
-                        reason(e),
+                        describeError(e),
                         consequence);
             } else {
-                LOG.warn("{}: {}. {}", failureMessage, reason(e), consequence);
+                LOG.warn("{}: {}. {}", failureMessage, describeError(e), consequence);
             }
             return false;
         }
-        if (outage.ends()) {
+        if (outage.recordSuccess()) {
             LOG.info("over: {}", failureMessage);
         }
         return true;

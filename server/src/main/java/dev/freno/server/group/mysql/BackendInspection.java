@@ -1,6 +1,6 @@
 package dev.freno.server.group.mysql;
 
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.GroupSettings;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -16,7 +16,7 @@ public final class BackendInspection {
      * The timeout for inspecting one table of the MySQL backend. It is generous because the first query of a freshly
      * started JVM is slow.
      */
-    private static final Duration LIMIT = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private static final int MAX_ROWS = 1000;
     private static final String AGE = "timestampdiff(second, last_seen_active, now())";
@@ -28,21 +28,21 @@ public final class BackendInspection {
             + AGE + " from service_health" + IN_OWN_DOMAINS + " and last_seen_active >= now() - interval 1 hour"
             + " order by domain, service_id limit " + MAX_ROWS;
 
-    private final BackendConnection link;
-    private final Backend backend;
+    private final BackendConnection backendConnection;
+    private final BackendConnector backend;
     private final String domain;
     private final String shareDomain;
     private final List<String> errors = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
     private final List<BackendReport.Lease> leases = new ArrayList<>();
-    private final List<BackendReport.Service> services = new ArrayList<>();
-    private final Map<String, Long> inForce = new HashMap<>();
+    private final List<BackendReport.NodeHeartbeat> services = new ArrayList<>();
+    private final Map<String, Long> activeRuleCounts = new HashMap<>();
 
-    private BackendInspection(Backend backend, String domain, String shareDomain) {
+    private BackendInspection(BackendConnector backend, String domain, String shareDomain) {
         this.backend = backend;
         this.domain = domain;
         this.shareDomain = shareDomain;
-        link = new BackendConnection(backend, LIMIT);
+        backendConnection = new BackendConnection(backend, TIMEOUT);
     }
 
     /**
@@ -51,70 +51,71 @@ public final class BackendInspection {
      *
      * @throws IllegalArgumentException if the CA file for TLS is unreadable; the message names the file
      */
-    public static BackendReport read(
-            GroupSettings.MySqlBackend settings, String domain, String shareDomain, Moments moments) {
-        BackendInspection inspection = new BackendInspection(new Backend(settings, moments), domain, shareDomain);
+    public static BackendReport inspect(
+            GroupSettings.MySqlBackend settings, String domain, String shareDomain, TimeSource moments) {
+        BackendInspection inspection =
+                new BackendInspection(new BackendConnector(settings, moments), domain, shareDomain);
         try {
             return inspection.buildReport();
         } finally {
-            inspection.link.close();
+            inspection.backendConnection.close();
         }
     }
 
     private BackendReport buildReport() {
         try {
-            link.run(open -> true);
+            backendConnection.run(connection -> true);
             TableCheck.ALL.forEach(this::inspectTable);
         } catch (SQLException e) {
-            errors.add("the " + backend + " cannot be used: " + BackendErrors.reason(e));
+            errors.add("the " + backend + " cannot be used: " + BackendErrors.describeError(e));
         }
         return new BackendReport(
                 backend.toString(),
                 domain,
                 leases,
                 services,
-                inForce.getOrDefault(RuleTable.THROTTLES.table, 0L),
-                inForce.getOrDefault(RuleTable.HOSTS.table, 0L),
-                inForce.getOrDefault(RuleTable.EXEMPTIONS.table, 0L),
+                activeRuleCounts.getOrDefault(RuleTable.THROTTLES.table, 0L),
+                activeRuleCounts.getOrDefault(RuleTable.HOSTS.table, 0L),
+                activeRuleCounts.getOrDefault(RuleTable.EXEMPTIONS.table, 0L),
                 errors,
                 warnings);
     }
 
     private void inspectTable(TableCheck check) {
         try {
-            link.run(open -> {
-                check.testPrivileges(open);
-                warnings.addAll(check.findWarnings(open));
-                read(open, check.table());
+            backendConnection.run(connection -> {
+                check.testPrivileges(connection);
+                warnings.addAll(check.findWarnings(connection));
+                inspect(connection, check.table());
                 return true;
             });
         } catch (SQLException e) {
-            (check.isNeeded() ? errors : warnings).add(check.table() + ": " + BackendErrors.reason(e));
+            (check.isRequired() ? errors : warnings).add(check.table() + ": " + BackendErrors.describeError(e));
         }
     }
 
-    private void read(Connection open, String table) throws SQLException {
+    private void inspect(Connection connection, String table) throws SQLException {
         switch (table) {
             case "service_election" ->
-                leases.addAll(Sql.rows(
-                        open,
+                leases.addAll(JdbcStatements.queryRows(
+                        connection,
                         LEASES,
                         row -> new BackendReport.Lease(
                                 row.getString(1), row.getString(2), row.getLong(3), row.getInt(4) == 0),
                         domain,
                         shareDomain));
             case "service_health" ->
-                services.addAll(Sql.rows(
-                        open,
+                services.addAll(JdbcStatements.queryRows(
+                        connection,
                         SERVICES,
-                        row -> new BackendReport.Service(row.getString(1), row.getString(2), row.getLong(3)),
+                        row -> new BackendReport.NodeHeartbeat(row.getString(1), row.getString(2), row.getLong(3)),
                         domain,
                         shareDomain));
-            case OriginTable.NAME -> {}
+            case RuleOriginTable.NAME -> {}
             default -> {
                 for (RuleTable rules : RuleTable.values()) {
                     if (rules.table.equals(table)) {
-                        inForce.put(table, rules.countInForce(open));
+                        activeRuleCounts.put(table, rules.countActiveRules(connection));
                     }
                 }
             }

@@ -15,7 +15,7 @@ public record BackendReport(
         String backend,
         String domain,
         List<Lease> leases,
-        List<Service> services,
+        List<NodeHeartbeat> services,
         long throttles,
         long skippedHosts,
         long exemptions,
@@ -29,7 +29,7 @@ public record BackendReport(
      * @param live whether the lease is unexpired on the backend's clock
      */
     public record Lease(String domain, String holder, long ageSeconds, boolean live) {
-        public boolean leads() {
+        public boolean hasLeader() {
             return live && !holder.isEmpty();
         }
     }
@@ -39,7 +39,7 @@ public record BackendReport(
      *
      * @param ageSeconds the age of the heartbeat, on the backend's clock
      */
-    public record Service(String domain, String serviceId, long ageSeconds) {}
+    public record NodeHeartbeat(String domain, String serviceId, long ageSeconds) {}
 
     public BackendReport {
         leases = List.copyOf(leases);
@@ -49,9 +49,9 @@ public record BackendReport(
     }
 
     /** Returns the unexpired leader lease of this report's domain, or null if the domain has no leader. */
-    public @Nullable Lease leader() {
+    public @Nullable Lease leaderLease() {
         return leases.stream()
-                .filter(lease -> lease.domain().equals(domain) && lease.leads())
+                .filter(lease -> lease.domain().equals(domain) && lease.hasLeader())
                 .findFirst()
                 .orElse(null);
     }

@@ -1,7 +1,7 @@
 package dev.freno.server.group.mysql;
 
-import dev.freno.server.group.DomainServices;
-import dev.freno.server.group.Member;
+import dev.freno.server.group.DomainStatus;
+import dev.freno.server.group.MemberStatus;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -22,7 +22,7 @@ final class HeartbeatTable {
 
     static final int MAX_SERVICES = 1000;
 
-    private static final DomainServices NONE = new DomainServices(Map.of(), List.of());
+    private static final DomainStatus NONE = new DomainStatus(Map.of(), List.of());
     private static final Logger LOG = LoggerFactory.getLogger(HeartbeatTable.class);
 
     private static final String WRITE =
@@ -45,11 +45,11 @@ final class HeartbeatTable {
             + " order by domain limit " + MAX_SERVICES;
     private static final String REMOVE = "delete from service_health where service_id = ? and domain = ?";
 
-    private final BackendConnection link;
-    private final GroupMember self;
+    private final BackendConnection backendConnection;
+    private final BackendNodeIdentity self;
     private final BackendErrors failures;
-    private volatile DomainServices services = NONE;
-    private volatile List<Service> seen = List.of();
+    private volatile DomainStatus services = NONE;
+    private volatile List<HeartbeatRow> heartbeats = List.of();
     private boolean isMissingTableLogged;
     private boolean hasLeft;
 
@@ -59,17 +59,17 @@ final class HeartbeatTable {
      * @param isHealthy whether its heartbeat is recent; null while the backend is unreachable
      * @param sinceSeen the age of its heartbeat on the backend's clock; null while the backend is unreachable
      */
-    private record Service(
+    private record HeartbeatRow(
             String id,
             @Nullable Boolean isHealthy,
             @Nullable Duration sinceSeen) {
-        static Service unknown(String id) {
-            return new Service(id, null, null);
+        static HeartbeatRow withUnknownHealth(String id) {
+            return new HeartbeatRow(id, null, null);
         }
     }
 
-    HeartbeatTable(BackendConnection link, GroupMember self, String backend) {
-        this.link = link;
+    HeartbeatTable(BackendConnection backendConnection, BackendNodeIdentity self, String backend) {
+        this.backendConnection = backendConnection;
         this.self = self;
         this.failures = new BackendErrors(
                 "the services at the " + backend + " cannot be listed",
@@ -80,26 +80,26 @@ final class HeartbeatTable {
      * Returns the healthy nodes of this domain and the leaders of the other domains in the share domain, as of the last
      * poll. The lists are empty while the MySQL backend is unreachable.
      */
-    DomainServices services() {
+    DomainStatus domainStatus() {
         return services;
     }
 
     /** Returns the nodes of this domain: all nodes with a heartbeat in the last hour, this node, and the leader. */
-    List<Member> members(@Nullable String leader) {
-        Map<String, Service> all = new TreeMap<>();
-        all.put(self.serviceId(), Service.unknown(self.serviceId()));
+    List<MemberStatus> members(@Nullable String leader) {
+        Map<String, HeartbeatRow> all = new TreeMap<>();
+        all.put(self.serviceId(), HeartbeatRow.withUnknownHealth(self.serviceId()));
         if (leader != null) {
-            all.put(leader, Service.unknown(leader));
+            all.put(leader, HeartbeatRow.withUnknownHealth(leader));
         }
-        seen.forEach(service -> all.put(service.id(), service));
+        heartbeats.forEach(service -> all.put(service.id(), service));
         return all.values().stream().map(service -> toMember(service, leader)).toList();
     }
 
-    private Member toMember(Service service, @Nullable String leader) {
+    private MemberStatus toMember(HeartbeatRow service, @Nullable String leader) {
         boolean isSelf = service.id().equals(self.serviceId());
-        return new Member(
+        return new MemberStatus(
                 service.id(),
-                GroupMember.addressOf(service.id()),
+                BackendNodeIdentity.parseHttpAddress(service.id()),
                 isSelf,
                 service.id().equals(leader),
                 isSelf ? Boolean.TRUE : service.isHealthy(),
@@ -112,29 +112,31 @@ final class HeartbeatTable {
         if (hasLeft) {
             return;
         }
-        boolean isRead = failures.runAndLogFailure(() -> link.run(open -> {
-            Map<String, String> leaders = readLeaders(open);
-            seen = writeAndReadHeartbeats(open);
-            services = new DomainServices(
+        boolean isRead = failures.runAndLogFailure(() -> backendConnection.run(connection -> {
+            Map<String, String> leaders = readLeaders(connection);
+            heartbeats = writeAndReadHeartbeats(connection);
+            services = new DomainStatus(
                     leaders,
-                    seen.stream()
+                    heartbeats.stream()
                             .filter(service -> Boolean.TRUE.equals(service.isHealthy()))
-                            .map(Service::id)
+                            .map(HeartbeatRow::id)
                             .sorted()
                             .toList());
             return true;
         }));
         if (!isRead) {
             services = NONE;
-            seen = seen.stream().map(service -> Service.unknown(service.id())).toList();
+            heartbeats = heartbeats.stream()
+                    .map(service -> HeartbeatRow.withUnknownHealth(service.id()))
+                    .toList();
         }
     }
 
-    private Map<String, String> readLeaders(Connection open) throws SQLException {
+    private Map<String, String> readLeaders(Connection connection) throws SQLException {
         Map<String, String> leaders = new TreeMap<>();
         if (!self.shareDomain().isEmpty()) {
-            Sql.rows(
-                    open,
+            JdbcStatements.queryRows(
+                    connection,
                     LEADERS,
                     row -> leaders.put(row.getString(1), row.getString(2)),
                     self.shareDomain(),
@@ -143,13 +145,13 @@ final class HeartbeatTable {
         return leaders;
     }
 
-    private List<Service> writeAndReadHeartbeats(Connection open) throws SQLException {
+    private List<HeartbeatRow> writeAndReadHeartbeats(Connection connection) throws SQLException {
         try {
-            Sql.run(open, WRITE, self.serviceId(), self.domain(), self.shareDomain());
-            return Sql.rows(
-                    open,
+            JdbcStatements.executeUpdate(connection, WRITE, self.serviceId(), self.domain(), self.shareDomain());
+            return JdbcStatements.queryRows(
+                    connection,
                     SEEN,
-                    row -> new Service(
+                    row -> new HeartbeatRow(
                             row.getString(1), row.getInt(2) != 0, Duration.ofSeconds(Math.max(0, row.getLong(3)))),
                     self.domain());
         } catch (SQLException e) {
@@ -161,7 +163,7 @@ final class HeartbeatTable {
     }
 
     /** Logs once that {@code service_health} is missing. The original freno's documentation omits that table. */
-    private List<Service> warnOfMissingTable() {
+    private List<HeartbeatRow> warnOfMissingTable() {
         if (!isMissingTableLogged) {
             isMissingTableLogged = true;
             LOG.warn("the backend has no table service_health: no healthy services are listed, all else works."
@@ -174,12 +176,13 @@ final class HeartbeatTable {
      * Deletes this node's row from {@code service_health} at shutdown, so that a leader that stops later does not wait
      * for this node to succeed it.
      */
-    void leave() {
+    void deleteOwnHeartbeat() {
         hasLeft = true;
         try {
-            link.run(open -> Sql.run(open, REMOVE, self.serviceId(), self.domain()));
+            backendConnection.run(
+                    connection -> JdbcStatements.executeUpdate(connection, REMOVE, self.serviceId(), self.domain()));
         } catch (SQLException e) {
-            LOG.debug("this node stays in the list for an hour: {}", BackendErrors.reason(e));
+            LOG.debug("this node stays in the list for an hour: {}", BackendErrors.describeError(e));
         }
     }
 }

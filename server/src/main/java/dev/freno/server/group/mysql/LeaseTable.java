@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Times come from the backend's clock, truncated to whole seconds: a 5 s lease written at 10.99 is stored as 10, and
  * has expired when {@code now()} returns 16.
  */
-record LeaseTable(BackendConnection link, GroupMember self) {
-    static final Duration LEASE = Duration.ofSeconds(5);
-    static final Duration LIMIT = Duration.ofSeconds(1);
+record LeaseTable(BackendConnection backendConnection, BackendNodeIdentity self) {
+    static final Duration LEASE_DURATION = Duration.ofSeconds(5);
+    static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     private static final String RELEASED = "'1970-01-01 00:00:01'";
     static final String EXPIRED =
@@ -34,10 +34,10 @@ record LeaseTable(BackendConnection link, GroupMember self) {
             + " and cast(last_seen_active as char) = ? and " + EXPIRED;
     private static final String RENEW = "update service_election set share_domain = ?, last_seen_active = now()"
             + " where domain = ? and " + HELD_BY;
-    private static final String AS_LEFT = " and cast(last_seen_active as char) = ?";
-    private static final String RESUME = RENEW + AS_LEFT;
+    private static final String IF_UNCHANGED = " and cast(last_seen_active as char) = ?";
+    private static final String RESUME = RENEW + IF_UNCHANGED;
     private static final String RELEASE = "update service_election set service_id = '', last_seen_active = " + RELEASED
-            + " where domain = ? and " + HELD_BY + AS_LEFT;
+            + " where domain = ? and " + HELD_BY + IF_UNCHANGED;
     private static final String WRITTEN =
             "select cast(last_seen_active as char) from service_election where domain = ? and " + HELD_BY;
     private static final String HELD =
@@ -46,8 +46,9 @@ record LeaseTable(BackendConnection link, GroupMember self) {
             "select convert(service_id using utf8mb4) from service_election" + " where domain = ? for update";
 
     /** Reads the lease row of this node's domain; null if the row does not exist. */
-    @Nullable LeaseRow read() throws SQLException {
-        List<LeaseRow> rows = link.run(open -> Sql.rows(open, READ, this::toLeaseRow, self.domain()));
+    @Nullable LeaseRow readLease() throws SQLException {
+        List<LeaseRow> rows = backendConnection.run(
+                connection -> JdbcStatements.queryRows(connection, READ, this::toLeaseRow, self.domain()));
         return rows.isEmpty() ? null : rows.getFirst();
     }
 
@@ -60,11 +61,11 @@ record LeaseTable(BackendConnection link, GroupMember self) {
     }
 
     /** Inserts the missing lease row. Returns the stored timestamp, or null if another node inserted the row first. */
-    @Nullable String insert() throws SQLException {
+    @Nullable String insertLease() throws SQLException {
         try {
             return writeLeaseRow(INSERT, self.domain(), self.shareDomain(), self.serviceId());
         } catch (SQLException e) {
-            if (BackendErrors.isDuplicate(e)) {
+            if (BackendErrors.isDuplicateKey(e)) {
                 return null;
             }
             throw e;
@@ -75,15 +76,16 @@ record LeaseTable(BackendConnection link, GroupMember self) {
      * Takes over the leader lease if its row is expired and unchanged since it was read. Returns the new
      * {@code last_seen_active}, or null if the lease was not taken.
      */
-    @Nullable String take(LeaseRow seen) throws SQLException {
-        return writeLeaseRow(TAKE, self.serviceId(), self.shareDomain(), self.domain(), seen.holder(), seen.written());
+    @Nullable String takeOverLease(LeaseRow seen) throws SQLException {
+        return writeLeaseRow(
+                TAKE, self.serviceId(), self.shareDomain(), self.domain(), seen.holder(), seen.lastSeenActive());
     }
 
     /**
      * Renews the leader lease if its row has this node's name, whichever process wrote the row. Returns the new
      * {@code last_seen_active}, or null if no row matched.
      */
-    @Nullable String renew() throws SQLException {
+    @Nullable String renewLease() throws SQLException {
         return writeLeaseRow(RENEW, self.shareDomain(), self.domain(), self.serviceId());
     }
 
@@ -91,7 +93,7 @@ record LeaseTable(BackendConnection link, GroupMember self) {
      * Renews the leader lease only if its row is exactly as this process last wrote it. Returns the new
      * {@code last_seen_active}, or null if no row matched.
      */
-    @Nullable String resume(String written) throws SQLException {
+    @Nullable String renewIfUnchanged(String written) throws SQLException {
         return writeLeaseRow(RESUME, self.shareDomain(), self.domain(), self.serviceId(), written);
     }
 
@@ -101,15 +103,18 @@ record LeaseTable(BackendConnection link, GroupMember self) {
      *
      * @param written the {@code last_seen_active} value that this process last wrote
      */
-    void release(String written) throws SQLException {
-        link.run(open -> Sql.run(open, RELEASE, self.domain(), self.serviceId(), written));
+    void releaseLease(String written) throws SQLException {
+        backendConnection.run(connection ->
+                JdbcStatements.executeUpdate(connection, RELEASE, self.domain(), self.serviceId(), written));
     }
 
     /** Runs a statement on the lease row, and returns the stored {@code last_seen_active}; null if no row matched. */
     private @Nullable String writeLeaseRow(String sql, Object... values) throws SQLException {
-        List<String> written = link.run(open -> Sql.run(open, sql, values) == 1
-                ? Sql.rows(open, WRITTEN, row -> row.getString(1), self.domain(), self.serviceId())
-                : List.of());
+        List<String> written =
+                backendConnection.run(connection -> JdbcStatements.executeUpdate(connection, sql, values) == 1
+                        ? JdbcStatements.queryRows(
+                                connection, WRITTEN, row -> row.getString(1), self.domain(), self.serviceId())
+                        : List.of());
         return written.isEmpty() ? null : written.getFirst();
     }
 
@@ -117,8 +122,8 @@ record LeaseTable(BackendConnection link, GroupMember self) {
      * Returns whether the connected MySQL server has an unexpired lease row with this node's name. After a failover of
      * the backend, the demoted primary has only an outdated row.
      */
-    static boolean isHeld(Connection open, GroupMember self) throws SQLException {
-        return !Sql.rows(open, HELD, row -> row.getInt(1), self.domain(), self.serviceId())
+    static boolean holdsLease(Connection connection, BackendNodeIdentity self) throws SQLException {
+        return !JdbcStatements.queryRows(connection, HELD, row -> row.getInt(1), self.domain(), self.serviceId())
                 .isEmpty();
     }
 
@@ -126,8 +131,8 @@ record LeaseTable(BackendConnection link, GroupMember self) {
      * Locks the lease row with {@code SELECT ... FOR UPDATE}, and returns whether this node holds the lease. If so, no
      * other node can take the lease before the transaction ends.
      */
-    static boolean isHeldAndLocked(Connection transaction, GroupMember self) throws SQLException {
-        return Sql.rows(transaction, HOLDER, row -> row.getString(1), self.domain())
+    static boolean lockAndCheckLease(Connection transaction, BackendNodeIdentity self) throws SQLException {
+        return JdbcStatements.queryRows(transaction, HOLDER, row -> row.getString(1), self.domain())
                 .equals(List.of(self.serviceId()));
     }
 }

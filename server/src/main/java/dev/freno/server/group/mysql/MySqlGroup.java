@@ -2,7 +2,7 @@ package dev.freno.server.group.mysql;
 
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.Rules;
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.GroupSettings;
 import dev.freno.server.group.CommandResult;
 import dev.freno.server.group.Group;
@@ -10,9 +10,9 @@ import dev.freno.server.group.GroupListener;
 import dev.freno.server.group.GroupStartException;
 import dev.freno.server.group.GroupStatus;
 import dev.freno.server.group.LeaderLease;
-import dev.freno.server.group.Member;
-import dev.freno.server.group.raft.RulesCopy;
-import dev.freno.server.net.Worker;
+import dev.freno.server.group.MemberStatus;
+import dev.freno.server.group.raft.LocalRulesCopy;
+import dev.freno.server.net.BackgroundWorker;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,57 +46,58 @@ public final class MySqlGroup implements Group {
     private static final Duration RULES_LIMIT = Duration.ofSeconds(2);
     private static final Duration HEALTH_LIMIT = Duration.ofSeconds(1);
 
-    private final GroupMember self;
+    private final BackendNodeIdentity self;
     private final boolean forced;
     private final GroupListener listener;
-    private final Moments moments;
+    private final TimeSource moments;
     private final LeaderLease lease = new LeaderLease();
     private final BackendConnection leaseLink;
     private final BackendConnection rulesLink;
     private final BackendConnection healthLink;
-    private final Worker leaseThread;
-    private final Worker rulesThread;
-    private final Worker healthThread;
-    private final Worker events;
+    private final BackgroundWorker leaseThread;
+    private final BackgroundWorker rulesThread;
+    private final BackgroundWorker healthThread;
+    private final BackgroundWorker events;
 
     /**
      * The thread that saves the copy of the rules on the local disk. It is separate so that a hanging disk blocks
      * nothing else.
      */
-    private final Worker copyThread;
+    private final BackgroundWorker copyThread;
 
-    private final RulesCopy copy;
-    private final RuleBook book;
-    private final Election election;
+    private final LocalRulesCopy copy;
+    private final BackendRuleStore ruleStore;
+    private final LeaseElection election;
     private final HeartbeatTable health;
     private final AtomicBoolean handedOver = new AtomicBoolean();
     private final AtomicBoolean closed = new AtomicBoolean();
-    private boolean seenLeading;
+    private boolean notifiedLeading;
 
     private MySqlGroup(
-            Backend backend,
-            GroupMember self,
+            BackendConnector backend,
+            BackendNodeIdentity self,
             boolean forced,
-            RulesCopy copy,
+            LocalRulesCopy copy,
             GroupListener listener,
-            Moments moments) {
+            TimeSource moments) {
         this.self = self;
         this.copy = copy;
         this.forced = forced;
         this.listener = listener;
         this.moments = moments;
-        leaseThread = new Worker("freno-mysql-lease", moments);
-        rulesThread = new Worker("freno-mysql-rules", moments);
-        healthThread = new Worker("freno-mysql-health", moments);
-        events = new Worker("freno-mysql-events", moments);
-        copyThread = new Worker("freno-mysql-copy", moments);
-        leaseLink = new BackendConnection(backend, LeaseTable.LIMIT);
+        leaseThread = new BackgroundWorker("freno-mysql-lease", moments);
+        rulesThread = new BackgroundWorker("freno-mysql-rules", moments);
+        healthThread = new BackgroundWorker("freno-mysql-health", moments);
+        events = new BackgroundWorker("freno-mysql-events", moments);
+        copyThread = new BackgroundWorker("freno-mysql-copy", moments);
+        leaseLink = new BackendConnection(backend, LeaseTable.TIMEOUT);
         rulesLink = new BackendConnection(backend, RULES_LIMIT);
         healthLink = new BackendConnection(backend, HEALTH_LIMIT);
         String name = backend.toString();
-        book = new RuleBook(rulesLink, self, lease, moments, rulesThread, events, listener::rulesChanged, name);
-        lease.begin(LeaderLease.BEFORE_ALL);
-        election = new Election(new LeaseTable(leaseLink, self), self, lease, moments, this::readRules, name);
+        ruleStore = new BackendRuleStore(
+                rulesLink, self, lease, moments, rulesThread, events, listener::rulesChanged, name);
+        lease.begin(LeaderLease.DISTANT_PAST);
+        election = new LeaseElection(new LeaseTable(leaseLink, self), self, lease, moments, this::readRules, name);
         health = new HeartbeatTable(healthLink, self, name);
     }
 
@@ -109,59 +110,59 @@ public final class MySqlGroup implements Group {
      */
     public static MySqlGroup open(
             GroupSettings.MySqlBackend settings,
-            GroupMember self,
+            BackendNodeIdentity self,
             @Nullable Path stateDirectory,
             GroupListener listener,
-            Moments moments)
+            TimeSource moments)
             throws GroupStartException {
-        Backend backend;
+        BackendConnector backend;
         try {
-            backend = new Backend(settings, moments);
+            backend = new BackendConnector(settings, moments);
         } catch (IllegalArgumentException e) {
             throw new GroupStartException("the MySQL backend cannot be used: " + e.getMessage(), e);
         }
         LOG.info("{} takes part in domain '{}' by the {}", self.serviceId(), self.domain(), backend);
         MySqlGroup group = new MySqlGroup(
-                backend, self, settings.forceLeadership(), new RulesCopy(stateDirectory), listener, moments);
+                backend, self, settings.forceLeadership(), new LocalRulesCopy(stateDirectory), listener, moments);
         group.start();
         return group;
     }
 
     private void start() {
-        Rules before = copy.read();
+        Rules before = copy.loadRules();
         if (before != null) {
-            book.restore(before);
+            ruleStore.restoreRules(before);
         }
-        leaseThread.repeat(election::interval, election::runRound);
-        rulesThread.repeat(() -> RuleBook.INTERVAL, book::read);
-        rulesThread.repeat(() -> PURGE, this::purge);
-        healthThread.repeat(() -> HeartbeatTable.INTERVAL, health::exchangeHeartbeats);
-        events.repeat(() -> NOTIFY_INTERVAL, this::notifyLeadershipChange);
-        copyThread.repeat(() -> RuleBook.INTERVAL, this::copyRules);
+        leaseThread.runPeriodically(election::nextRoundDelay, election::renewOrAcquireLease);
+        rulesThread.runPeriodically(() -> BackendRuleStore.RELOAD_INTERVAL, ruleStore::reloadRules);
+        rulesThread.runPeriodically(() -> PURGE, this::purgeExpiredRules);
+        healthThread.runPeriodically(() -> HeartbeatTable.INTERVAL, health::exchangeHeartbeats);
+        events.runPeriodically(() -> NOTIFY_INTERVAL, this::notifyLeadershipChange);
+        copyThread.runPeriodically(() -> BackendRuleStore.RELOAD_INTERVAL, this::saveRulesToDisk);
     }
 
-    private void copyRules() {
-        if (book.isKnown()) {
-            copy.write(book.rules());
+    private void saveRulesToDisk() {
+        if (ruleStore.hasLoadedRules()) {
+            copy.saveRules(ruleStore.rules());
         }
     }
 
     /** Reloads the rules from the backend. The future completes after the listener has received any changes. */
     private CompletableFuture<Boolean> readRules() {
-        return CompletableFuture.supplyAsync(book::readAsHolder, rulesThread)
+        return CompletableFuture.supplyAsync(ruleStore::reloadAsLeaseHolder, rulesThread)
                 .thenApplyAsync(Function.identity(), events);
     }
 
-    private void purge() {
+    private void purgeExpiredRules() {
         if (holdsLease()) {
-            book.purge();
+            ruleStore.purgeExpiredRules();
         }
     }
 
     private void notifyLeadershipChange() {
         boolean leading = isLeading();
-        if (leading != seenLeading) {
-            seenLeading = leading;
+        if (leading != notifiedLeading) {
+            notifiedLeading = leading;
             listener.leadershipChanged(leading);
         }
     }
@@ -170,55 +171,57 @@ public final class MySqlGroup implements Group {
         return lease.isValidAt(moments.now().nanos());
     }
 
-    private boolean isForced() {
+    private boolean isLeadershipForced() {
         return forced && election.isElectionUnavailable();
     }
 
     @Override
     public boolean isLeading() {
-        return !closed.get() && (holdsLease() || isForced());
+        return !closed.get() && (holdsLease() || isLeadershipForced());
     }
 
     @Override
     public Rules rules() {
-        return book.rules();
+        return ruleStore.rules();
     }
 
     @Override
     public CompletionStage<CommandResult> submit(RuleCommand command) {
-        return closed.get() ? CompletableFuture.completedFuture(new CommandResult.NoLeader()) : book.submit(command);
+        return closed.get()
+                ? CompletableFuture.completedFuture(new CommandResult.NoLeader())
+                : ruleStore.submit(command);
     }
 
     @Override
     public GroupStatus status() {
         boolean leading = isLeading();
-        boolean proven = holdsLease();
-        Election.View view = election.view();
+        boolean hasLease = holdsLease();
+        LeaseElection.LeaseSnapshot view = election.leaseSnapshot();
         boolean healthy = !closed.get() && view.isFreshAt(moments.now().nanos());
-        boolean isForced = isForced();
-        String leader = isForced && leading ? self.serviceId() : leader(view, healthy, proven);
+        boolean isForced = isLeadershipForced();
+        String leader = isForced && leading ? self.serviceId() : leaderName(view, healthy, hasLease);
         return new GroupStatus(
                 self.serviceId(),
-                proven ? "Leader" : healthy ? "Healthy" : "Unhealthy",
+                hasLease ? "Leader" : healthy ? "Healthy" : "Unhealthy",
                 leader,
-                leader == null ? null : GroupMember.addressOf(leader),
+                leader == null ? null : BackendNodeIdentity.parseHttpAddress(leader),
                 leading,
                 healthy,
                 isForced,
-                health.services());
+                health.domainStatus());
     }
 
     @Override
     public List<String> warnings() {
         List<String> all = new ArrayList<>(Group.super.warnings());
-        if (isForced() && !book.isKnown()) {
+        if (isLeadershipForced() && !ruleStore.hasLoadedRules()) {
             all.add("This node has no copy of the rules, so it allows apps that are throttled");
         }
         return all;
     }
 
     @Override
-    public List<Member> members() {
+    public List<MemberStatus> members() {
         return health.members(status().leader());
     }
 
@@ -226,9 +229,9 @@ public final class MySqlGroup implements Group {
      * Returns the leader's name, or null if there is no leader. There is none if the lease row still names this node,
      * but the lease has expired on this node's clock.
      */
-    private @Nullable String leader(Election.View view, boolean healthy, boolean proven) {
+    private @Nullable String leaderName(LeaseElection.LeaseSnapshot view, boolean healthy, boolean hasLease) {
         String holder = healthy ? view.holder() : null;
-        return self.serviceId().equals(holder) && !proven ? null : holder;
+        return self.serviceId().equals(holder) && !hasLease ? null : holder;
     }
 
     /**
@@ -236,18 +239,21 @@ public final class MySqlGroup implements Group {
      * twice a second. Does not wait if there is no other healthy node.
      */
     @Override
-    public void handOver() {
-        if (isForced() || closed.get() || !handedOver.compareAndSet(false, true)) {
+    public void handOverLeadership() {
+        if (isLeadershipForced() || closed.get() || !handedOver.compareAndSet(false, true)) {
             return;
         }
         long untilNanos = moments.now().nanos() + HAND_OVER.toNanos();
-        boolean led = holdsLease();
-        lease.endForGood();
-        boolean isReleased = CompletableFuture.supplyAsync(election::withdraw, leaseThread)
+        boolean wasLeader = holdsLease();
+        lease.endPermanently();
+        boolean isReleased = CompletableFuture.supplyAsync(election::withdrawCandidacy, leaseThread)
                 .completeOnTimeout(false, HAND_OVER.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
         try {
-            while (led && isReleased && isAwaitingSuccessor() && moments.now().nanos() < untilNanos) {
+            while (wasLeader
+                    && isReleased
+                    && isAwaitingSuccessor()
+                    && moments.now().nanos() < untilNanos) {
                 Thread.sleep(HAND_OVER_POLL);
             }
         } catch (InterruptedException e) {
@@ -257,7 +263,7 @@ public final class MySqlGroup implements Group {
 
     private boolean isAwaitingSuccessor() {
         String leader = status().leader();
-        boolean isAlone = health.services().healthy().stream().allMatch(self.serviceId()::equals);
+        boolean isAlone = health.domainStatus().healthy().stream().allMatch(self.serviceId()::equals);
         return !isAlone && !closed.get() && (leader == null || leader.equals(self.serviceId()));
     }
 
@@ -267,22 +273,22 @@ public final class MySqlGroup implements Group {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
-        lease.endForGood();
+        lease.endPermanently();
         try {
             CompletableFuture.allOf(
-                            CompletableFuture.supplyAsync(election::withdraw, leaseThread),
-                            CompletableFuture.runAsync(health::leave, healthThread))
+                            CompletableFuture.supplyAsync(election::withdrawCandidacy, leaseThread),
+                            CompletableFuture.runAsync(health::deleteOwnHeartbeat, healthThread))
                     .completeOnTimeout(null, CLOSE.toMillis(), TimeUnit.MILLISECONDS)
                     .join();
         } finally {
-            stop();
+            stopWithoutReleasingLease();
             events.execute(this::notifyLeadershipChange);
             events.close(CLOSE);
         }
     }
 
     /** Stops this node's connections and threads without releasing the lease, as if the process had been killed. */
-    void stop() {
+    void stopWithoutReleasingLease() {
         List.of(leaseLink, rulesLink, healthLink).forEach(BackendConnection::close);
         List.of(leaseThread, rulesThread, healthThread, copyThread).forEach(thread -> thread.close(Duration.ZERO));
     }

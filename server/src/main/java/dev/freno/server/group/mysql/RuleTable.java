@@ -5,8 +5,8 @@ import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.Rule;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.RuleOrigin;
+import dev.freno.core.rules.RuleScope;
 import dev.freno.core.rules.Rules;
-import dev.freno.core.rules.Scope;
 import dev.freno.core.rules.SkippedHost;
 import dev.freno.core.rules.Throttle;
 import java.sql.Connection;
@@ -33,7 +33,7 @@ enum RuleTable {
      * The {@code expires_at} value that marks a rule as removed by a command such as {@code unthrottle-app}. No real
      * rule expires that early.
      */
-    private static final String ENDED_BY_COMMAND = "'1970-01-01 00:00:01'";
+    private static final String REMOVED_MARKER = "'1970-01-01 00:00:01'";
 
     /**
      * The {@code expires_at} value of a permanent throttle: the column's default, because the original freno omits the
@@ -53,22 +53,22 @@ enum RuleTable {
      * Selects rules joined with {@code rule_origins}. Names must match exactly, whatever the rule table's collation.
      */
     private static final String WITH_ORIGINS = COLUMNS + "o.set_by, o.set_from, o.reason from {table} r left join "
-            + OriginTable.NAME
+            + RuleOriginTable.NAME
             + " o on o.rule_table = '{table}' and o.rule_name = convert(r.{name} using utf8mb4) collate utf8mb4_bin"
             + " and o.set_at = r.{at}";
 
     final String table;
     private final String name;
-    private final String at;
+    private final String timeColumn;
 
     /** The maximum number of rules that are loaded from this table. */
-    final int bound;
+    final int maxRules;
 
-    RuleTable(String table, String name, String at, int bound) {
+    RuleTable(String table, String name, String timeColumn, int maxRules) {
         this.table = table;
         this.name = name;
-        this.at = at;
-        this.bound = bound;
+        this.timeColumn = timeColumn;
+        this.maxRules = maxRules;
     }
 
     /** Returns the table that a command changes, or null for {@code DropExpired}, which changes no single row. */
@@ -92,22 +92,25 @@ enum RuleTable {
     private String expandSql(String template) {
         return template.replace("{table}", table)
                 .replace("{name}", name)
-                .replace("{at}", at)
+                .replace("{at}", timeColumn)
                 .replace("{ratio}", this == THROTTLES ? "r.ratio" : "1e0")
                 .replace("{end}", this == THROTTLES ? END_OF_THROTTLE : "unix_timestamp(r.expires_at)");
     }
 
     /**
-     * Reads all unexpired rules with their origins, at most {@link #bound} + 1 so that the caller can detect an
+     * Reads all unexpired rules with their origins, at most {@link #maxRules} + 1 so that the caller can detect an
      * overflow. A row that is not a valid rule yields an empty Optional.
      */
-    List<Optional<Rule>> readAll(Connection open, OriginTable origins, long nowMillis) throws SQLException {
-        String where = " where {end} is null or r.expires_at > from_unixtime(?) order by r.{name} limit " + (bound + 1);
+    List<Optional<Rule>> readActiveRules(Connection connection, RuleOriginTable origins, long nowMillis)
+            throws SQLException {
+        String where =
+                " where {end} is null or r.expires_at > from_unixtime(?) order by r.{name} limit " + (maxRules + 1);
         long now = nowMillis / SECOND;
         try {
-            return Sql.rows(open, expandSql(WITH_ORIGINS + where), this::read, now);
+            return JdbcStatements.queryRows(connection, expandSql(WITH_ORIGINS + where), this::parseRow, now);
         } catch (SQLException e) {
-            return origins.fallBackWithoutOrigins(e, () -> Sql.rows(open, expandSql(PLAIN + where), this::read, now));
+            return origins.fallBackWithoutOrigins(
+                    e, () -> JdbcStatements.queryRows(connection, expandSql(PLAIN + where), this::parseRow, now));
         }
     }
 
@@ -115,15 +118,17 @@ enum RuleTable {
      * Locks and reads the rule with the given name, without its origin; null if there is none. With a case-insensitive
      * collation, the returned rule's name may be spelled differently.
      */
-    @Nullable Rule readOne(Connection transaction, String key) throws SQLException {
-        return Sql.rows(transaction, expandSql(PLAIN + " where r.{name} = ? for update"), this::read, key).stream()
+    @Nullable Rule lockAndReadRule(Connection transaction, String key) throws SQLException {
+        return JdbcStatements.queryRows(
+                        transaction, expandSql(PLAIN + " where r.{name} = ? for update"), this::parseRow, key)
+                .stream()
                 .flatMap(Optional::stream)
                 .findFirst()
                 .orElse(null);
     }
 
     /** Converts a row to a rule. A NULL or out-of-range ratio, written by another program, throttles the app fully. */
-    private Optional<Rule> read(ResultSet row) throws SQLException {
+    private Optional<Rule> parseRow(ResultSet row) throws SQLException {
         Long until = row.getObject(2, Long.class);
         Double ratio = row.getObject(3, Double.class);
         return toRule(
@@ -153,7 +158,7 @@ enum RuleTable {
         return Optional.of(
                 switch (this) {
                     case THROTTLES -> {
-                        Scope scope = Scope.parse(store);
+                        RuleScope scope = RuleScope.parse(store);
                         double share = scope.alert() == null ? ratio + 0.0 : 1; // Adding 0.0 turns -0.0 into 0.0.
                         yield new Throttle(app, scope.store(), scope.alert(), share, expiry, origin);
                     }
@@ -163,7 +168,7 @@ enum RuleTable {
     }
 
     /** Inserts or replaces the row of a rule, with its times in whole seconds. */
-    void write(Connection transaction, Rule rule) throws SQLException {
+    void upsertRule(Connection transaction, Rule rule) throws SQLException {
         String until = rule.expiry().isPermanent()
                 ? NO_END
                 : "from_unixtime(" + rule.expiry().epochMillis() / SECOND + ")";
@@ -174,16 +179,16 @@ enum RuleTable {
         if (rule instanceof Throttle throttle) {
             String insert = "insert into {table} ({name}, {at}, expires_at, ratio) values (?, from_unixtime(?), "
                     + until + ", ?)";
-            Sql.run(
+            JdbcStatements.executeUpdate(
                     transaction,
                     expandSql(insert + update + ", ratio = values(ratio)"),
                     rule.key(),
-                    atSeconds(rule),
+                    createdAtSeconds(rule),
                     throttle.ratio());
         } else {
             String insert =
                     "insert into {table} ({name}, {at}, expires_at) values (?, from_unixtime(?), " + until + ")";
-            Sql.run(transaction, expandSql(insert + update), rule.key(), atSeconds(rule));
+            JdbcStatements.executeUpdate(transaction, expandSql(insert + update), rule.key(), createdAtSeconds(rule));
         }
     }
 
@@ -192,38 +197,39 @@ enum RuleTable {
      * not notice deleted rows.
      */
     void markRemoved(Connection transaction, String key) throws SQLException {
-        Sql.run(
+        JdbcStatements.executeUpdate(
                 transaction,
-                expandSql("update {table} set expires_at = " + ENDED_BY_COMMAND + ", {at} = now() where {name} = ?"),
+                expandSql("update {table} set expires_at = " + REMOVED_MARKER + ", {at} = now() where {name} = ?"),
                 key);
     }
 
     /**
      * Deletes rules that a command removed over a minute ago, and rules that expired over a day ago on both the
      * backend's and this node's clock, so that one wrong clock cannot delete an active rule. If more than
-     * {@link #bound} expired rows remain, the oldest are deleted too.
+     * {@link #maxRules} expired rows remain, the oldest are deleted too.
      */
-    void purge(Connection open, long nowMillis) throws SQLException {
-        Sql.run(
-                open,
-                expandSql("delete from {table} where (expires_at = " + ENDED_BY_COMMAND
+    void purgeExpiredRules(Connection connection, long nowMillis) throws SQLException {
+        JdbcStatements.executeUpdate(
+                connection,
+                expandSql("delete from {table} where (expires_at = " + REMOVED_MARKER
                         + " and {at} < now() - interval 60 second)"
-                        + " or (expires_at > " + ENDED_BY_COMMAND
+                        + " or (expires_at > " + REMOVED_MARKER
                         + " and expires_at < least(now(), from_unixtime(?)) - interval 1 day) limit " + MAX_DELETED),
                 nowMillis / SECOND);
-        String over = " from {table} where expires_at > " + ENDED_BY_COMMAND + " and expires_at < now()";
-        long ended = Sql.rows(open, expandSql("select count(*)" + over), row -> row.getLong(1))
+        String over = " from {table} where expires_at > " + REMOVED_MARKER + " and expires_at < now()";
+        long ended = JdbcStatements.queryRows(connection, expandSql("select count(*)" + over), row -> row.getLong(1))
                 .getFirst();
-        if (ended > bound) {
-            Sql.run(
-                    open,
-                    expandSql("delete" + over + " order by expires_at limit " + Math.min(ended - bound, MAX_DELETED)));
+        if (ended > maxRules) {
+            JdbcStatements.executeUpdate(
+                    connection,
+                    expandSql(
+                            "delete" + over + " order by expires_at limit " + Math.min(ended - maxRules, MAX_DELETED)));
         }
     }
 
-    long countInForce(Connection open) throws SQLException {
-        return Sql.rows(
-                        open,
+    long countActiveRules(Connection connection) throws SQLException {
+        return JdbcStatements.queryRows(
+                        connection,
                         expandSql("select count(*) from {table} r where {end} is null or r.expires_at > now()"),
                         row -> row.getLong(1))
                 .getFirst();
@@ -233,15 +239,15 @@ enum RuleTable {
      * Returns the name and creation time, in epoch seconds, of every rule in this table that no command has removed,
      * even if it has expired. The rows of {@code rule_origins} for these rules must be kept.
      */
-    List<OriginTable.Key> readOriginKeys(Connection open) throws SQLException {
-        return Sql.rows(
-                open,
+    List<RuleOriginTable.RuleVersion> readOriginKeys(Connection connection) throws SQLException {
+        return JdbcStatements.queryRows(
+                connection,
                 expandSql("select convert({name} using utf8mb4), cast(coalesce(unix_timestamp({at}), 0) as signed)"
-                        + " from {table} r where {end} is null or expires_at > " + ENDED_BY_COMMAND),
-                row -> new OriginTable.Key(table, row.getString(1), row.getLong(2)));
+                        + " from {table} r where {end} is null or expires_at > " + REMOVED_MARKER),
+                row -> new RuleOriginTable.RuleVersion(table, row.getString(1), row.getLong(2)));
     }
 
-    static long atSeconds(Rule rule) {
+    static long createdAtSeconds(Rule rule) {
         return Math.floorDiv(rule.origin().atMillis(), SECOND);
     }
 
@@ -252,7 +258,7 @@ enum RuleTable {
         return withExpiryAndOrigin(
                 rule,
                 until > Long.MAX_VALUE - SECOND ? Expiry.NEVER : new Expiry(Math.ceilDiv(until, SECOND) * SECOND),
-                new RuleOrigin(origin.who(), origin.from(), atSeconds(rule) * SECOND, origin.reason()));
+                new RuleOrigin(origin.who(), origin.from(), createdAtSeconds(rule) * SECOND, origin.reason()));
     }
 
     /**
@@ -260,7 +266,7 @@ enum RuleTable {
      */
     static Rule withoutOriginDetails(Rule rule) {
         return withExpiryAndOrigin(
-                rule, rule.expiry(), RuleOrigin.at(rule.origin().atMillis()));
+                rule, rule.expiry(), RuleOrigin.ofTime(rule.origin().atMillis()));
     }
 
     private static Rule withExpiryAndOrigin(Rule rule, Expiry expiry, RuleOrigin origin) {

@@ -10,16 +10,16 @@ import java.util.Locale;
 /**
  * Checks the definition and privileges of one backend table, without changing any rows.
  *
- * @param name the column that holds the name of a node, app, host or rule
+ * @param nameColumn the column that holds the name of a node, app, host or rule
  * @param length the number of characters that this column should hold
  */
-record TableCheck(String table, String name, int length) {
+record TableCheck(String table, String nameColumn, int length) {
     static final List<TableCheck> ALL = List.of(
             new TableCheck("service_election", "service_id", 260),
             new TableCheck("service_health", "service_id", 260),
             new TableCheck("throttled_apps", "app_name", 257),
             new TableCheck("skipped_hosts", "host_name", 260),
-            new TableCheck(OriginTable.NAME, "rule_name", 260),
+            new TableCheck(RuleOriginTable.NAME, "rule_name", 260),
             new TableCheck(RuleTable.EXEMPTIONS.table, "app_name", 257));
 
     private static final String COLUMNS =
@@ -32,23 +32,24 @@ record TableCheck(String table, String name, int length) {
      * Returns whether freno cannot work without this backend table. {@code service_health}, {@code rule_origins} and
      * {@code exempt_apps} are optional.
      */
-    boolean isNeeded() {
+    boolean isRequired() {
         return !table.equals("service_health")
-                && !table.equals(OriginTable.NAME)
+                && !table.equals(RuleOriginTable.NAME)
                 && !table.equals(RuleTable.EXEMPTIONS.table);
     }
 
     /** Tests the SELECT, INSERT, UPDATE and DELETE privileges without changing rows, and throws if one is missing. */
-    void testPrivileges(Connection open) throws SQLException {
-        Sql.rows(open, "select 1 from " + table + " limit 1", row -> 1);
-        Sql.run(open, "insert into %1$s select * from %1$s where 1 = 0".formatted(table));
-        Sql.run(open, "update %1$s set %2$s = %2$s where 1 = 0".formatted(table, name));
-        Sql.run(open, "delete from %s where 1 = 0".formatted(table));
+    void testPrivileges(Connection connection) throws SQLException {
+        JdbcStatements.queryRows(connection, "select 1 from " + table + " limit 1", row -> 1);
+        JdbcStatements.executeUpdate(connection, "insert into %1$s select * from %1$s where 1 = 0".formatted(table));
+        JdbcStatements.executeUpdate(
+                connection, "update %1$s set %2$s = %2$s where 1 = 0".formatted(table, nameColumn));
+        JdbcStatements.executeUpdate(connection, "delete from %s where 1 = 0".formatted(table));
     }
 
     /** Returns warnings about harmful differences between this table and its definition in {@code freno schema}. */
-    List<String> findWarnings(Connection open) throws SQLException {
-        return Sql.rows(open, COLUMNS, this::findWarnings, table).stream()
+    List<String> findWarnings(Connection connection) throws SQLException {
+        return JdbcStatements.queryRows(connection, COLUMNS, this::findWarnings, table).stream()
                 .flatMap(List::stream)
                 .toList();
     }
@@ -56,24 +57,24 @@ record TableCheck(String table, String name, int length) {
     private List<String> findWarnings(ResultSet row) throws SQLException {
         String engine = row.getString(1);
         String column = row.getString(2).toLowerCase(Locale.ROOT);
-        Long holds = row.getObject(3, Long.class);
+        Long maxLength = row.getObject(3, Long.class);
         String collation = row.getString(4);
-        List<String> remarks = new ArrayList<>();
+        List<String> warnings = new ArrayList<>();
         boolean isOfThrottles = table.equals("throttled_apps");
         if (isOfThrottles && column.equals("expires_at") && row.getBoolean(5)) {
-            remarks.add("throttled_apps.expires_at is NOT NULL: permanent throttles are refused");
+            warnings.add("throttled_apps.expires_at is NOT NULL: permanent throttles are refused");
         }
-        if (column.equals(name)) {
+        if (column.equals(nameColumn)) {
             if (!"InnoDB".equalsIgnoreCase(engine)) {
-                remarks.add(table + " is " + engine + ", and has to be InnoDB");
+                warnings.add(table + " is " + engine + ", and has to be InnoDB");
             }
-            if (holds != null && holds < length) {
-                remarks.add(table + "." + column + " holds " + holds + " characters: longer names are refused");
+            if (maxLength != null && maxLength < length) {
+                warnings.add(table + "." + column + " holds " + maxLength + " characters: longer names are refused");
             }
             if (isOfThrottles && collation != null && collation.endsWith("_ci")) {
-                remarks.add("throttled_apps.app_name is " + collation + ": names that differ in case only are one");
+                warnings.add("throttled_apps.app_name is " + collation + ": names that differ in case only are one");
             }
         }
-        return remarks;
+        return warnings;
     }
 }

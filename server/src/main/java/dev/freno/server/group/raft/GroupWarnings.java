@@ -1,8 +1,8 @@
 package dev.freno.server.group.raft;
 
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.group.raft.disk.DataDirectory;
-import dev.freno.server.group.raft.members.KnownMembers;
+import dev.freno.server.group.raft.disk.RaftDataDirectory;
+import dev.freno.server.group.raft.members.MemberInfoCache;
 import dev.freno.server.group.raft.ratis.RaftPeerClient;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,19 +20,19 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe and non-blocking.
  */
 final class GroupWarnings {
-    static final Duration LOOK_EVERY = Duration.ofSeconds(2);
+    static final Duration REFRESH_INTERVAL = Duration.ofSeconds(2);
 
     /** The largest clock difference between two nodes that does not cause a warning. */
-    private static final Duration CLOCKS_AGREE = Duration.ofSeconds(1);
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupWarnings.class);
 
-    private final KnownMembers members;
-    private final DataDirectory directory;
+    private final MemberInfoCache members;
+    private final RaftDataDirectory directory;
     private final AtomicBoolean isRefreshing = new AtomicBoolean();
     private volatile List<String> warnings = List.of();
 
-    GroupWarnings(KnownMembers members, DataDirectory directory) {
+    GroupWarnings(MemberInfoCache members, RaftDataDirectory directory) {
         this.members = members;
         this.directory = directory;
     }
@@ -41,7 +41,7 @@ final class GroupWarnings {
      * Returns the warnings about clock skew, membership and disk space from the last refresh, as sentences without a
      * final period.
      */
-    List<String> list() {
+    List<String> currentWarnings() {
         return warnings;
     }
 
@@ -65,9 +65,9 @@ final class GroupWarnings {
 
     private void refreshWarnings() {
         List<String> found = new ArrayList<>();
-        members.about().forEach((member, about) -> {
+        members.peerInfo().forEach((member, about) -> {
             Duration ahead = about.clockAhead();
-            if (ahead != null && ahead.abs().compareTo(CLOCKS_AGREE) > 0) {
+            if (ahead != null && ahead.abs().compareTo(MAX_CLOCK_SKEW) > 0) {
                 found.add("The clock of " + member + " is " + ahead.abs().toSeconds() + " s "
                         + (ahead.isNegative() ? "behind" : "ahead of") + " this node's: rules end by the clock");
             }
@@ -84,14 +84,14 @@ final class GroupWarnings {
             found.add(disk);
         }
         Set<String> before =
-                warnings.stream().map(GroupWarnings::withoutFigures).collect(Collectors.toSet());
+                warnings.stream().map(GroupWarnings::withoutNumbers).collect(Collectors.toSet());
         found.stream()
-                .filter(warning -> !before.contains(withoutFigures(warning)))
+                .filter(warning -> !before.contains(withoutNumbers(warning)))
                 .forEach(LOG::warn);
         warnings = List.copyOf(found);
     }
 
-    private static String withoutFigures(String warning) {
+    private static String withoutNumbers(String warning) {
         return warning.replaceAll(" [0-9]+ ", " ");
     }
 }

@@ -6,7 +6,7 @@ import dev.freno.server.config.GroupSettings;
 import dev.freno.server.group.GroupReport;
 import dev.freno.server.group.GroupStartException;
 import dev.freno.server.group.PeerState;
-import dev.freno.server.group.raft.ratis.Membership;
+import dev.freno.server.group.raft.ratis.ConfiguredMembers;
 import dev.freno.server.group.raft.ratis.RaftPeerClient;
 import dev.freno.server.group.raft.ratis.RatisSettings;
 import java.io.IOException;
@@ -48,12 +48,12 @@ public final class RaftAdmin {
     private static final long ROUND_MILLIS = 200;
     private static final long PROGRESS_MILLIS = 1000;
 
-    private final Membership configured;
-    private final RaftPeerClient port;
+    private final ConfiguredMembers configured;
+    private final RaftPeerClient peerClient;
 
-    private RaftAdmin(Membership configured, RaftPeerClient port) {
+    private RaftAdmin(ConfiguredMembers configured, RaftPeerClient peerClient) {
         this.configured = configured;
-        this.port = port;
+        this.peerClient = peerClient;
     }
 
     /**
@@ -62,29 +62,33 @@ public final class RaftAdmin {
      * @throws GroupStartException if the configured addresses or certificates are unusable
      */
     public static RaftAdmin of(GroupSettings.Raft settings) throws GroupStartException {
-        Membership configured = Membership.of(settings);
-        return new RaftAdmin(configured, RaftPeerClient.patient(configured, RatisSettings.parameters(settings)));
+        ConfiguredMembers configured = ConfiguredMembers.of(settings);
+        return new RaftAdmin(
+                configured, RaftPeerClient.withLongTimeout(configured, RatisSettings.tlsParameters(settings)));
     }
 
     /** Returns the raft addresses of the configured members, sorted. */
-    public static List<InstanceKey> configured(GroupSettings.Raft settings) throws GroupStartException {
-        return Membership.of(settings).all();
+    public static List<InstanceKey> configuredMembers(GroupSettings.Raft settings) throws GroupStartException {
+        return ConfiguredMembers.of(settings).all();
     }
 
     public GroupReport status() {
-        GroupReport report = look();
+        GroupReport report = queryNodeStates();
         Map<InstanceKey, PeerState> nodes = new TreeMap<>(report.nodes());
         report.members().forEach(member -> nodes.putIfAbsent(member, new PeerState.Unreachable("not asked")));
-        GroupReport.Leader leader = report.leader();
+        GroupReport.Leader leader = report.findLeader();
         List<InstanceKey> members = nodes.keySet().stream()
                 .filter(node -> nodes.get(node) instanceof PeerState.Member)
                 .toList();
         return new GroupReport(
-                configured.all(), nodes, leader == null ? null : port.http(leader.address()), port.aboutAll(members));
+                configured.all(),
+                nodes,
+                leader == null ? null : peerClient.queryHttpAddress(leader.address()),
+                peerClient.queryPeerInfo(members));
     }
 
-    private GroupReport look() {
-        return port.look(configured.all());
+    private GroupReport queryNodeStates() {
+        return peerClient.queryNodeStates(configured.all());
     }
 
     /**
@@ -95,19 +99,19 @@ public final class RaftAdmin {
      * @param progress receives progress messages for the operator
      * @throws GroupChangeException if the change was not confirmed; the message has the reason and the remedy
      */
-    public void add(String address, Consumer<String> progress) throws GroupChangeException {
+    public void addMember(String address, Consumer<String> progress) throws GroupChangeException {
         InstanceKey added = parseAddress(address);
-        if (configured.isLocal()) {
-            throw new GroupChangeException("other nodes cannot reach the raft port of " + configured.name()
+        if (configured.listensOnLoopbackOnly()) {
+            throw new GroupChangeException("other nodes cannot reach the raft port of " + configured.ownName()
                     + ", which is open to its own machine only for as long as nothing protects it. "
                     + GroupSecret.HOW_TO_ADD + "; restart it, and try again");
         }
-        Set<InstanceKey> members = awaitStableLeader().view().members();
+        Set<InstanceKey> members = awaitStableLeader().state().members();
         if (members.contains(added)) {
             progress.accept(added + " is a member already: the group is " + members);
             return;
         }
-        for (int round = 0; !isReady(added, members, round); round++) {
+        for (int round = 0; !isReadyToJoin(added, members, round); round++) {
             if (round == ROUNDS) {
                 throw new GroupChangeException(added + " runs, but has not found the group: RaftNodes in its"
                         + " configuration has to name it and " + members);
@@ -115,35 +119,35 @@ public final class RaftAdmin {
             if (round == 0) {
                 progress.accept("waiting for " + added + " to have looked for its group");
             }
-            pause();
+            sleepBetweenPolls();
         }
         GroupReport.Leader leader = awaitStableLeader();
         progress.accept(added + " catches up with " + leader.address() + ", and will vote after that");
-        Set<InstanceKey> with = new TreeSet<>(leader.view().members());
-        with.add(added);
-        changeMembership(leader, with, () -> {
-            if (port.ask(added) instanceof PeerState.Member at
-                    && port.ask(leader.address()) instanceof PeerState.Member goal) {
+        Set<InstanceKey> newMembers = new TreeSet<>(leader.state().members());
+        newMembers.add(added);
+        changeMembership(leader, newMembers, () -> {
+            if (peerClient.queryLocalState(added) instanceof PeerState.Member at
+                    && peerClient.queryLocalState(leader.address()) instanceof PeerState.Member goal) {
                 progress.accept(added + " has entry " + at.applied() + " of " + goal.committed());
             }
         });
-        progress.accept(added + " is a member: the group is " + with);
+        progress.accept(added + " is a member: the group is " + newMembers);
     }
 
-    private boolean isReady(InstanceKey added, Set<InstanceKey> members, int round) throws GroupChangeException {
-        switch (port.ask(added)) {
+    private boolean isReadyToJoin(InstanceKey added, Set<InstanceKey> members, int round) throws GroupChangeException {
+        switch (peerClient.queryLocalState(added)) {
             case PeerState.Empty empty -> {
                 return empty.ready();
             }
-            case PeerState.Unreachable silent -> {
+            case PeerState.Unreachable unreachable -> {
                 if (round >= ROUNDS_TO_ANSWER) {
-                    throw new GroupChangeException("nothing of freno can be reached at " + added + " (" + silent.why()
-                            + "): start it first, with RaftNodes naming it and " + members);
+                    throw new GroupChangeException("nothing of freno can be reached at " + added + " ("
+                            + unreachable.why() + "): start it first, with RaftNodes naming it and " + members);
                 }
                 return false;
             }
             case PeerState.Member other -> {
-                if (other.leads() && !added.equals(other.leader())) {
+                if (other.isLeader() && !added.equals(other.leader())) {
                     throw new GroupChangeException(
                             added + " is another name of " + other.leader() + ", which is a member already");
                 }
@@ -166,11 +170,11 @@ public final class RaftAdmin {
      *
      * @throws GroupChangeException if the change was not confirmed; the message has the reason and the remedy
      */
-    public void remove(String address, Consumer<String> progress) throws GroupChangeException {
+    public void removeMember(String address, Consumer<String> progress) throws GroupChangeException {
         InstanceKey removed = parseAddress(address);
-        GroupReport report = look();
+        GroupReport report = queryNodeStates();
         GroupReport.Leader leader = awaitStableLeader(report);
-        Set<InstanceKey> members = leader.view().members();
+        Set<InstanceKey> members = leader.state().members();
         if (!members.contains(removed)) {
             // Removing a node that is not a member is an error, because the address may be mistyped: the operator would
             // go on to stop a node that is still a member.
@@ -187,13 +191,13 @@ public final class RaftAdmin {
                     + " would have no majority: only " + left + " of the others can be reached. Bring them back first");
         }
         if (leader.address().equals(removed)) {
-            transfer(null, progress);
+            transferLeadership(null, progress);
             leader = awaitStableLeader();
         }
-        Set<InstanceKey> without = new TreeSet<>(leader.view().members());
-        without.remove(removed);
-        changeMembership(leader, without, () -> {});
-        progress.accept(removed + " is no member any more: the group is " + without
+        Set<InstanceKey> newMembers = new TreeSet<>(leader.state().members());
+        newMembers.remove(removed);
+        changeMembership(leader, newMembers, () -> {});
+        progress.accept(removed + " is no member any more: the group is " + newMembers
                 + ". Stop it now, and empty its data directory before it is ever added again");
     }
 
@@ -204,24 +208,27 @@ public final class RaftAdmin {
      * @param target the address of the new leader; null lets the current leader choose
      * @throws GroupChangeException if the transfer was not confirmed; the message has the reason and the remedy
      */
-    public void transfer(@Nullable String target, Consumer<String> progress) throws GroupChangeException {
-        InstanceKey wanted = target == null ? null : parseAddress(target);
+    public void transferLeadership(@Nullable String target, Consumer<String> progress) throws GroupChangeException {
+        InstanceKey targetAddress = target == null ? null : parseAddress(target);
         GroupReport.Leader before = awaitStableLeader();
-        Set<InstanceKey> members = before.view().members();
-        if (before.address().equals(wanted)) {
-            progress.accept(wanted + " leads already");
+        Set<InstanceKey> members = before.state().members();
+        if (before.address().equals(targetAddress)) {
+            progress.accept(targetAddress + " leads already");
             return;
         }
-        if (wanted != null && !members.contains(wanted)) {
-            throw new GroupChangeException(wanted + " is no member: the group is " + members);
+        if (targetAddress != null && !members.contains(targetAddress)) {
+            throw new GroupChangeException(targetAddress + " is no member: the group is " + members);
         }
         if (members.size() == 1) {
             throw new GroupChangeException(before.address() + " is the only member, so nobody can take over");
         }
-        String to = wanted == null ? "" : " to " + wanted;
+        String to = targetAddress == null ? "" : " to " + targetAddress;
         progress.accept(before.address() + " hands over" + to);
         try {
-            String answer = port.query(before.address(), RaftPeerClient.TRANSFER + (wanted == null ? "" : " " + wanted))
+            String answer = peerClient
+                    .queryLinearizable(
+                            before.address(),
+                            RaftPeerClient.TRANSFER + (targetAddress == null ? "" : " " + targetAddress))
                     .toStringUtf8();
             if (!answer.isEmpty() && !answer.equals("ok")) {
                 throw new GroupChangeException(before.address() + " refused: " + answer);
@@ -232,38 +239,38 @@ public final class RaftAdmin {
             LOG.debug("no answer from {}", before.address(), e);
         }
         for (int round = 0; round < ROUNDS; round++) {
-            GroupReport.Leader now = look().leader();
+            GroupReport.Leader now = queryNodeStates().findLeader();
             if (now != null
-                    && (wanted == null
+                    && (targetAddress == null
                             ? !now.address().equals(before.address())
-                            : now.address().equals(wanted))) {
+                            : now.address().equals(targetAddress))) {
                 progress.accept(now.address() + " leads");
                 return;
             }
-            pause();
+            sleepBetweenPolls();
         }
         throw new GroupChangeException(before.address() + " did not hand over" + to
                 + " in time. It leads on, or another does: see freno group status");
     }
 
     private GroupReport.Leader awaitStableLeader() throws GroupChangeException {
-        return awaitStableLeader(look());
+        return awaitStableLeader(queryNodeStates());
     }
 
     /** Waits until the group has a leader and no membership change is in progress. */
     private GroupReport.Leader awaitStableLeader(GroupReport first) throws GroupChangeException {
         GroupReport report = first;
         for (int round = 0; round < ROUNDS; round++) {
-            GroupReport.Leader leader = report.leader();
-            if (leader != null && leader.view().settled()) {
+            GroupReport.Leader leader = report.findLeader();
+            if (leader != null && leader.state().settled()) {
                 return leader;
             }
-            if (!report.hasMember()) {
+            if (!report.hasNodeWithRaftData()) {
                 throw new GroupChangeException("no node of the group can be reached; asked "
                         + report.nodes().keySet());
             }
-            pause();
-            report = look();
+            sleepBetweenPolls();
+            report = queryNodeStates();
         }
         throw new GroupChangeException("the group has no leader, so it cannot be changed: see freno group status");
     }
@@ -271,9 +278,9 @@ public final class RaftAdmin {
     /**
      * Changes the raft membership, and retries if a new node catches up too slowly.
      *
-     * @param meanwhile runs once per second until the change is committed
+     * @param reportProgress runs once per second until the change is committed
      */
-    private void changeMembership(GroupReport.Leader first, Set<InstanceKey> to, Runnable meanwhile)
+    private void changeMembership(GroupReport.Leader first, Set<InstanceKey> to, Runnable reportProgress)
             throws GroupChangeException {
         GroupReport.Leader leader = first;
         FutureTask<?> change = startMembershipChange(leader, to);
@@ -283,7 +290,7 @@ public final class RaftAdmin {
                 change.get(PROGRESS_MILLIS, TimeUnit.MILLISECONDS);
                 return;
             } catch (TimeoutException e) {
-                meanwhile.run();
+                reportProgress.run();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new GroupChangeException("interrupted; the change may still be made", e);
@@ -293,7 +300,7 @@ public final class RaftAdmin {
                 if (attempt == ATTEMPTS || !(e.getCause() instanceof ReconfigurationTimeoutException)) {
                     throw new GroupChangeException(
                             "no confirmation that the group has changed from "
-                                    + leader.view().members() + " to " + to + ": " + e.getCause()
+                                    + leader.state().members() + " to " + to + ": " + e.getCause()
                                     + ". The change may still be made: see freno group status, then try again",
                             e);
                 }
@@ -306,14 +313,14 @@ public final class RaftAdmin {
 
     private FutureTask<?> startMembershipChange(GroupReport.Leader leader, Set<InstanceKey> to) {
         FutureTask<?> change = new FutureTask<>(() -> {
-            port.change(leader.address(), leader.view().members(), to);
+            peerClient.changeMembership(leader.address(), leader.state().members(), to);
             return to;
         });
         RaftPeerClient.THREADS.newThread(change).start();
         return change;
     }
 
-    private static void pause() throws GroupChangeException {
+    private static void sleepBetweenPolls() throws GroupChangeException {
         try {
             Thread.sleep(ROUND_MILLIS);
         } catch (InterruptedException e) {

@@ -4,7 +4,7 @@ import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.Rules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moment;
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.GroupSettings;
 import dev.freno.server.group.CommandResult;
 import dev.freno.server.group.Group;
@@ -12,20 +12,20 @@ import dev.freno.server.group.GroupListener;
 import dev.freno.server.group.GroupReport;
 import dev.freno.server.group.GroupStartException;
 import dev.freno.server.group.GroupStatus;
-import dev.freno.server.group.Member;
-import dev.freno.server.group.PeerAbout;
-import dev.freno.server.group.raft.disk.DataDirectory;
-import dev.freno.server.group.raft.disk.LeaderNote;
-import dev.freno.server.group.raft.members.ForcedClaim;
-import dev.freno.server.group.raft.members.GroupEntry;
-import dev.freno.server.group.raft.members.KnownMembers;
-import dev.freno.server.group.raft.ratis.Membership;
+import dev.freno.server.group.MemberStatus;
+import dev.freno.server.group.PeerInfo;
+import dev.freno.server.group.raft.disk.LeaderLogEntry;
+import dev.freno.server.group.raft.disk.RaftDataDirectory;
+import dev.freno.server.group.raft.members.ForcedLeadershipMonitor;
+import dev.freno.server.group.raft.members.MemberInfoCache;
+import dev.freno.server.group.raft.members.RaftNodeStarter;
+import dev.freno.server.group.raft.ratis.ConfiguredMembers;
 import dev.freno.server.group.raft.ratis.PeerReconnector;
 import dev.freno.server.group.raft.ratis.RaftNode;
 import dev.freno.server.group.raft.ratis.RaftPeerClient;
 import dev.freno.server.group.raft.ratis.RaftTuning;
 import dev.freno.server.group.raft.ratis.RatisSettings;
-import dev.freno.server.net.Worker;
+import dev.freno.server.net.BackgroundWorker;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,14 +45,14 @@ import org.slf4j.LoggerFactory;
 /**
  * A group that elects its leader and replicates its rules with raft. A node without peers is a group of one.
  *
- * <p>A throttle passed to {@link #submit} is appended to the leader's log ({@link Proposals}). When a majority has the
+ * <p>A throttle passed to {@link #submit} is appended to the leader's log ({@link RaftCommandSubmitter}). When a majority has the
  * entry on disk, each node applies it to its rules ({@link RulesStateMachine}), and the client gets its response. The
- * throttle therefore survives the leader's failure, which {@link Leadership} describes.
+ * throttle therefore survives the leader's failure, which {@link RaftLeadership} describes.
  *
  * <p>Thread-safe. Listener calls, command results and fatal errors are delivered in order on one thread.
  *
  * <p>With {@code ForceLeadership}, a node acts as leader while its group is down, even after its own raft server has
- * failed ({@link ForcedClaim}); commands still need a majority. Commands beyond {@link RaftTuning#maxInFlight} are
+ * failed ({@link ForcedLeadershipMonitor}); commands still need a majority. Commands beyond {@link RaftTuning#maxInFlight} are
  * rejected as busy.
  */
 public final class RaftGroup implements Group {
@@ -61,38 +61,38 @@ public final class RaftGroup implements Group {
     private static final Duration ASK_MEMBERS_EVERY = Duration.ofSeconds(1);
     private static final Duration CLOSE = Duration.ofSeconds(1);
 
-    private final Membership members;
-    private final ForcedClaim forced;
+    private final ConfiguredMembers members;
+    private final ForcedLeadershipMonitor forced;
     private final RaftTuning tuning;
-    private final Moments moments;
+    private final TimeSource moments;
     private final Consumer<String> onFatal;
-    private final LeaderNote.Announced announcement;
-    private final DataDirectory directory;
+    private final LeaderLogEntry.Announced announcement;
+    private final RaftDataDirectory directory;
 
     /** The thread for periodic raft tasks, such as lease renewal. These tasks must not block. */
-    private final Worker clock;
+    private final BackgroundWorker scheduler;
 
     /** Passes commands to Ratis. It is a separate thread because Ratis may block. */
-    private final Worker sender;
+    private final BackgroundWorker sender;
 
     /** Runs listener callbacks and delivers command results. */
-    private final Worker events;
+    private final BackgroundWorker events;
 
-    private final RaftPeerClient port;
+    private final RaftPeerClient peerClient;
     private final RaftNode node;
-    private final GroupEntry entry;
-    private final Leadership leadership;
+    private final RaftNodeStarter entry;
+    private final RaftLeadership leadership;
     private final RulesStateMachine machine;
-    private final Proposals proposals;
-    private final KnownMembers knownMembers;
-    private final GroupNews news;
+    private final RaftCommandSubmitter proposals;
+    private final MemberInfoCache knownMembers;
+    private final GroupEventNotifier notifier;
     private final GroupWarnings warnings;
     private final RuleExpiry ruleExpiry;
-    private final HungDisk hungDisk;
+    private final HungDiskDetector hungDisk;
     private final PeerReconnector reconnector;
 
     private final AtomicBoolean closed = new AtomicBoolean();
-    private volatile @Nullable String fatal;
+    private volatile @Nullable String fatalError;
     private volatile boolean started;
     private long announceFromNanos;
 
@@ -101,48 +101,52 @@ public final class RaftGroup implements Group {
             @Nullable InstanceKey http,
             RaftTuning tuning,
             GroupListener listener,
-            Moments moments,
+            TimeSource moments,
             Consumer<String> onFatal)
             throws GroupStartException {
         this.tuning = tuning;
         this.moments = moments;
         this.onFatal = onFatal;
-        members = Membership.of(settings);
-        announcement = new LeaderNote.Announced(members.name(), http);
-        Parameters parameters = RatisSettings.parameters(settings);
-        port = new RaftPeerClient(members, parameters);
+        members = ConfiguredMembers.of(settings);
+        announcement = new LeaderLogEntry.Announced(members.ownName(), http);
+        Parameters parameters = RatisSettings.tlsParameters(settings);
+        peerClient = new RaftPeerClient(members, parameters);
         // Opening the data directory locks it. Keep this the last step of the constructor that can fail, or the lock
         // would never be released.
-        directory = DataDirectory.open(settings.dataDir());
-        clock = new Worker("freno-raft-clock", moments);
-        sender = new Worker("freno-raft-sender", moments);
-        events = new Worker("freno-raft-events", moments);
+        directory = RaftDataDirectory.open(settings.dataDir());
+        scheduler = new BackgroundWorker("freno-raft-clock", moments);
+        sender = new BackgroundWorker("freno-raft-sender", moments);
+        events = new BackgroundWorker("freno-raft-events", moments);
         node = new RaftNode(members, parameters, tuning, moments);
-        entry = new GroupEntry(members, directory, port, node, moments);
-        forced = new ForcedClaim(settings.forceLeadership(), members, node, port, moments);
-        leadership = new Leadership(
+        entry = new RaftNodeStarter(members, directory, peerClient, node, moments);
+        forced = new ForcedLeadershipMonitor(settings.forceLeadership(), members, node, peerClient, moments);
+        leadership = new RaftLeadership(
                 members,
                 forced,
                 announcement,
                 node,
-                delay -> clock.executeAfter(delay, this::runTick),
+                delay -> scheduler.executeAfter(delay, this::runTick),
                 moments,
                 this::notifyLeadershipChange);
         machine = new RulesStateMachine(directory, leadership, listener, events, this::failPermanently, http, moments);
-        knownMembers = new KnownMembers(members, http, node, leadership.quorum(), port, moments);
-        proposals = new Proposals(node, leadership, machine, knownMembers, tuning, sender, events, moments);
-        news = new GroupNews(listener, events, leadership.quorum(), leadership::mayLead, this::isLeading);
+        knownMembers = new MemberInfoCache(members, http, node, leadership.quorum(), peerClient, moments);
+        proposals = new RaftCommandSubmitter(node, leadership, machine, knownMembers, tuning, sender, events, moments);
+        notifier = new GroupEventNotifier(
+                listener, events, leadership.quorum(), leadership::isElectedLeader, this::isLeading);
         warnings = new GroupWarnings(knownMembers, directory);
         ruleExpiry = new RuleExpiry(machine, leadership, proposals, moments);
-        hungDisk =
-                new HungDisk(directory.toString(), leadership.quorum()::isAheadOfLeader, leadership::resign, moments);
+        hungDisk = new HungDiskDetector(
+                directory.toString(),
+                leadership.quorum()::isMajorityAheadOfLeader,
+                leadership::resignInBackground,
+                moments);
         reconnector = new PeerReconnector(members.self(), node, leadership.quorum());
         announceFromNanos = moments.now().nanos();
     }
 
     /** Returns whether the directory contains the raft data of a node. */
-    public static boolean isIn(Path directory) {
-        return DataDirectory.isUsed(directory);
+    public static boolean hasRaftData(Path directory) {
+        return RaftDataDirectory.containsRaftData(directory);
     }
 
     /**
@@ -158,7 +162,7 @@ public final class RaftGroup implements Group {
             GroupSettings.Raft settings,
             @Nullable InstanceKey http,
             GroupListener listener,
-            Moments moments,
+            TimeSource moments,
             Consumer<String> onFatal)
             throws GroupStartException {
         return open(settings, http, RaftTuning.DEFAULT, listener, moments, onFatal);
@@ -169,7 +173,7 @@ public final class RaftGroup implements Group {
             @Nullable InstanceKey http,
             RaftTuning tuning,
             GroupListener listener,
-            Moments moments,
+            TimeSource moments,
             Consumer<String> onFatal)
             throws GroupStartException {
         RaftGroup group = new RaftGroup(settings, http, tuning, listener, moments, onFatal);
@@ -183,27 +187,29 @@ public final class RaftGroup implements Group {
     }
 
     private void start() throws GroupStartException {
-        entry.enter(machine, leadership.quorum(), forced::onRaftMessage);
+        entry.startAndJoin(machine, leadership.quorum(), forced::onRaftMessage);
         forced.pollMembers();
-        if (forced.isValid() && directory.hasGroupOfOne()) {
-            throw new GroupStartException(members.name() + " has not been in the group " + members
+        if (forced.isActive() && directory.hasSingleNodeData()) {
+            throw new GroupStartException(members.ownName() + " has not been in the group " + members
                     + " yet, and would lead without the rules that it had alone. Do not force it: take RaftNodes out of the"
                     + " configuration, and it leads with them");
         }
         synchronized (this) {
             started = true;
-            if (fatal != null) {
-                reportFatalError(fatal);
+            if (fatalError != null) {
+                reportFatalError(fatalError);
             }
         }
-        clock.repeat(tuning::tick, this::runTick);
-        clock.repeat(tuning::dropExpiredEvery, ruleExpiry::expireRules);
-        clock.repeat(tuning::heartbeatEvery, this::writeHeartbeat);
-        clock.repeat(() -> GroupWarnings.LOOK_EVERY, warnings::refreshInBackground);
-        clock.repeat(() -> PeerReconnector.LOOK_EVERY, reconnector::reconnect);
-        clock.repeat(() -> ForcedClaim.INTERVAL, forced::pollInBackground);
-        clock.repeat(() -> node.leader() == null ? tuning.tick() : ASK_MEMBERS_EVERY, knownMembers::pollMembers);
-        clock.executeAfter(tuning.snapshotEvery(), () -> clock.repeat(tuning::snapshotEvery, this::takeSnapshot));
+        scheduler.runPeriodically(tuning::tick, this::runTick);
+        scheduler.runPeriodically(tuning::dropExpiredEvery, ruleExpiry::expireRules);
+        scheduler.runPeriodically(tuning::heartbeatEvery, this::writeHeartbeat);
+        scheduler.runPeriodically(() -> GroupWarnings.REFRESH_INTERVAL, warnings::refreshInBackground);
+        scheduler.runPeriodically(() -> PeerReconnector.INTERVAL, reconnector::reconnectUnresponsiveMembers);
+        scheduler.runPeriodically(() -> ForcedLeadershipMonitor.INTERVAL, forced::pollInBackground);
+        scheduler.runPeriodically(
+                () -> node.leaderName() == null ? tuning.tick() : ASK_MEMBERS_EVERY, knownMembers::pollMembers);
+        scheduler.executeAfter(
+                tuning.snapshotEvery(), () -> scheduler.runPeriodically(tuning::snapshotEvery, this::takeSnapshot));
     }
 
     /** Renews the lease, announces this node if it is the leader, and notifies the listener. Runs every 50 ms. */
@@ -218,14 +224,16 @@ public final class RaftGroup implements Group {
                         "the raft server has stopped, as it does when the node has been removed from its group");
                 return;
             }
-            leadership.renew(now);
+            leadership.renewLease(now);
             // Announce the leader's HTTP address, because the followers forward checks to it.
-            if (leadership.mayLead() && !announcement.equals(machine.announced()) && now.nanos() >= announceFromNanos) {
+            if (leadership.isElectedLeader()
+                    && !announcement.equals(machine.leaderAnnouncement())
+                    && now.nanos() >= announceFromNanos) {
                 announceFromNanos = now.nanos() + ANNOUNCE_EVERY.toNanos();
-                proposals.note(announcement);
+                proposals.appendLeaderEntry(announcement);
             }
         } finally {
-            news.notifyChanges(now);
+            notifier.notifyChanges(now);
         }
     }
 
@@ -234,8 +242,8 @@ public final class RaftGroup implements Group {
      * not catch up until something is written. The entry also tests whether the leader's disk works.
      */
     private void writeHeartbeat() {
-        if (leadership.mayLead() && !node.isSole()) {
-            var _ = proposals.submit(new RuleCommand.DropExpired(0)).thenAccept(hungDisk::onHeartbeat);
+        if (leadership.isElectedLeader() && !node.isOnlyMember()) {
+            var _ = proposals.submit(new RuleCommand.DropExpired(0)).thenAccept(hungDisk::recordTestWrite);
         }
     }
 
@@ -250,14 +258,14 @@ public final class RaftGroup implements Group {
     }
 
     private void notifyLeadershipChange() {
-        news.notifyLeadershipChange();
+        notifier.notifyLeadershipChange();
     }
 
     /** Handles a fatal raft error: this node leaves the group until the process is restarted. */
     private synchronized void failPermanently(String why) {
-        if (!closed.get() && fatal == null) {
-            fatal = why;
-            leadership.endForGood();
+        if (!closed.get() && fatalError == null) {
+            fatalError = why;
+            leadership.endPermanently();
             if (started) { // During the start, the error either fails the start or is reported after it.
                 reportFatalError(why);
             }
@@ -267,14 +275,14 @@ public final class RaftGroup implements Group {
     private void reportFatalError(String cause) {
         String why = directory.describeFailure(cause);
         LOG.error("this node's part in the raft group is over: {}", why);
-        proposals.abandon(why);
+        proposals.abandonPendingCommands(why);
         notifyLeadershipChange();
         events.execute(() -> onFatal.accept(why));
     }
 
     @Override
     public boolean isLeading() {
-        return !closed.get() && (leadership.hasValidLease() || forced.isValid());
+        return !closed.get() && (leadership.hasValidLease() || forced.isActive());
     }
 
     @Override
@@ -290,19 +298,19 @@ public final class RaftGroup implements Group {
     @Override
     public GroupStatus status() {
         boolean leading = isLeading();
-        boolean proven = leadership.hasValidLease();
-        boolean isForced = forced.isValid();
-        boolean alive = !closed.get() && fatal == null && node.isAlive();
-        String leader = alive ? node.leader() : null;
-        if (members.name().equals(leader) && !proven) {
+        boolean hasLease = leadership.hasValidLease();
+        boolean isForced = forced.isActive();
+        boolean alive = !closed.get() && fatalError == null && node.isAlive();
+        String leader = alive ? node.leaderName() : null;
+        if (members.ownName().equals(leader) && !hasLease) {
             leader = null; // Ratis may still name this node after its lease has expired.
         }
-        String state = alive && proven ? "Leader" : !alive || node.isFollower() ? "Follower" : "Candidate";
+        String state = alive && hasLease ? "Leader" : !alive || node.isFollower() ? "Follower" : "Candidate";
         return new GroupStatus(
-                members.name(),
+                members.ownName(),
                 state,
-                isForced && leading ? members.name() : leader,
-                leading ? announcement.http() : leaderHttp(leader),
+                isForced && leading ? members.ownName() : leader,
+                leading ? announcement.http() : leaderHttpAddress(leader),
                 leading,
                 leader != null,
                 isForced,
@@ -313,55 +321,55 @@ public final class RaftGroup implements Group {
      * Returns the HTTP address that the leader has announced in the raft log. Until the announcement arrives, the
      * leader is assumed to use the same HTTP port as this node.
      */
-    private @Nullable InstanceKey leaderHttp(@Nullable String leader) {
-        LeaderNote.Announced announced = machine.announced();
+    private @Nullable InstanceKey leaderHttpAddress(@Nullable String leader) {
+        LeaderLogEntry.Announced announced = machine.leaderAnnouncement();
         InstanceKey own = announcement.http();
         if (leader != null && announced != null && announced.leader().equals(leader)) {
             return announced.http();
         }
-        return leader == null || own == null ? null : usualHttp(leader, own);
+        return leader == null || own == null ? null : guessLeaderHttpAddress(leader, own);
     }
 
     /**
      * Guesses the leader's HTTP address from its raft host and this node's HTTP port. Returns null if the guess is this
      * node's own address, which happens when several nodes share a machine.
      */
-    static @Nullable InstanceKey usualHttp(String leader, InstanceKey own) {
+    static @Nullable InstanceKey guessLeaderHttpAddress(String leader, InstanceKey own) {
         InstanceKey usual =
                 new InstanceKey(InstanceKey.parse(leader, own.port()).host(), own.port());
         return usual.equals(own) ? null : usual;
     }
 
     @Override
-    public List<Member> members() {
-        return knownMembers.list(status().leader());
+    public List<MemberStatus> members() {
+        return knownMembers.listMemberStatus(status().leader());
     }
 
     @Override
-    public GroupReport look() {
-        GroupReport report = port.look(members.all());
-        Map<InstanceKey, PeerAbout> about = new HashMap<>(knownMembers.about());
-        about.put(members.self(), PeerAbout.own(forced.isValid()));
+    public GroupReport queryNodeStates() {
+        GroupReport report = peerClient.queryNodeStates(members.all());
+        Map<InstanceKey, PeerInfo> about = new HashMap<>(knownMembers.peerInfo());
+        about.put(members.self(), PeerInfo.ofLocalNode(forced.isActive()));
         return new GroupReport(members.all(), report.nodes(), status().leaderHttp(), about);
     }
 
     @Override
     public List<String> warnings() {
         List<String> all = new ArrayList<>(Group.super.warnings());
-        all.addAll(warnings.list());
+        all.addAll(warnings.currentWarnings());
         return all;
     }
 
     /** Sends an administrative query, such as {@code transfer}, directly to this node's state machine. */
-    CompletableFuture<String> query(String text) {
+    CompletableFuture<String> queryStateMachine(String text) {
         return machine.query(Message.valueOf(text))
                 .thenApply(answer -> answer.getContent().toStringUtf8());
     }
 
     @Override
-    public void handOver() {
-        if (!closed.get() && fatal == null) {
-            leadership.leave();
+    public void handOverLeadership() {
+        if (!closed.get() && fatalError == null) {
+            leadership.handOverBeforeStop();
         }
     }
 
@@ -374,9 +382,9 @@ public final class RaftGroup implements Group {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
-        leadership.endForGood();
-        clock.close(Duration.ZERO);
-        proposals.abandon("this node is stopping");
+        leadership.endPermanently();
+        scheduler.close(Duration.ZERO);
+        proposals.abandonPendingCommands("this node is stopping");
         entry.close();
         node.close();
         sender.close(Duration.ZERO);

@@ -2,7 +2,7 @@ package dev.freno.server.group.raft;
 
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.time.Moment;
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,15 +15,16 @@ import org.slf4j.LoggerFactory;
  */
 final class RuleExpiry {
     private static final Logger LOG = LoggerFactory.getLogger(RuleExpiry.class);
-    private static final Duration KEPT = Duration.ofDays(1);
+    private static final Duration RETENTION = Duration.ofDays(1);
 
     private final RulesStateMachine machine;
-    private final Leadership leadership;
-    private final Proposals proposals;
-    private final Moments moments;
-    private final SteadyClock wallClock = new SteadyClock();
+    private final RaftLeadership leadership;
+    private final RaftCommandSubmitter proposals;
+    private final TimeSource moments;
+    private final ClockJumpDetector wallClock = new ClockJumpDetector();
 
-    RuleExpiry(RulesStateMachine machine, Leadership leadership, Proposals proposals, Moments moments) {
+    RuleExpiry(
+            RulesStateMachine machine, RaftLeadership leadership, RaftCommandSubmitter proposals, TimeSource moments) {
         this.machine = machine;
         this.leadership = leadership;
         this.proposals = proposals;
@@ -38,9 +39,9 @@ final class RuleExpiry {
             LOG.warn("this machine's clock was set by {} s. Rules end by the clock", jump.toSeconds());
         }
         machine.refreshActiveRules();
-        long until = now.epochMillis() - KEPT.toMillis();
-        if (leadership.mayLead()
-                && wallClock.isSteady(now)
+        long until = now.epochMillis() - RETENTION.toMillis();
+        if (leadership.isElectedLeader()
+                && wallClock.isClockStable(now)
                 && !machine.storedRules().firstExpiry().isActiveAt(until)) {
             var _ = proposals.submit(new RuleCommand.DropExpired(until));
         }

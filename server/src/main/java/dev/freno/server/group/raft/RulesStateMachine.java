@@ -2,16 +2,16 @@ package dev.freno.server.group.raft;
 
 import dev.freno.core.rules.Rules;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import dev.freno.server.group.GroupListener;
-import dev.freno.server.group.PeerAbout;
-import dev.freno.server.group.raft.disk.DataDirectory;
-import dev.freno.server.group.raft.disk.LeaderNote;
-import dev.freno.server.group.raft.disk.LogFiles;
+import dev.freno.server.group.PeerInfo;
+import dev.freno.server.group.raft.disk.LeaderLogEntry;
+import dev.freno.server.group.raft.disk.RaftDataDirectory;
+import dev.freno.server.group.raft.disk.RaftDataReader;
+import dev.freno.server.group.raft.disk.RaftLogFiles;
 import dev.freno.server.group.raft.disk.RuleCommandCodec;
 import dev.freno.server.group.raft.disk.RulesSnapshot;
 import dev.freno.server.group.raft.disk.SnapshotStore;
-import dev.freno.server.group.raft.disk.StoredGroup;
 import dev.freno.server.group.raft.disk.UnreadableException;
 import dev.freno.server.group.raft.ratis.RaftPeerClient;
 import java.io.IOException;
@@ -69,25 +69,25 @@ public class RulesStateMachine extends BaseStateMachine {
 
     private static final long NO_TERM = -1;
 
-    private final DataDirectory directory;
-    private final Leadership leadership;
+    private final RaftDataDirectory directory;
+    private final RaftLeadership leadership;
     private final GroupListener listener;
     private final Executor events;
     private final Consumer<String> onFatalError;
     private final @Nullable InstanceKey http;
-    private final Moments moments;
+    private final TimeSource moments;
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
-    private volatile Rules kept = Rules.NONE;
-    private volatile Rules inForce = Rules.NONE;
+    private volatile Rules storedRules = Rules.NONE;
+    private volatile Rules activeRules = Rules.NONE;
 
     /**
      * The rules that result from the whole raft log on disk, including uncommitted entries. A node with
      * {@code ForceLeadership} uses them until the group has a leader. Null in all other cases.
      */
-    private volatile @Nullable Rules logged;
+    private volatile @Nullable Rules uncommittedRules;
 
-    private volatile LeaderNote.@Nullable Announced announced;
-    private volatile boolean unsaved;
+    private volatile LeaderLogEntry.@Nullable Announced announced;
+    private volatile boolean hasUnsavedCommands;
     private final AtomicBoolean isNotificationPending = new AtomicBoolean();
 
     /** The raft term whose leader has released its lease, or {@link #NO_TERM}. */
@@ -104,13 +104,13 @@ public class RulesStateMachine extends BaseStateMachine {
      * @param onFatalError receives the reason for a fatal raft error; called while Ratis holds its locks
      */
     RulesStateMachine(
-            DataDirectory directory,
-            Leadership leadership,
+            RaftDataDirectory directory,
+            RaftLeadership leadership,
             GroupListener listener,
             Executor events,
             Consumer<String> onFatalError,
             @Nullable InstanceKey http,
-            Moments moments) {
+            TimeSource moments) {
         this.directory = directory;
         this.leadership = leadership;
         this.listener = listener;
@@ -122,22 +122,23 @@ public class RulesStateMachine extends BaseStateMachine {
 
     /** Returns the rules that had not expired at the last call of {@link #refreshActiveRules}. */
     Rules rules() {
-        return inForce;
+        return activeRules;
     }
 
     /** Returns all stored rules, including expired ones. */
     Rules storedRules() {
-        return kept;
+        return storedRules;
     }
 
     /**
      * Recomputes which rules are in force, and notifies the listener of changes. Call periodically, as rules expire.
      */
     synchronized void refreshActiveRules() {
-        Rules newest = logged;
-        Rules now = (newest == null ? kept : newest).activeAt(moments.now().epochMillis());
-        if (!now.equals(inForce)) {
-            inForce = now;
+        Rules newest = uncommittedRules;
+        Rules now = (newest == null ? storedRules : newest)
+                .withoutExpiredRules(moments.now().epochMillis());
+        if (!now.equals(activeRules)) {
+            activeRules = now;
             notifyRulesChanged();
         }
     }
@@ -147,19 +148,19 @@ public class RulesStateMachine extends BaseStateMachine {
         if (!isNotificationPending.getAndSet(true)) {
             events.execute(() -> {
                 isNotificationPending.set(false);
-                listener.rulesChanged(inForce);
+                listener.rulesChanged(activeRules);
             });
         }
     }
 
     /** Returns the name and HTTP address that a leader last announced in the raft log, or null. */
-    LeaderNote.@Nullable Announced announced() {
+    LeaderLogEntry.@Nullable Announced leaderAnnouncement() {
         return announced;
     }
 
     /** Returns whether commands were applied after the last snapshot, so that a restart would have to replay them. */
     boolean hasUnsavedCommands() {
-        return unsaved;
+        return hasUnsavedCommands;
     }
 
     @Override
@@ -168,7 +169,7 @@ public class RulesStateMachine extends BaseStateMachine {
                 .startAndTransition(
                         () -> {
                             super.initialize(server, group, raftStorage);
-                            restore(raftStorage);
+                            restoreFromDisk(raftStorage);
                         },
                         IOException.class);
     }
@@ -176,46 +177,47 @@ public class RulesStateMachine extends BaseStateMachine {
     /**
      * Validates the log and loads the latest snapshot before Ratis opens them, because Ratis drops unreadable entries.
      */
-    private void restore(RaftStorage raftStorage) throws IOException {
+    private void restoreFromDisk(RaftStorage raftStorage) throws IOException {
         Path snapshots = raftStorage.getStorageDir().getStateMachineDir().toPath();
         SnapshotStore store = new SnapshotStore(Files.createDirectories(snapshots));
         if (directory.isRenaming()) {
             // This single node is restarting under a new raft address. Seed its new group with the rules of the old
             // one.
-            store.write(StoredGroup.rules(directory.renamed()));
+            store.write(RaftDataReader.replayRules(directory.preRenameDirectory()));
         }
-        RulesSnapshot found = store.restore(
-                LogFiles.examine(raftStorage.getStorageDir().getCurrentDir().toPath()));
+        RulesSnapshot found = store.recoverSnapshot(RaftLogFiles.validateAndRepair(
+                raftStorage.getStorageDir().getCurrentDir().toPath()));
         storage.init(raftStorage);
         if (found != null) {
-            load(found);
+            loadSnapshot(found);
             registerSnapshot(found, store.fileOf(found));
         }
         if (leadership.mayBeForced()) {
             // Without a leader, Ratis does not apply the entries after the snapshot, so read them from the files.
-            logged = StoredGroup.rules(directory.group()).rules();
+            uncommittedRules =
+                    RaftDataReader.replayRules(directory.groupDirectory()).rules();
             refreshActiveRules();
         }
     }
 
     /** Discards the rules that were read from uncommitted log entries, now that the group has a leader. */
     private void discardUncommittedRules() {
-        logged = null;
+        uncommittedRules = null;
         refreshActiveRules();
     }
 
-    private void load(RulesSnapshot snapshot) {
-        kept = snapshot.rules();
+    private void loadSnapshot(RulesSnapshot snapshot) {
+        storedRules = snapshot.rules();
         refreshActiveRules();
         announced = snapshot.announced();
         releasedTerm = NO_TERM;
         setLastAppliedTermIndex(TermIndex.valueOf(snapshot.term(), snapshot.index()));
-        unsaved = false;
+        hasUnsavedCommands = false;
         LOG.info(
                 "loaded the snapshot of entry {}: {} throttles, {} skipped hosts",
                 snapshot.index(),
-                inForce.throttles().size(),
-                inForce.skippedHosts().size());
+                activeRules.throttles().size(),
+                activeRules.skippedHosts().size());
     }
 
     /**
@@ -243,7 +245,7 @@ public class RulesStateMachine extends BaseStateMachine {
                             () -> {
                                 Path file =
                                         storage.loadLatestSnapshot().getFile().getPath();
-                                load(new SnapshotStore(parent(file)).newest());
+                                loadSnapshot(new SnapshotStore(parentDirectory(file)).readNewest());
                             },
                             IOException.class);
         } catch (IOException e) {
@@ -252,7 +254,7 @@ public class RulesStateMachine extends BaseStateMachine {
         }
     }
 
-    private static Path parent(Path file) {
+    private static Path parentDirectory(Path file) {
         return Objects.requireNonNull(file.toAbsolutePath().getParent());
     }
 
@@ -265,8 +267,8 @@ public class RulesStateMachine extends BaseStateMachine {
     @Override
     public TransactionContext startTransaction(RaftClientRequest request) throws IOException {
         byte[] bytes = request.getMessage().getContent().toByteArray();
-        if (LeaderNote.isNote(bytes)) {
-            LeaderNote.decode(bytes);
+        if (LeaderLogEntry.isLeaderEntry(bytes)) {
+            LeaderLogEntry.decode(bytes);
         } else {
             RuleCommandCodec.decode(bytes);
         }
@@ -278,12 +280,12 @@ public class RulesStateMachine extends BaseStateMachine {
     @SuppressWarnings("ReferenceEquality") // Unchanged rules are the same instance.
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         LogEntryProto entry = transaction.getLogEntry();
-        Rules.Change change = new Rules.Change(kept, null);
+        Rules.ApplyResult change = new Rules.ApplyResult(storedRules, null);
         try {
             byte[] bytes = entry.getStateMachineLogEntry().getLogData().toByteArray();
-            if (!LeaderNote.isNote(bytes)) {
-                change = RuleCommandCodec.apply(kept, bytes);
-            } else if (LeaderNote.decode(bytes) instanceof LeaderNote.Announced by) {
+            if (!LeaderLogEntry.isLeaderEntry(bytes)) {
+                change = RuleCommandCodec.apply(storedRules, bytes);
+            } else if (LeaderLogEntry.decode(bytes) instanceof LeaderLogEntry.Announced by) {
                 announced = by;
                 releasedTerm = NO_TERM;
             } else {
@@ -297,18 +299,18 @@ public class RulesStateMachine extends BaseStateMachine {
             throw new IllegalStateException(why, e);
         }
         updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
-        unsaved = true;
-        if (change.rules() != kept) {
-            kept = change.rules();
+        hasUnsavedCommands = true;
+        if (change.rules() != storedRules) {
+            storedRules = change.rules();
             refreshActiveRules();
         }
         return CompletableFuture.completedFuture(
                 change.refusal() == null ? Message.EMPTY : Message.valueOf(change.refusal()));
     }
 
-    private RulesSnapshot snapshot() {
+    private RulesSnapshot currentSnapshot() {
         TermIndex applied = getLastAppliedTermIndex();
-        return new RulesSnapshot(applied.getTerm(), applied.getIndex(), kept, announced);
+        return new RulesSnapshot(applied.getTerm(), applied.getIndex(), storedRules, announced);
     }
 
     /** Answers the queries that {@link RaftPeerClient} sends, such as this node's HTTP address or supported formats. */
@@ -323,14 +325,15 @@ public class RulesStateMachine extends BaseStateMachine {
                     case RaftPeerClient.FORMAT ->
                         Message.valueOf(RuleCommandCodec.VERSION + " " + RulesSnapshot.VERSION);
                     case RaftPeerClient.ABOUT ->
-                        Message.valueOf(PeerAbout.formatReply(moments.now().epochMillis(), leadership.isForced()));
+                        Message.valueOf(PeerInfo.formatReply(moments.now().epochMillis(), leadership.isForced()));
                     case RaftPeerClient.RULES ->
-                        Message.valueOf(ByteString.copyFrom(snapshot().encode()));
+                        Message.valueOf(ByteString.copyFrom(currentSnapshot().encode()));
                     case String transfer
                     when transfer.equals(RaftPeerClient.TRANSFER)
                             || transfer.startsWith(RaftPeerClient.TRANSFER + " ") ->
-                        Message.valueOf(leadership.transfer(transfer.substring(RaftPeerClient.TRANSFER.length())
-                                .strip()));
+                        Message.valueOf(
+                                leadership.transferLeadership(transfer.substring(RaftPeerClient.TRANSFER.length())
+                                        .strip()));
                     default ->
                         Message.valueOf(
                                 "not understood; " + RaftPeerClient.TRANSFER + " and " + RaftPeerClient.HTTP + " are");
@@ -343,20 +346,20 @@ public class RulesStateMachine extends BaseStateMachine {
      */
     @Override
     public long takeSnapshot() {
-        RulesSnapshot snapshot = snapshot();
+        RulesSnapshot snapshot = currentSnapshot();
         if (snapshot.index() < nextSnapshotFrom) {
             return RaftLog.INVALID_LOG_INDEX;
         }
         try {
             Path target =
                     storage.getSnapshotFile(snapshot.term(), snapshot.index()).toPath();
-            registerSnapshot(snapshot, new SnapshotStore(parent(target)).write(snapshot));
+            registerSnapshot(snapshot, new SnapshotStore(parentDirectory(target)).write(snapshot));
         } catch (IOException | RuntimeException e) {
             nextSnapshotFrom = snapshot.index() + ENTRIES_BEFORE_RETRY;
             LOG.warn("cannot write a snapshot, so the log grows: {}. Look at the disk of the data directory", e, e);
             return RaftLog.INVALID_LOG_INDEX;
         }
-        unsaved = false;
+        hasUnsavedCommands = false;
         return snapshot.index();
     }
 

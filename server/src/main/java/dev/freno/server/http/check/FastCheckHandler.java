@@ -3,14 +3,14 @@ package dev.freno.server.http.check;
 import dev.freno.core.check.CheckRequest;
 import dev.freno.core.check.Verdict;
 import dev.freno.core.time.Moment;
-import dev.freno.server.access.AccessControl.Identities;
+import dev.freno.server.access.AccessControl.ConfiguredLogins;
 import dev.freno.server.access.Caller;
 import dev.freno.server.config.AccessLevel;
 import dev.freno.server.counters.CheckCounters;
 import dev.freno.server.http.wire.ClientConnections;
-import dev.freno.server.http.wire.ClientConnections.Client;
-import dev.freno.server.http.wire.NodeParts;
-import dev.freno.server.http.wire.Rejected;
+import dev.freno.server.http.wire.ClientConnections.ClientConnection;
+import dev.freno.server.http.wire.NodeComponents;
+import dev.freno.server.http.wire.RequestRejectedException;
 import dev.freno.server.stores.check.Checker;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * that Vert.x would send.
  *
  * <p>The handler sees a connection from its first byte. It removes itself permanently as soon as the client sends
- * anything other than a complete {@link PlainCheck} that can be answered at once. The invariant: <em>every received
+ * anything other than a complete {@link SimpleCheck} that can be answered at once. The invariant: <em>every received
  * byte either belongs to a request that was answered here, completely and in order, or goes to Vert.x unchanged.</em>
  * No request is seen by both or by neither, and all responses from here are written before Vert.x writes any. This
  * class therefore need not understand all of HTTP: a request that it does not recognize is only slower.
@@ -50,66 +50,67 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
     private static final ByteBuf EMPTY_LINE = Unpooled.unreleasableBuffer(
             Unpooled.wrappedBuffer("\r\n".getBytes(StandardCharsets.US_ASCII)).asReadOnly());
 
-    private final Loop loop;
-    private final Client client;
+    private final EventLoopState loop;
+    private final ClientConnection client;
     private final VoidChannelPromise noPromise;
-    private boolean answered;
-    private boolean unsent;
-    private long begunNanos = CheckTimer.NOT_TIMED;
+    private boolean hasAnswered;
+    private boolean needsFlush;
+    private long startNanos = CheckLatencySampler.NOT_TIMED;
 
     /**
      * The previous check on this connection. If the client sends the same bytes again, they need not be parsed and
      * authorized again.
      */
-    private @Nullable PlainCheck last;
+    private @Nullable SimpleCheck last;
 
-    private CheckCounters.@Nullable Tally tally;
-    private @Nullable Identities permittedBy;
-    private long notedSecond = Long.MIN_VALUE;
+    private CheckCounters.@Nullable CountsByReason tally;
+    private @Nullable ConfiguredLogins permittedBy;
+    private long recordedSecond = Long.MIN_VALUE;
 
     /** The state that all fast check handlers of one event loop share. */
-    public static final class Loop {
-        private final NodeParts node;
-        private final CheckAnswers answers;
+    public static final class EventLoopState {
+        private final NodeComponents node;
+        private final CheckResponseCache answers;
         private final ClientConnections clients;
         private final byte[] scratch;
-        private final CheckTimer timer;
+        private final CheckLatencySampler timer;
 
         /**
          * Creates the state that the handlers of one event loop share. Requests of more than {@code maxRequestBytes}
          * are left to Vert.x.
          */
-        public Loop(NodeParts node, CheckAnswers answers, ClientConnections clients, int longest) {
+        public EventLoopState(
+                NodeComponents node, CheckResponseCache answers, ClientConnections clients, int maxRequestBytes) {
             this.node = node;
             this.answers = answers;
             this.clients = clients;
-            this.scratch = new byte[Math.min(PlainCheck.MAX_LENGTH, longest)];
-            this.timer = new CheckTimer(node.counters().checkLatency(), node.checker()::now);
+            this.scratch = new byte[Math.min(SimpleCheck.MAX_LENGTH, maxRequestBytes)];
+            this.timer = new CheckLatencySampler(node.counters().checkLatency(), node.checker()::now);
         }
     }
 
     /** Creates the handler for a connection. It must be added to the pipeline before the HTTP decoder. */
-    public FastCheckHandler(Loop loop, Channel connection) {
+    public FastCheckHandler(EventLoopState loop, Channel connection) {
         this.loop = loop;
-        this.client = loop.clients.accepted(connection);
+        this.client = loop.clients.trackConnection(connection);
         this.noPromise = new VoidChannelPromise(connection, false);
     }
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ByteBuf bytes = (ByteBuf) message;
-        begunNanos = loop.timer.begin();
+        startNanos = loop.timer.startSample();
         while (bytes.isReadable()) {
-            PlainCheck plain = isClientReading(ctx) ? read(bytes) : null;
-            ByteBuf answer = plain == null ? null : answer(plain, ctx.alloc());
+            SimpleCheck plain = isClientReading(ctx) ? parseRequest(bytes) : null;
+            ByteBuf answer = plain == null ? null : tryAnswer(plain, ctx.alloc());
             if (plain == null || answer == null) {
                 handOverToVertx(ctx, bytes);
                 return;
             }
             bytes.skipBytes(plain.bytes.length);
             ChannelFuture _ = ctx.write(answer, noPromise);
-            unsent = true;
-            answered = true;
+            needsFlush = true;
+            hasAnswered = true;
         }
         bytes.release();
     }
@@ -125,14 +126,14 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
         return ctx.channel().isWritable();
     }
 
-    private @Nullable PlainCheck read(ByteBuf bytes) {
+    private @Nullable SimpleCheck parseRequest(ByteBuf bytes) {
         byte[] scratch = loop.scratch;
         int length = Math.min(bytes.readableBytes(), scratch.length);
         bytes.getBytes(bytes.readerIndex(), scratch, 0, length);
         if (last == null || !last.isPrefixOf(scratch, length)) {
-            last = PlainCheck.read(scratch, length, last);
+            last = SimpleCheck.parseRequest(scratch, length, last);
             permittedBy = null;
-            notedSecond = Long.MIN_VALUE;
+            recordedSecond = Long.MIN_VALUE;
         }
         return last;
     }
@@ -141,21 +142,21 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
      * Returns the response to a check, or null if Vert.x must handle the check. An exception also yields null, so that
      * Vert.x handles the request again and logs the error.
      */
-    private @Nullable ByteBuf answer(PlainCheck plain, ByteBufAllocator buffers) {
+    private @Nullable ByteBuf tryAnswer(SimpleCheck plain, ByteBufAllocator buffers) {
         try {
-            return decide(plain, buffers);
+            return decideAndEncode(plain, buffers);
         } catch (RuntimeException bug) {
             return null;
         }
     }
 
     /**
-     * Decides and counts a check as {@link CheckFlow} does, and returns the encoded response. Returns null if the check
+     * Decides and counts a check as {@link CheckHandler} does, and returns the encoded response. Returns null if the check
      * must wait for fresh metric values, needs a full authentication, or must be forwarded to the leader.
      */
-    private @Nullable ByteBuf decide(PlainCheck plain, ByteBufAllocator buffers) {
+    private @Nullable ByteBuf decideAndEncode(SimpleCheck plain, ByteBufAllocator buffers) {
         Checker checker = loop.node.checker();
-        CheckRequest check = checker.resolved(plain.check);
+        CheckRequest check = checker.resolveFallbackStore(plain.check);
         if (checker.needsNewReadings(check) || !isPermitted(plain)) {
             return null;
         }
@@ -167,34 +168,40 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
         // If a client repeats the same check, record its app and look up its counters only once a second. The lookup is
         // not cached for longer, because a configuration reload may change the stores.
         long second = now.epochMillis() / MILLIS_PER_SECOND;
-        if (tally == null || second != notedSecond) {
-            notedSecond = second;
-            tally = loop.node.counters().checks().tally(check);
+        if (tally == null || second != recordedSecond) {
+            recordedSecond = second;
+            tally = loop.node.counters().checkCounters().countersFor(check);
             if (!plain.isHead) {
-                checker.loadAsked(check, now);
+                checker.recordLoadRequest(check, now);
             }
             if (!check.app().isEmpty()) {
-                loop.node.counters().recentApps().saw(check.app(), client.origin(plain.headers.forwardedFor()), now);
+                loop.node
+                        .counters()
+                        .recentApps()
+                        .recordCheck(check.app(), client.forwardedForOrAddress(plain.headers.forwardedFor()), now);
             }
         }
         tally.add(verdict);
-        loop.node.counters().http().answered(VerdictText.status(verdict).code());
-        client.asked();
-        return loop.answers.of(
-                verdict, checker.retryAfter(check, verdict, now), plain.isHead ? null : check, now, buffers);
+        loop.node
+                .counters()
+                .httpMeters()
+                .countResponse(VerdictFormatter.httpStatus(verdict).code());
+        client.recordRequest();
+        return loop.answers.encodeResponse(
+                verdict, checker.retryAfterSeconds(check, verdict, now), plain.isHead ? null : check, now, buffers);
     }
 
     /** Returns whether the client may send this check. A positive result is cached until the logins are reloaded. */
-    private boolean isPermitted(PlainCheck plain) {
-        Identities now = loop.node.access().identities();
-        if (permittedBy != now) {
-            String login = loop.node.access().relevant(plain.headers.authorization());
+    private boolean isPermitted(SimpleCheck plain) {
+        ConfiguredLogins identities = loop.node.access().identities();
+        if (permittedBy != identities) {
+            String login = loop.node.access().authorizationToVerify(plain.headers.authorization());
             Caller caller = login == null
-                    ? now.certified(client::certificateName)
-                    : loop.node.access().known(login);
+                    ? identities.authenticateByCertificate(client::certificateName)
+                    : loop.node.access().authenticateWithoutBlocking(login);
             boolean permitted =
-                    caller != null && caller.may(AccessLevel.ASK) && caller.mayUseAppName(plain.check.app());
-            permittedBy = permitted ? now : null;
+                    caller != null && caller.hasAccessLevel(AccessLevel.ASK) && caller.mayUseAppName(plain.check.app());
+            permittedBy = permitted ? identities : null;
             return permitted;
         }
         return true;
@@ -208,19 +215,19 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
 
     /** Flushes the pending responses, with one system call for all checks that arrived in one read. */
     private void flushResponses(ChannelHandlerContext ctx) {
-        if (unsent) {
-            unsent = false;
+        if (needsFlush) {
+            needsFlush = false;
             ctx.flush();
-            loop.timer.end(begunNanos);
-            begunNanos = CheckTimer.NOT_TIMED;
+            loop.timer.finishSample(startNanos);
+            startNanos = CheckLatencySampler.NOT_TIMED;
         }
     }
 
     private void handOverToVertx(ChannelHandlerContext ctx, ByteBuf rest) {
         flushResponses(ctx);
-        loop.timer.cancel(begunNanos);
+        loop.timer.cancelSample(startNanos);
         ctx.pipeline().remove(this);
-        if (answered) {
+        if (hasAnswered) {
             ctx.fireChannelRead(EMPTY_LINE.duplicate());
         }
         ctx.fireChannelRead(rest);
@@ -232,7 +239,7 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
      *
      * <p>Parsing is strict: any unusual request, even a valid one, is left to Vert.x. Immutable.
      */
-    static final class PlainCheck {
+    static final class SimpleCheck {
         /** The maximum length of a request on the fast path, in bytes. */
         static final int MAX_LENGTH = 2048;
 
@@ -259,7 +266,7 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
                 @Nullable String forwardedFor,
                 @Nullable String authorization) {
             /** Parses the headers of a request. Returns null if they are incomplete or unsuitable for the fast path. */
-            static @Nullable Headers read(String request, int from) {
+            static @Nullable Headers parseRequest(String request, int from) {
                 int end = request.indexOf(LINE_END + LINE_END, from);
                 String[] lines =
                         end < 0 ? new String[0] : request.substring(from, end).split(LINE_END, -1);
@@ -303,7 +310,7 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
             }
         }
 
-        private PlainCheck(byte[] bytes, boolean isHead, CheckRequest check, Headers headers) {
+        private SimpleCheck(byte[] bytes, boolean isHead, CheckRequest check, Headers headers) {
             this.bytes = bytes;
             this.isHead = isHead;
             this.check = check;
@@ -316,7 +323,7 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
          *
          * @param before the client's previous check, whose parsed headers may be reused
          */
-        static @Nullable PlainCheck read(byte[] from, int length, @Nullable PlainCheck before) {
+        static @Nullable SimpleCheck parseRequest(byte[] from, int length, @Nullable SimpleCheck before) {
             String request = new String(from, 0, length, StandardCharsets.ISO_8859_1);
             boolean head = request.startsWith(HEAD);
             int begin = (head ? HEAD : GET).length();
@@ -327,17 +334,17 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
             String target = request.substring(begin, end);
             Headers headers = before != null && request.startsWith(before.headers.text(), end)
                     ? before.headers
-                    : Headers.read(request, end);
+                    : Headers.parseRequest(request, end);
             if (headers == null || !TARGET.matcher(target).matches()) {
                 return null;
             }
             try {
-                CheckRequest check = CheckTarget.parse(target);
-                return check == null || CheckTarget.hasWaitOrLoad(target)
+                CheckRequest check = CheckUrlParser.parse(target);
+                return check == null || CheckUrlParser.hasWaitOrLoadParameter(target)
                         ? null
-                        : new PlainCheck(
+                        : new SimpleCheck(
                                 Arrays.copyOf(from, end + headers.text().length()), head, check, headers);
-            } catch (Rejected wrong) {
+            } catch (RequestRejectedException wrong) {
                 return null;
             }
         }

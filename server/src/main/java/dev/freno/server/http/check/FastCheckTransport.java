@@ -39,16 +39,17 @@ public final class FastCheckTransport implements io.vertx.core.transport.Transpo
     }
 
     /** Wraps the native transport of this machine if it is available, and otherwise NIO. */
-    public static FastCheckTransport best() {
-        io.vertx.core.transport.Transport own = io.vertx.core.transport.Transport.nativeTransport();
-        return new FastCheckTransport(own != null && own.available() ? own : NIO);
+    public static FastCheckTransport createNativeOrNio() {
+        io.vertx.core.transport.Transport transport = io.vertx.core.transport.Transport.nativeTransport();
+        return new FastCheckTransport(transport != null && transport.available() ? transport : NIO);
     }
 
     /** Returns the transport that a Vert.x instance was created with, or null if it uses another kind of transport. */
     public static @Nullable FastCheckTransport of(Vertx vertx) {
         Transport used = ((VertxInternal) vertx).transport();
-        return Proxy.isProxyClass(used.getClass()) && Proxy.getInvocationHandler(used) instanceof FastCheckTransport own
-                ? own
+        return Proxy.isProxyClass(used.getClass())
+                        && Proxy.getInvocationHandler(used) instanceof FastCheckTransport transport
+                ? transport
                 : null;
     }
 
@@ -58,7 +59,7 @@ public final class FastCheckTransport implements io.vertx.core.transport.Transpo
      *
      * @param port the port as it was given to Vert.x, which may be negative
      */
-    public void register(int port, EventLoop loop, Consumer<Channel> server) {
+    public void registerAcceptListener(int port, EventLoop loop, Consumer<Channel> server) {
         servers.put(new ListenerKey(port, loop), server);
     }
 

@@ -2,8 +2,8 @@ package dev.freno.server.http.nodes;
 
 import dev.freno.server.access.Caller;
 import dev.freno.server.config.AccessLevel;
-import dev.freno.server.counters.ForwardMeters.Kind;
-import dev.freno.server.http.wire.TargetText;
+import dev.freno.server.counters.ForwardMeters.ForwardedRequestKind;
+import dev.freno.server.http.wire.RequestTarget;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import java.time.Duration;
@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param caller the client's identity, as authenticated by this node
  * @param authorization the client's {@code Authorization} header; null if there is none, or if it has a token that only
  *     this node accepts
- * @param patience how long the leader may wait for a check to be allowed; zero for an immediate answer
- * @param isOver whether the client has disconnected or been answered; callable from any thread
+ * @param waitTime how long the leader may wait for a check to be allowed; zero for an immediate answer
+ * @param isClientDone whether the client has disconnected or been answered; callable from any thread
  */
 public record ForwardRequest(
         AccessLevel level,
@@ -33,8 +33,8 @@ public record ForwardRequest(
         List<String> forwardedFor,
         Caller caller,
         @Nullable String authorization,
-        Duration patience,
-        BooleanSupplier isOver) {
+        Duration waitTime,
+        BooleanSupplier isClientDone) {
     /**
      * The maximum length of a forwarded request's path and query, in bytes, so that the request line stays within 8
      * KiB.
@@ -49,7 +49,7 @@ public record ForwardRequest(
     /**
      * The maximum number of characters that {@link #withRemainingWait} adds to the URL for the {@code wait} parameter.
      */
-    private static final int WAIT = "?wait=60000ms&".length();
+    private static final int WAIT_PARAMETER_LENGTH = "?wait=60000ms&".length();
 
     private static final int HEADER_NAME = "x-forwarded-for: \r\n".length();
 
@@ -62,20 +62,20 @@ public record ForwardRequest(
      *
      * @param target the path and query, including all parameters of a command
      */
-    static ForwardRequest of(RequestContext client, AccessLevel level, String target, Duration patience) {
+    static ForwardRequest of(RequestContext client, AccessLevel level, String target, Duration waitTime) {
         HttpMethod method = client.request().method();
         return new ForwardRequest(
                 level,
                 // Except for a check, a response to HEAD needs the length of the body, so fetch the body with GET.
                 HttpMethod.HEAD.equals(method) && level != AccessLevel.ASK ? HttpMethod.GET : method,
                 target,
-                level == AccessLevel.ASK ? client.origins() : client.proxyChain(),
+                level == AccessLevel.ASK ? client.clientAddresses() : client.proxyChain(),
                 client.caller(),
-                client.caller().source() == Caller.Source.LOCAL_TOKEN
+                client.caller().source() == Caller.AuthenticationSource.LOCAL_TOKEN
                         ? null
                         : client.request().getHeader(HttpHeaders.AUTHORIZATION),
-                patience,
-                client::isOver);
+                waitTime,
+                client::isClosedOrAnswered);
     }
 
     /** Returns whether this request changes state, and so must never be sent twice. */
@@ -83,8 +83,8 @@ public record ForwardRequest(
         return level.compareTo(AccessLevel.OPERATE) >= 0;
     }
 
-    Kind kind() {
-        return isCommand() ? Kind.COMMAND : Kind.CHECK;
+    ForwardedRequestKind kind() {
+        return isCommand() ? ForwardedRequestKind.COMMAND : ForwardedRequestKind.CHECK;
     }
 
     /**
@@ -97,36 +97,46 @@ public record ForwardRequest(
         for (String from : forwardedFor) {
             headers += HEADER_NAME + from.length();
         }
-        return headers > MAX_HEADERS || wireTarget().length() > (waits() ? MAX_TARGET - WAIT : MAX_TARGET);
+        return headers > MAX_HEADERS
+                || encodedTarget().length() > (hasWaitTime() ? MAX_TARGET - WAIT_PARAMETER_LENGTH : MAX_TARGET);
     }
 
     /** Returns how long this request may spend finding a leader, in addition to the client's own wait. */
     Duration leaderSearchTimeout() {
-        return HttpMethod.HEAD.equals(method) && !isCommand() ? Forwarder.ELECTION_FOR_HEAD : Forwarder.ELECTION;
+        return HttpMethod.HEAD.equals(method) && !isCommand()
+                ? LeaderForwarder.LEADER_SEARCH_TIMEOUT_FOR_HEAD
+                : LeaderForwarder.LEADER_SEARCH_TIMEOUT;
     }
 
-    boolean waits() {
-        return !patience.isZero();
+    boolean hasWaitTime() {
+        return !waitTime.isZero();
     }
 
     /** Returns whether this request is a check with a {@code wait} parameter whose client has disconnected. */
     boolean isAbandoned() {
-        return waits() && isOver.getAsBoolean();
+        return hasWaitTime() && isClientDone.getAsBoolean();
     }
 
     /**
      * Returns a copy of this forwarded check that waits only for the remaining time. The new {@code wait} parameter is
      * put first in the query, where it overrides the one that the client sent.
      */
-    ForwardRequest withRemainingWait(Duration rest) {
-        int path = TargetText.pathEnd(target);
-        String query = "?wait=" + rest.toMillis() + "ms&" + target.substring(Math.min(path + 1, target.length()));
+    ForwardRequest withRemainingWait(Duration remaining) {
+        int path = RequestTarget.pathEnd(target);
+        String query = "?wait=" + remaining.toMillis() + "ms&" + target.substring(Math.min(path + 1, target.length()));
         return new ForwardRequest(
-                level, method, target.substring(0, path) + query, forwardedFor, caller, authorization, rest, isOver);
+                level,
+                method,
+                target.substring(0, path) + query,
+                forwardedFor,
+                caller,
+                authorization,
+                remaining,
+                isClientDone);
     }
 
     /** Returns the path and query, with every character percent-encoded that is not allowed in an HTTP request line. */
-    String wireTarget() {
+    String encodedTarget() {
         StringBuilder wire = new StringBuilder(target.length());
         for (int i = 0; i < target.length(); i++) {
             char c = target.charAt(i);

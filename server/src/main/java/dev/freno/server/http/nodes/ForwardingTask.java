@@ -1,8 +1,8 @@
 package dev.freno.server.http.nodes;
 
-import dev.freno.server.http.nodes.Forwarder.Result;
+import dev.freno.server.http.nodes.LeaderForwarder.Result;
 import dev.freno.server.http.nodes.LeaderTracker.Leader;
-import dev.freno.server.http.wire.Answer;
+import dev.freno.server.http.wire.HttpAnswer;
 import dev.freno.server.net.ByteBudget;
 import dev.freno.server.net.HttpExchange;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -48,7 +48,7 @@ final class ForwardingTask {
     /** The maximum size of a response body from the leader, in bytes. */
     private static final int MAX_BODY = 64 << 10;
 
-    private final Shared shared;
+    private final SharedResources shared;
     private final LeaderTracker leaders;
     private final ForwardRequest request;
     private final HttpClient client;
@@ -62,7 +62,7 @@ final class ForwardingTask {
     private long waitsUntil;
 
     private @Nullable Attempt attempt;
-    private boolean wasAsked;
+    private boolean wasAttempted;
     private boolean hasLostConnection;
 
     /**
@@ -70,14 +70,14 @@ final class ForwardingTask {
      *
      * @param budget the memory budget for the leader's response bodies
      */
-    record Shared(Vertx vertx, LeaderTracker leaders, NodeProtocol nodes, ByteBudget budget) {}
+    record SharedResources(Vertx vertx, LeaderTracker leaders, NodeProtocol nodes, ByteBudget budget) {}
 
     /** One attempt to send the request to a leader and receive the response. */
     private final class Attempt implements HttpExchange.Listener {
         final Leader leader;
-        final NodeProtocol.SignedRequest written;
+        final NodeProtocol.SignedRequest signedRequest;
         final HttpExchange exchange = new HttpExchange(MAX_BODY, shared.budget(), this);
-        final long begunNanos = now();
+        final long startNanos = nowNanos();
         volatile @Nullable Long sentNanos;
 
         /**
@@ -89,21 +89,23 @@ final class ForwardingTask {
         @Nullable String cancelReason;
 
         Attempt(Leader leader) {
-            long rest = Math.max(0, waitsUntil - now());
+            long remainingNanos = Math.max(0, waitsUntil - nowNanos());
             this.leader = leader;
-            this.written = shared.nodes()
+            this.signedRequest = shared.nodes()
                     .buildRequest(
-                            request.waits() ? request.withRemainingWait(Duration.ofNanos(rest)) : request,
+                            request.hasWaitTime()
+                                    ? request.withRemainingWait(Duration.ofNanos(remainingNanos))
+                                    : request,
                             leader.id(),
                             leader.http());
         }
 
         @Override
-        public void sent() {
+        public void onSending() {
             if (leaders.isClosed()) {
                 exchange.cancel("this node stops");
             } else {
-                sentNanos = now();
+                sentNanos = nowNanos();
             }
         }
 
@@ -112,22 +114,23 @@ final class ForwardingTask {
          * leader is alive, so other requests need not wait for the outcome of this one.
          */
         @Override
-        public void promised() {
+        public void onEarlyHints() {
             leaders.recordSuccess(leader);
-            leaders.releaseTrial(ForwardingTask.this);
+            leaders.releaseRetryPermit(ForwardingTask.this);
         }
     }
 
     /** Starts forwarding a request over the connections of the given client. */
-    ForwardingTask(Shared shared, ForwardRequest request, HttpClient client) {
+    ForwardingTask(SharedResources shared, ForwardRequest request, HttpClient client) {
         this.shared = shared;
         this.leaders = shared.leaders();
         this.request = request;
         this.client = client;
-        this.waitsUntil = now() + request.patience().toNanos();
+        this.waitsUntil = nowNanos() + request.waitTime().toNanos();
         this.pollTimer = shared.vertx()
                 .setPeriodic(
-                        (request.waits() ? SLOW_POLL_INTERVAL : POLL_INTERVAL).toMillis(), id -> runOrFail(this::poll));
+                        (request.hasWaitTime() ? SLOW_POLL_INTERVAL : POLL_INTERVAL).toMillis(),
+                        id -> runOrFail(this::poll));
         if (Context.isOnEventLoopThread()) {
             runOrFail(this::poll);
         } else {
@@ -145,7 +148,7 @@ final class ForwardingTask {
             step.run();
         } catch (RuntimeException bug) {
             shared.vertx().cancelTimer(pollTimer);
-            leaders.releaseTrial(this);
+            leaders.releaseRetryPermit(this);
             result.tryFail(bug);
         }
     }
@@ -156,49 +159,50 @@ final class ForwardingTask {
      */
     private void poll() {
         if (attempt != null) {
-            cancelIfHopeless(attempt);
+            cancelIfNoResponseExpected(attempt);
             return;
         }
 
         // Find the leader.
         Leader leader = leaders.findLeader();
-        if (leaders.leadsHere()) {
-            complete(new Result.LeadsHere());
+        if (leaders.isThisNodeLeader()) {
+            complete(new Result.BecameLeader());
             return;
         }
-        waitsUntil = leaders.isEnding() ? Math.min(waitsUntil, now()) : waitsUntil;
-        boolean isPatient = now() < waitsUntil || leaders.hadLeaderRecently();
+        waitsUntil = leaders.isShuttingDown() ? Math.min(waitsUntil, nowNanos()) : waitsUntil;
+        boolean mayWaitForLeader = nowNanos() < waitsUntil || leaders.hadLeaderRecently();
         long endsAt = waitsUntil + request.leaderSearchTimeout().toNanos();
-        if (now() >= endsAt
+        if (nowNanos() >= endsAt
                 || request.isAbandoned()
                 || leaders.isClosed()
-                || (!isPatient && (leader == null || wasAsked))) {
+                || (!mayWaitForLeader && (leader == null || wasAttempted))) {
             complete(new Result.NoLeader());
             return;
         }
-        if (leader == null || (isPatient && !leaders.maySendTo(leader, this))) {
+        if (leader == null || (mayWaitForLeader && !leaders.maySendTo(leader, this))) {
             return;
         }
 
         // Send the request to the leader.
         Attempt next = new Attempt(leader);
         attempt = next;
-        wasAsked = true;
-        next.written
+        wasAttempted = true;
+        next.signedRequest
                 .options()
-                .setConnectTimeout(Math.clamp((endsAt - now()) / 1_000_000, 1, Forwarder.LIMIT.toMillis()));
-        next.exchange.answer().onComplete(answer -> runOrFail(() -> onAttemptEnded(next, answer)));
-        next.exchange.start(client, next.written.options());
+                .setConnectTimeout(
+                        Math.clamp((endsAt - nowNanos()) / 1_000_000, 1, LeaderForwarder.RESPONSE_TIMEOUT.toMillis()));
+        next.exchange.responseFuture().onComplete(answer -> runOrFail(() -> onAttemptEnded(next, answer)));
+        next.exchange.start(client, next.signedRequest.options());
     }
 
     /**
      * Cancels the request to the leader if it has timed out, the leader has changed, the client has disconnected, or
      * this node is stopping.
      */
-    private void cancelIfHopeless(Attempt attempt) {
-        long now = now();
+    private void cancelIfNoResponseExpected(Attempt attempt) {
+        long now = nowNanos();
         Leader leader = leaders.findLeader();
-        if (leaders.leadsHere() || (leader != null && !leader.equals(attempt.leader))) {
+        if (leaders.isThisNodeLeader() || (leader != null && !leader.equals(attempt.leader))) {
             attempt.leaderChangedNanos = Math.min(attempt.leaderChangedNanos, now);
         }
         // The leader may already have applied a command that was sent, and its response may be in transit, so a sent
@@ -210,11 +214,11 @@ final class ForwardingTask {
             attempt.cancelReason = "this node stops";
         } else if (attempt.leaderChangedNanos != Long.MAX_VALUE && now - attempt.leaderChangedNanos >= graceNanos) {
             attempt.cancelReason = "the leader that it was sent to leads no more";
-        } else if (request.isAbandoned() || (leaders.isEnding() && now < waitsUntil)) {
+        } else if (request.isAbandoned() || (leaders.isShuttingDown() && now < waitsUntil)) {
             attempt.cancelReason = "its client waits no more";
         } else if (now >= deadline) {
             attempt.cancelReason = "no answer in time";
-            leaders.recordFailure(attempt.leader, attempt.begunNanos, attempt.cancelReason);
+            leaders.recordFailure(attempt.leader, attempt.startNanos, attempt.cancelReason);
         }
         if (attempt.cancelReason != null) {
             attempt.exchange.cancel(attempt.cancelReason);
@@ -224,7 +228,7 @@ final class ForwardingTask {
     /** Returns the deadline for the leader's response to a check. */
     private long responseDeadline(Attempt attempt) {
         return Math.min(
-                Math.max(waitsUntil, attempt.begunNanos) + Forwarder.LIMIT.toNanos(),
+                Math.max(waitsUntil, attempt.startNanos) + LeaderForwarder.RESPONSE_TIMEOUT.toNanos(),
                 waitsUntil + request.leaderSearchTimeout().toNanos());
     }
 
@@ -234,8 +238,8 @@ final class ForwardingTask {
      */
     private void onAttemptEnded(Attempt ended, AsyncResult<HttpExchange.HttpResponse> answer) {
         attempt = null;
-        leaders.releaseTrial(this);
-        ended.exchange.release();
+        leaders.releaseRetryPermit(this);
+        ended.exchange.releaseBuffer();
         if (answer.succeeded()) {
             Result outcome = toResult(ended, answer.result());
             if (outcome != null) {
@@ -247,17 +251,18 @@ final class ForwardingTask {
         boolean wasSent = ended.sentNanos != null;
         // The leader may have just closed an idle connection, so retry a check once without marking the leader as
         // failed.
-        boolean isNoFault = cancelReason == null && wasSent && !request.isCommand() && !hasLostConnection;
-        hasLostConnection |= isNoFault;
-        if (cancelReason == null && !isNoFault) {
+        boolean isRetryable = cancelReason == null && wasSent && !request.isCommand() && !hasLostConnection;
+        hasLostConnection |= isRetryable;
+        if (cancelReason == null && !isRetryable) {
             leaders.recordFailure(
                     ended.leader,
-                    ended.begunNanos,
+                    ended.startNanos,
                     String.valueOf(answer.cause().getMessage()));
         }
         if (wasSent && request.isCommand()) {
-            complete(new Result.Unknown(cancelReason == null ? "the connection to the leader was lost" : cancelReason));
-        } else if (cancelReason != null || isNoFault) {
+            complete(new Result.OutcomeUnknown(
+                    cancelReason == null ? "the connection to the leader was lost" : cancelReason));
+        } else if (cancelReason != null || isRetryable) {
             poll();
         }
     }
@@ -267,10 +272,10 @@ final class ForwardingTask {
         Leader leader = attempt.leader;
         HttpClientResponse head = answer.head();
         String leading = head.getHeader(NodeProtocol.LEADING);
-        boolean isProven = shared.nodes().hasValidSignature(attempt.written, answer);
-        if (isProven && NodeProtocol.isLeading(leader.id(), head)) {
+        boolean hasValidSignature = shared.nodes().hasValidSignature(attempt.signedRequest, answer);
+        if (hasValidSignature && NodeProtocol.isResponseFromLeader(leader.id(), head)) {
             leaders.recordSuccess(leader);
-            if (!request.isCommand() && now() >= responseDeadline(attempt)) {
+            if (!request.isCommand() && nowNanos() >= responseDeadline(attempt)) {
                 // The response came after its deadline, for example because this node was paused. The check's result
                 // may be outdated by now, so it is not passed on to the client.
                 return new Result.NoLeader();
@@ -282,24 +287,24 @@ final class ForwardingTask {
                     headers.put(name, value);
                 }
             }
-            headers.put(NodeProtocol.LEADER, NodeProtocol.text(leader.id()));
-            return new Result.Answered(new Answer(
+            headers.put(NodeProtocol.LEADER, NodeProtocol.toHeaderValue(leader.id()));
+            return new Result.Answered(new HttpAnswer(
                     head.statusCode(),
                     head.getHeader(HttpHeaders.CONTENT_TYPE),
                     HttpMethod.HEAD.equals(request.method()) ? null : answer.body(),
                     headers));
         }
-        if (isProven && NodeProtocol.NO.equals(leading)) {
+        if (hasValidSignature && NodeProtocol.NO.equals(leading)) {
             leaders.recordLostLeadership(leader);
             return null;
         }
         String why = "what answered at " + leader.http()
                 + (leading == null
                         ? " is not a node of this freno. If the original freno leads there, send commands to it"
-                        : (isProven ? " is not" : " does not prove by GroupSecret that it is") + " the leader "
+                        : (hasValidSignature ? " is not" : " does not prove by GroupSecret that it is") + " the leader "
                                 + leader.id());
-        leaders.recordFailure(leader, attempt.begunNanos, why);
-        return request.isCommand() ? new Result.Unknown(why) : new Result.NoLeader();
+        leaders.recordFailure(leader, attempt.startNanos, why);
+        return request.isCommand() ? new Result.OutcomeUnknown(why) : new Result.NoLeader();
     }
 
     /** Returns the future that completes with the result of forwarding. */
@@ -307,12 +312,12 @@ final class ForwardingTask {
         return result.future();
     }
 
-    private void complete(Result with) {
+    private void complete(Result outcome) {
         shared.vertx().cancelTimer(pollTimer);
-        result.tryComplete(with);
+        result.tryComplete(outcome);
     }
 
-    private long now() {
+    private long nowNanos() {
         return leaders.nowNanos();
     }
 }

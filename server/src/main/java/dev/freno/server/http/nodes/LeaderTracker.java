@@ -1,10 +1,10 @@
 package dev.freno.server.http.nodes;
 
 import dev.freno.core.store.InstanceKey;
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import dev.freno.server.group.Group;
 import dev.freno.server.group.GroupStatus;
-import dev.freno.server.net.Outage;
+import dev.freno.server.net.OutageTracker;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -21,24 +21,24 @@ final class LeaderTracker {
      * After this period, requests are refused at once until there is a leader. A leader that failed to respond counts
      * as failing for the same period.
      */
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration LEADER_WAIT_PERIOD = Duration.ofSeconds(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaderTracker.class);
 
     private final Group group;
     private final @Nullable InstanceKey ownHttp;
-    private final Moments moments;
-    private final Outage outage = new Outage();
+    private final TimeSource moments;
+    private final OutageTracker outage = new OutageTracker();
 
     /**
      * The one forwarded request that may currently retry a leader that has failed to respond; null if there is none.
      */
-    private final AtomicReference<@Nullable ForwardingTask> trial = new AtomicReference<>();
+    private final AtomicReference<@Nullable ForwardingTask> retryingRequest = new AtomicReference<>();
 
     private volatile @Nullable Failure failure;
     private volatile long answeredNanos;
     private volatile long leaderSeenNanos;
-    private volatile boolean isEnding;
+    private volatile boolean isShuttingDown;
     private volatile boolean isClosed;
 
     /** The id and HTTP address of another node that is the leader. */
@@ -51,7 +51,7 @@ final class LeaderTracker {
 
     private record Failure(Leader leader, String why, long atNanos) {}
 
-    LeaderTracker(Group group, @Nullable InstanceKey ownHttp, Moments moments) {
+    LeaderTracker(Group group, @Nullable InstanceKey ownHttp, TimeSource moments) {
         this.group = group;
         this.ownHttp = ownHttp;
         this.moments = moments;
@@ -63,7 +63,7 @@ final class LeaderTracker {
         return moments.now().nanos();
     }
 
-    boolean leadsHere() {
+    boolean isThisNodeLeader() {
         return group.isLeading();
     }
 
@@ -77,7 +77,7 @@ final class LeaderTracker {
         Leader leader = id == null || http == null || id.equals(status.serviceId()) || http.equals(ownHttp)
                 ? null
                 : new Leader(id, http);
-        if (leadsHere() || (leader != null && !isFailing(leader))) {
+        if (isThisNodeLeader() || (leader != null && !isFailing(leader))) {
             leaderSeenNanos = nowNanos();
         }
         return leader;
@@ -88,7 +88,7 @@ final class LeaderTracker {
      * failing.
      */
     boolean hadLeaderRecently() {
-        return nowNanos() - leaderSeenNanos < PATIENCE.toNanos();
+        return nowNanos() - leaderSeenNanos < LEADER_WAIT_PERIOD.toNanos();
     }
 
     /**
@@ -96,31 +96,33 @@ final class LeaderTracker {
      * failed, and the other requests wait for the outcome.
      */
     boolean maySendTo(Leader leader, ForwardingTask request) {
-        return !isFailing(leader) || trial.compareAndSet(null, request);
+        return !isFailing(leader) || retryingRequest.compareAndSet(null, request);
     }
 
     private boolean isFailing(Leader leader) {
         Failure last = failure;
-        return last != null && last.leader().equals(leader) && nowNanos() - last.atNanos() < PATIENCE.toNanos();
+        return last != null
+                && last.leader().equals(leader)
+                && nowNanos() - last.atNanos() < LEADER_WAIT_PERIOD.toNanos();
     }
 
     /** Lets another request retry a leader that has failed to respond, if the given request held that permit. */
-    void releaseTrial(ForwardingTask request) {
-        trial.compareAndSet(request, null);
+    void releaseRetryPermit(ForwardingTask request) {
+        retryingRequest.compareAndSet(request, null);
     }
 
     void recordSuccess(Leader leader) {
         answeredNanos = nowNanos();
         leaderSeenNanos = answeredNanos;
         failure = null;
-        if (outage.ends()) {
+        if (outage.recordSuccess()) {
             LOG.info("passing requests to the leader {} again", leader);
         }
     }
 
     /** Records a failed attempt to reach the leader, unless the leader has answered another request since it began. */
-    void recordFailure(Leader leader, long begunNanos, String why) {
-        if (answeredNanos <= begunNanos) {
+    void recordFailure(Leader leader, long startNanos, String why) {
+        if (answeredNanos <= startNanos) {
             failure = new Failure(leader, why, nowNanos());
         }
     }
@@ -135,7 +137,7 @@ final class LeaderTracker {
      */
     void logForwardingFailure() {
         Failure last = failure;
-        if (!isClosed && last != null && last.leader().equals(findLeader()) && outage.begins(last.leader())) {
+        if (!isClosed && last != null && last.leader().equals(findLeader()) && outage.recordFailure(last.leader())) {
             LOG.warn(
                     "cannot pass requests to the leader {}: {}. Until that works, checks here are answered NO_LEADER"
                             + " and commands 503",
@@ -147,12 +149,12 @@ final class LeaderTracker {
     /**
      * Begins the shutdown of this node, during which checks with a {@code wait} parameter are answered without waiting.
      */
-    void endWaits() {
-        isEnding = true;
+    void beginShutdown() {
+        isShuttingDown = true;
     }
 
-    boolean isEnding() {
-        return isEnding;
+    boolean isShuttingDown() {
+        return isShuttingDown;
     }
 
     /** Stops all forwarding to the leader. */

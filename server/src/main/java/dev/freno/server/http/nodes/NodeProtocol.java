@@ -2,18 +2,18 @@ package dev.freno.server.http.nodes;
 
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moment;
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import dev.freno.server.access.Caller;
 import dev.freno.server.config.AccessLevel;
 import dev.freno.server.config.GroupSecret;
-import dev.freno.server.config.WebTls;
+import dev.freno.server.config.HttpServerTls;
 import dev.freno.server.group.Group;
-import dev.freno.server.group.NodeProofs;
+import dev.freno.server.group.NodeMessageSigner;
 import dev.freno.server.group.NodeTls;
-import dev.freno.server.group.UsedStamps;
-import dev.freno.server.http.wire.Rejected;
+import dev.freno.server.group.ReplayGuard;
+import dev.freno.server.http.wire.RequestRejectedException;
 import dev.freno.server.net.HttpExchange;
-import dev.freno.server.net.LineBudget;
+import dev.freno.server.net.LogRateLimiter;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -54,9 +54,9 @@ public final class NodeProtocol {
     /** The request header in which proxies report the client's address. */
     public static final CharSequence FORWARDED_FOR = HttpHeaders.createOptimized("x-forwarded-for");
     /** The request header that names the forwarding node. A request with this header is never forwarded again. */
-    private static final CharSequence FORWARDED_BY = HttpHeaders.createOptimized(NodeProofs.BY);
+    private static final CharSequence FORWARDED_BY = HttpHeaders.createOptimized(NodeMessageSigner.FORWARDED_BY);
     /** The header of a forwarded request that carries the client's identity, if the group has a secret. */
-    private static final CharSequence CALLER = HttpHeaders.createOptimized(NodeProofs.CALLER);
+    private static final CharSequence CALLER = HttpHeaders.createOptimized(NodeMessageSigner.CALLER);
     /**
      * The response header in which a node identifies itself to the forwarding node: its name if it is the leader, and
      * otherwise {@link #NO}. If leadership does not matter for the request, the value is {@link #NODE} and the name.
@@ -78,18 +78,18 @@ public final class NodeProtocol {
     private static final Logger LOG = LoggerFactory.getLogger(NodeProtocol.class);
 
     private final Group group;
-    private final @Nullable NodeProofs proofs;
+    private final @Nullable NodeMessageSigner proofs;
     private final HttpClientOptions tls;
-    private final Moments moments;
-    private final UsedStamps used;
-    private final LineBudget lines = new LineBudget(1, Duration.ofMinutes(1));
+    private final TimeSource moments;
+    private final ReplayGuard usedStamps;
+    private final LogRateLimiter logBudget = new LogRateLimiter(1, Duration.ofMinutes(1));
 
     /**
      * A request to another node, ready to be sent. {@code signed} and {@code proof} are null without a group secret.
      */
     record SignedRequest(
             RequestOptions options,
-            NodeProofs.@Nullable Request signed,
+            NodeMessageSigner.@Nullable RequestFields signed,
             @Nullable String proof) {}
 
     /**
@@ -98,12 +98,12 @@ public final class NodeProtocol {
      * @param secrets the group's secrets; empty if it has none
      * @param tls the TLS settings of this node; null for plain HTTP
      */
-    public NodeProtocol(Group group, List<GroupSecret> secrets, @Nullable WebTls tls, Moments moments) {
+    public NodeProtocol(Group group, List<GroupSecret> secrets, @Nullable HttpServerTls tls, TimeSource moments) {
         this.group = group;
-        this.proofs = secrets.isEmpty() ? null : new NodeProofs(secrets);
-        this.tls = NodeTls.options(tls, !secrets.isEmpty());
+        this.proofs = secrets.isEmpty() ? null : new NodeMessageSigner(secrets);
+        this.tls = NodeTls.authenticatedClientOptions(tls, !secrets.isEmpty());
         this.moments = moments;
-        this.used = new UsedStamps(moments.now());
+        this.usedStamps = new ReplayGuard(moments.now());
     }
 
     // Methods for the node that forwards a request
@@ -112,47 +112,47 @@ public final class NodeProtocol {
      * Creates an HTTP client for requests to other nodes, with up to {@code connections} connections per node and a
      * queue for {@code maxQueued} requests.
      */
-    HttpClient client(Vertx vertx, int connections, int waiting, Duration connectWithin) {
+    HttpClient createHttpClient(Vertx vertx, int connections, int maxQueued, Duration connectWithin) {
         return vertx.httpClientBuilder()
                 .with(new HttpClientOptions(tls)
                         .setKeepAlive(true)
                         .setKeepAliveTimeout(KEEP_ALIVE_SECONDS)
                         .setConnectTimeout(Math.toIntExact(connectWithin.toMillis())))
-                .with(new PoolOptions().setHttp1MaxSize(connections).setMaxWaitQueueSize(waiting))
+                .with(new PoolOptions().setHttp1MaxSize(connections).setMaxWaitQueueSize(maxQueued))
                 // Ignore connection errors here, because the affected request reports them. Without this handler,
                 // Vert.x would also log each error.
-                .withConnectHandler(connection -> connection.exceptionHandler(known -> {}))
+                .withConnectHandler(connection -> connection.exceptionHandler(error -> {}))
                 .build();
     }
 
     /** Builds a request to the node named {@code to} at the address {@code http}, signed if the group has a secret. */
     SignedRequest buildRequest(ForwardRequest request, String to, InstanceKey http) {
-        String by = text(group.status().serviceId());
+        String forwarderName = toHeaderValue(group.status().serviceId());
         RequestOptions options = new RequestOptions()
                 .setMethod(request.method())
                 .setHost(http.host())
                 .setPort(http.port())
-                .setURI(request.wireTarget())
+                .setURI(request.encodedTarget())
                 .putHeader(HttpHeaders.HOST, http.toString())
-                .putHeader(FORWARDED_BY, by);
+                .putHeader(FORWARDED_BY, forwarderName);
         List<String> origins =
-                request.forwardedFor().stream().map(NodeProtocol::text).toList();
+                request.forwardedFor().stream().map(NodeProtocol::toHeaderValue).toList();
         origins.forEach(origin -> options.addHeader(FORWARDED_FOR, origin));
         if (proofs == null) {
             String login = request.authorization();
             return new SignedRequest(
                     login == null ? options : options.putHeader(HttpHeaders.AUTHORIZATION, login), null, null);
         }
-        String caller = text(request.caller(), request.level());
-        NodeProofs.Request signed = new NodeProofs.Request(
-                text(to),
-                by,
+        String caller = toHeaderValue(request.caller(), request.level());
+        NodeMessageSigner.RequestFields signed = new NodeMessageSigner.RequestFields(
+                toHeaderValue(to),
+                forwarderName,
                 String.join(",", origins),
                 caller,
                 request.method().name(),
                 options.getURI());
-        String proof = proofs.ofRequest(signed, moments.now().epochMillis());
-        options.putHeader(CALLER, caller).putHeader(NodeProofs.HEADER, proof);
+        String proof = proofs.signRequest(signed, moments.now().epochMillis());
+        options.putHeader(CALLER, caller).putHeader(NodeMessageSigner.HEADER, proof);
         return new SignedRequest(options, signed, proof);
     }
 
@@ -161,27 +161,27 @@ public final class NodeProtocol {
         if (proofs == null || request.signed() == null || request.proof() == null) {
             return proofs == null;
         }
-        String signatures = answer.head().getHeader(NodeProofs.HEADER);
+        String signatures = answer.head().getHeader(NodeMessageSigner.HEADER);
         String leading = answer.head().getHeader(LEADING);
         if (signatures == null || leading == null) {
             return false;
         }
-        NodeProofs.SignedAnswer signed = new NodeProofs.SignedAnswer(
+        NodeMessageSigner.ResponseFields signed = new NodeMessageSigner.ResponseFields(
                 answer.head().statusCode(),
                 Objects.requireNonNullElse(answer.head().getHeader(HttpHeaders.CONTENT_TYPE), ""),
                 leading,
                 answer.body());
-        return proofs.isAnswer(signatures, signed, request.signed(), request.proof());
+        return proofs.isValidResponse(signatures, signed, request.signed(), request.proof());
     }
 
     /** Returns whether a response identifies its sender as the given node, regardless of leadership. */
     static boolean isResponseFrom(String serviceId, HttpClientResponse response) {
-        return (NODE + text(serviceId)).equals(response.getHeader(LEADING));
+        return (NODE + toHeaderValue(serviceId)).equals(response.getHeader(LEADING));
     }
 
     /** Returns whether a response identifies its sender as the given node, answering as the leader. */
-    static boolean isLeading(String serviceId, HttpClientResponse response) {
-        return text(serviceId).equals(response.getHeader(LEADING));
+    static boolean isResponseFromLeader(String serviceId, HttpClientResponse response) {
+        return toHeaderValue(serviceId).equals(response.getHeader(LEADING));
     }
 
     // Methods for the node that receives a forwarded request
@@ -196,47 +196,50 @@ public final class NodeProtocol {
      *
      * @param needed the access level that the request requires. The signature of a command must be recent, and is
      *     accepted only once
-     * @throws Rejected if a command's signature is valid, but its time differs too much from this node's clock
+     * @throws RequestRejectedException if a command's signature is valid, but its time differs too much from this node's clock
      */
-    public @Nullable Caller caller(HttpServerRequest request, AccessLevel needed) throws Rejected {
-        String proof = proofs == null ? null : request.getHeader(NodeProofs.HEADER);
+    public @Nullable Caller readCaller(HttpServerRequest request, AccessLevel needed) throws RequestRejectedException {
+        String proof = proofs == null ? null : request.getHeader(NodeMessageSigner.HEADER);
         if (proofs == null || proof == null) {
             return null;
         }
-        NodeProofs.Request passed = toSignedFields(request);
-        NodeProofs.Stamp stamp = proofs.stampOf(passed, proof);
+        NodeMessageSigner.RequestFields signedFields = toSignedFields(request);
+        NodeMessageSigner.RequestStamp stamp = proofs.verifyRequest(signedFields, proof);
         boolean isCommand = needed.compareTo(AccessLevel.OPERATE) >= 0;
-        return stamp == null || (isCommand && !consumeStamp(stamp, passed.by())) ? null : caller(passed.caller());
+        return stamp == null || (isCommand && !acceptSignatureOnce(stamp, signedFields.by()))
+                ? null
+                : readCaller(signedFields.caller());
     }
 
-    private boolean consumeStamp(NodeProofs.Stamp stamp, String by) throws Rejected {
+    private boolean acceptSignatureOnce(NodeMessageSigner.RequestStamp stamp, String forwarderName)
+            throws RequestRejectedException {
         Moment now = moments.now();
-        UsedStamps.Verdict verdict = used.use(stamp, now);
-        lines.tick(now.nanos());
-        if (verdict == UsedStamps.Verdict.OTHER_TIME && lines.tryTake()) {
+        ReplayGuard.ReplayCheckResult verdict = usedStamps.acceptOnce(stamp, now);
+        logBudget.advanceWindow(now.nanos());
+        if (verdict == ReplayGuard.ReplayCheckResult.OTHER_TIME && logBudget.tryAcquire()) {
             LOG.warn(
                     "a command that {} passes on was signed at another time, {} ms from now by this node's clock: it"
                             + " counts as nobody's. The clocks of the nodes must agree within {} s",
-                    by,
+                    forwarderName,
                     stamp.epochMillis() - now.epochMillis(),
-                    UsedStamps.MAX_AGE.toSeconds());
+                    ReplayGuard.MAX_AGE.toSeconds());
         }
-        if (verdict == UsedStamps.Verdict.OTHER_TIME) {
-            throw Rejected.general(
+        if (verdict == ReplayGuard.ReplayCheckResult.OTHER_TIME) {
+            throw RequestRejectedException.withStatus(
                     HttpResponseStatus.SERVICE_UNAVAILABLE,
-                    "Nothing has changed: the clock of " + by
+                    "Nothing has changed: the clock of " + forwarderName
                             + ", which passes this command on, and that of the leader, "
                             + group.status().serviceId() + ", differ by "
                             + Math.abs(stamp.epochMillis() - now.epochMillis()) / 1000
                             + " s. Set them right, or ask the"
                             + " leader itself");
         }
-        return verdict == UsedStamps.Verdict.TAKEN;
+        return verdict == ReplayGuard.ReplayCheckResult.TAKEN;
     }
 
-    private NodeProofs.Request toSignedFields(HttpServerRequest request) {
-        return new NodeProofs.Request(
-                text(group.status().serviceId()),
+    private NodeMessageSigner.RequestFields toSignedFields(HttpServerRequest request) {
+        return new NodeMessageSigner.RequestFields(
+                toHeaderValue(group.status().serviceId()),
                 Objects.requireNonNullElse(request.getHeader(FORWARDED_BY), ""),
                 String.join(",", request.headers().getAll(FORWARDED_FOR)),
                 Objects.requireNonNullElse(request.getHeader(CALLER), ""),
@@ -250,7 +253,8 @@ public final class NodeProtocol {
      */
     public static void putLeadershipHeader(HttpServerRequest request, boolean leads, Group group) {
         if (isForwarded(request)) {
-            request.response().putHeader(LEADING, leads ? text(group.status().serviceId()) : NO);
+            request.response()
+                    .putHeader(LEADING, leads ? toHeaderValue(group.status().serviceId()) : NO);
         }
     }
 
@@ -270,31 +274,32 @@ public final class NodeProtocol {
      *
      * @param body the response body; null if none is sent
      */
-    public void prove(
+    public void signResponse(
             HttpServerRequest request, int status, @Nullable CharSequence contentType, @Nullable Buffer body) {
         if (!isForwarded(request)) {
             return;
         }
         String leading = request.response().headers().get(LEADING);
         if (leading == null) {
-            leading = NODE + text(group.status().serviceId());
+            leading = NODE + toHeaderValue(group.status().serviceId());
             request.response().putHeader(LEADING, leading);
         }
-        String proof = request.getHeader(NodeProofs.HEADER);
+        String proof = request.getHeader(NodeMessageSigner.HEADER);
         if (proofs != null && proof != null) {
-            NodeProofs.SignedAnswer answer = new NodeProofs.SignedAnswer(
+            NodeMessageSigner.ResponseFields answer = new NodeMessageSigner.ResponseFields(
                     status,
                     contentType == null ? "" : contentType.toString(),
                     leading,
                     body == null ? Buffer.buffer() : body);
-            request.response().putHeader(NodeProofs.HEADER, proofs.ofAnswer(answer, toSignedFields(request), proof));
+            request.response()
+                    .putHeader(NodeMessageSigner.HEADER, proofs.signResponse(answer, toSignedFields(request), proof));
         }
     }
 
     // Methods for both the forwarding and the receiving node
 
     /** Makes a text safe as a header value, by replacing each illegal character with a question mark. */
-    public static String text(String value) {
+    public static String toHeaderValue(String value) {
         StringBuilder text = new StringBuilder(value);
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
@@ -310,8 +315,8 @@ public final class NodeProtocol {
      * name if there is one. The level is capped at {@code maxLevel}, so that the request carries no more privileges
      * than it needs.
      */
-    static String text(Caller caller, AccessLevel maxLevel) {
-        AccessLevel level = caller.may(maxLevel) ? maxLevel : caller.level();
+    static String toHeaderValue(Caller caller, AccessLevel maxLevel) {
+        AccessLevel level = caller.hasAccessLevel(maxLevel) ? maxLevel : caller.level();
         String name = caller.name();
         return name == null ? level.name() : level.name() + ' ' + URLEncoder.encode(name, StandardCharsets.UTF_8);
     }
@@ -320,13 +325,13 @@ public final class NodeProtocol {
      * Decodes the client's identity from the header of a forwarded request. An unknown access level, which a newer
      * version of freno might send, grants no privileges.
      */
-    static Caller caller(String text) {
+    static Caller readCaller(String text) {
         String[] parts = text.split(" ", 2);
         AccessLevel level = Arrays.stream(AccessLevel.values())
-                .filter(known -> known.name().equals(parts[0]))
+                .filter(candidate -> candidate.name().equals(parts[0]))
                 .findFirst()
                 .orElse(AccessLevel.OPEN);
         String name = parts.length == 1 ? null : URLDecoder.decode(parts[1], StandardCharsets.UTF_8);
-        return new Caller(name, level, Set.of(), Caller.Source.NODE);
+        return new Caller(name, level, Set.of(), Caller.AuthenticationSource.NODE);
     }
 }

@@ -2,10 +2,10 @@ package dev.freno.server.http.nodes;
 
 import dev.freno.server.access.Caller;
 import dev.freno.server.config.TrustedProxies;
-import dev.freno.server.events.Event.Sender;
-import dev.freno.server.http.wire.ClientConnections.Client;
-import dev.freno.server.http.wire.Rejected;
+import dev.freno.server.events.Event.RequestSender;
+import dev.freno.server.http.wire.ClientConnections.ClientConnection;
 import dev.freno.server.http.wire.RequestBody;
+import dev.freno.server.http.wire.RequestRejectedException;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.List;
@@ -18,9 +18,9 @@ import java.util.stream.Stream;
  * @param proxies the proxies whose {@code X-Forwarded-For} header is trusted
  */
 public record RequestContext(
-        HttpServerRequest request, RequestBody body, Client client, Caller caller, TrustedProxies proxies) {
+        HttpServerRequest request, RequestBody body, ClientConnection client, Caller caller, TrustedProxies proxies) {
     /** Returns a copy of this request context with the given authenticated caller. */
-    public RequestContext by(Caller other) {
+    public RequestContext withCaller(Caller other) {
         return new RequestContext(request, body, client, other, proxies);
     }
 
@@ -28,11 +28,13 @@ public record RequestContext(
      * Returns the sender's name and address. {@code X-Forwarded-For} is used only if it comes from a trusted proxy or
      * from an authenticated node of the group.
      */
-    public Sender sender() {
-        String peer = client.address();
+    public RequestSender sender() {
+        String peer = client.remoteAddress();
         List<String> forwardedFor = request.headers().getAll(NodeProtocol.FORWARDED_FOR);
-        return new Sender(
-                caller.name(), proxies.client(peer, caller.source() == Caller.Source.NODE, forwardedFor), peer);
+        return new RequestSender(
+                caller.name(),
+                proxies.findClientAddress(peer, caller.source() == Caller.AuthenticationSource.NODE, forwardedFor),
+                peer);
     }
 
     /**
@@ -40,19 +42,19 @@ public record RequestContext(
      *
      * @param app the app's name; empty if the request affects all apps
      */
-    public void requireApp(String app) throws Rejected {
+    public void requireAccessToApp(String app) throws RequestRejectedException {
         if (!caller.mayUseAppName(app)) {
-            throw Rejected.general(
+            throw RequestRejectedException.withStatus(
                     HttpResponseStatus.FORBIDDEN,
-                    Rejected.quoted(String.valueOf(caller.name())) + " may not speak for "
-                            + (app.isEmpty() ? "all apps" : Rejected.quoted(app)));
+                    RequestRejectedException.quote(String.valueOf(caller.name())) + " may not speak for "
+                            + (app.isEmpty() ? "all apps" : RequestRejectedException.quote(app)));
         }
     }
 
     /** Returns the addresses in {@code X-Forwarded-For}, or the address of the connection if that header is missing. */
-    List<String> origins() {
+    List<String> clientAddresses() {
         List<String> forwardedFor = forwardedForAddresses();
-        return forwardedFor.isEmpty() ? List.of(client.address()) : forwardedFor;
+        return forwardedFor.isEmpty() ? List.of(client.remoteAddress()) : forwardedFor;
     }
 
     /**
@@ -60,7 +62,7 @@ public record RequestContext(
      * leader needs the whole chain for the audit log, because a client can forge the header.
      */
     List<String> proxyChain() {
-        return Stream.concat(forwardedForAddresses().stream(), Stream.of(client.address()))
+        return Stream.concat(forwardedForAddresses().stream(), Stream.of(client.remoteAddress()))
                 .toList();
     }
 
@@ -71,7 +73,7 @@ public record RequestContext(
     }
 
     /** Returns whether the client has disconnected or has already been answered. */
-    public boolean isOver() {
+    public boolean isClosedOrAnswered() {
         return request.response().closed() || request.response().ended();
     }
 }

@@ -12,7 +12,7 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.StoreKey;
 import dev.freno.server.config.ConfigKeys;
 import dev.freno.server.events.EventText;
-import dev.freno.server.http.wire.NodeParts;
+import dev.freno.server.http.wire.NodeComponents;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.report.StoreReport;
 import java.util.Collection;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param before the active rules before the command
  * @param after the active rules after the command
  */
-record CommandEffect(NodeParts node, RuleCommand command, Rules before, Rules after) {
+record CommandEffect(NodeComponents node, RuleCommand command, Rules before, Rules after) {
     /** A "Did you mean" suggestion may differ from the given name by one typo per this many letters. */
     private static final int LETTERS_PER_TYPO = 3;
 
@@ -43,43 +43,43 @@ record CommandEffect(NodeParts node, RuleCommand command, Rules before, Rules af
 
     /** Describes what the command did, and which rules still refuse the app's checks. */
     String describe() {
-        String did = EventText.of(command) + ".";
+        String summary = EventText.describe(command) + ".";
         return switch (command) {
             case RuleCommand.UnthrottleApp it
             when it.alert() == null ->
-                (containsRuleFor(before.throttles(), it) ? did : describeMissingRule("throttled", it))
+                (containsRuleFor(before.throttles(), it) ? summary : describeMissingRule("throttled", it))
                         + describeRemainingRules(
                                 "throttled", it, after.throttles().stream().filter(rule -> rule.ratio() > 0))
                         + describeRemainingThrottles(it, false);
             case RuleCommand.UnexemptApp it ->
-                (containsRuleFor(before.exemptions(), it) ? did : describeMissingRule("exempt", it))
+                (containsRuleFor(before.exemptions(), it) ? summary : describeMissingRule("exempt", it))
                         + describeRemainingRules("exempt", it, after.exemptions().stream());
-            case RuleCommand.ExemptApp it -> did + describeRemainingThrottles(it, true);
+            case RuleCommand.ExemptApp it -> summary + describeRemainingThrottles(it, true);
             case RuleCommand.RecoverHost it ->
-                (containsSkippedHost(before, it.host()) ? did : it.host() + " was not skipped.")
+                (containsSkippedHost(before, it.host()) ? summary : it.host() + " was not skipped.")
                         + describeRemainingSkips(it);
-            case RuleCommand.SkipHost it -> did + describeAffectedStores(it);
+            case RuleCommand.SkipHost it -> summary + describeAffectedStores(it);
             case RuleCommand.ThrottleApp it
             when it.alert() == null && it.ratio() != null ->
-                did + describeStricterThrottle(it, it.ratio()) + describeMilderThrottles(it, it.ratio());
-            default -> did;
+                summary + describeStricterThrottle(it, it.ratio()) + describeMilderThrottles(it, it.ratio());
+            default -> summary;
         };
     }
 
     /** Returns a warning about a likely mistake in the command, such as a misspelled name, or null if there is none. */
     @Nullable String warning() {
         return switch (command) {
-            case RuleCommand.OfApp it when it.alert() != null -> null;
+            case RuleCommand.AppCommand it when it.alert() != null -> null;
             case RuleCommand.UnthrottleApp it ->
                 containsRuleFor(before.throttles(), it)
                         ? null
-                        : suggestName(it.app(), apps(before.throttles()), ", which is throttled");
+                        : suggestName(it.app(), appNames(before.throttles()), ", which is throttled");
             case RuleCommand.UnexemptApp it ->
                 containsRuleFor(before.exemptions(), it)
                         ? null
-                        : suggestName(it.app(), apps(before.exemptions()), ", which is exempt");
-            case RuleCommand.OfApp it when !isStore(it.store()) -> unknownStoreWarning(it.store());
-            case RuleCommand.OfApp it -> {
+                        : suggestName(it.app(), appNames(before.exemptions()), ", which is exempt");
+            case RuleCommand.AppCommand it when !isKnownStore(it.store()) -> unknownStoreWarning(it.store());
+            case RuleCommand.AppCommand it -> {
                 List<String> stores = storesNamed(it.store());
                 yield stores.size() > 1
                         ? "The rule applies to each store named " + it.store() + ": " + String.join(" and ", stores)
@@ -100,22 +100,23 @@ record CommandEffect(NodeParts node, RuleCommand command, Rules before, Rules af
         };
     }
 
-    private static boolean containsRuleFor(List<? extends AppRule> rules, RuleCommand.OfApp command) {
-        String app = AppName.folded(command.app());
+    private static boolean containsRuleFor(List<? extends AppRule> rules, RuleCommand.AppCommand command) {
+        String app = AppName.normalize(command.app());
         return rules.stream()
                 .anyMatch(rule ->
-                        AppName.folded(rule.app()).equals(app) && Objects.equals(rule.store(), command.store()));
+                        AppName.normalize(rule.app()).equals(app) && Objects.equals(rule.store(), command.store()));
     }
 
     private static boolean containsSkippedHost(Rules rules, String host) {
         return rules.skippedHosts().stream().anyMatch(rule -> rule.host().equalsIgnoreCase(host));
     }
 
-    private static String describeMissingRule(String what, RuleCommand.OfApp command) {
-        return command.app() + " was not " + what + (command.store() == null ? "" : " on " + command.store()) + ".";
+    private static String describeMissingRule(String ruleState, RuleCommand.AppCommand command) {
+        return command.app() + " was not " + ruleState + (command.store() == null ? "" : " on " + command.store())
+                + ".";
     }
 
-    private static List<String> apps(List<? extends AppRule> rules) {
+    private static List<String> appNames(List<? extends AppRule> rules) {
         return rules.stream().map(AppRule::app).toList();
     }
 
@@ -124,12 +125,12 @@ record CommandEffect(NodeParts node, RuleCommand command, Rules before, Rules af
      * operator may have overlooked those other rules.
      */
     private static String describeRemainingRules(
-            String what, RuleCommand.OfApp ended, Stream<? extends AppRule> rules) {
-        String app = AppName.folded(ended.app());
-        return EventText.still(
-                ended.app(),
-                what,
-                rules.filter(rule -> AppName.folded(rule.app()).equals(app))
+            String ruleState, RuleCommand.AppCommand removal, Stream<? extends AppRule> rules) {
+        String app = AppName.normalize(removal.app());
+        return EventText.describeRemainingStores(
+                removal.app(),
+                ruleState,
+                rules.filter(rule -> AppName.normalize(rule.app()).equals(app))
                         .map(rule -> rule.store() == null ? "all stores" : rule.store())
                         .distinct()
                         .toList());
@@ -140,19 +141,19 @@ record CommandEffect(NodeParts node, RuleCommand command, Rules before, Rules af
      * none. Throttles that the app inherits, such as that of {@code all}, are always listed; the app's own throttles
      * only if {@code includeOwn} is set.
      */
-    private String describeRemainingThrottles(RuleCommand.OfApp command, boolean withOwn) {
-        String app = AppName.folded(command.app());
+    private String describeRemainingThrottles(RuleCommand.AppCommand command, boolean includeOwn) {
+        String app = AppName.normalize(command.app());
         // The empty store name finds the throttles that apply to all stores, because no real store has that name.
         Stream<String> stores = command.store() == null
                 ? Stream.concat(
                         Stream.of(""),
                         node.stores().all().stream().map(store -> store.key().name()))
                 : Stream.of(command.store());
-        return EventText.stillRefused(stores.map(
-                        store -> after.match(app, store, command.origin().atMillis()))
+        return EventText.describeRemainingThrottles(stores.map(
+                        store -> after.findThrottle(app, store, command.origin().atMillis()))
                 .filter(Objects::nonNull)
                 .filter(rule -> rule.ratio() > 0
-                        && (withOwn || !AppName.folded(rule.app()).equals(app)))
+                        && (includeOwn || !AppName.normalize(rule.app()).equals(app)))
                 .map(CommandEffect::displayName)
                 .distinct()
                 .toList());
@@ -164,8 +165,8 @@ record CommandEffect(NodeParts node, RuleCommand command, Rules before, Rules af
 
     /** Describes another throttle or an alert that refuses more checks than the ratio that an operator has just set. */
     private String describeStricterThrottle(RuleCommand.ThrottleApp command, double ratio) {
-        Throttle inForce = findThrottle(command.app(), command.store());
-        return inForce == null || inForce.ratio() <= ratio ? "" : EventText.stricter(inForce);
+        Throttle effective = findThrottle(command.app(), command.store());
+        return effective == null || effective.ratio() <= ratio ? "" : EventText.describeStricterThrottle(effective);
     }
 
     /**
@@ -173,16 +174,18 @@ record CommandEffect(NodeParts node, RuleCommand command, Rules before, Rules af
      * ratio. For example, an operator who throttles {@code all} may not expect that such an app keeps writing.
      */
     private String describeMilderThrottles(RuleCommand.ThrottleApp command, double ratio) {
-        String app = AppName.folded(command.app());
-        return EventText.milder(after.throttles().stream()
+        String app = AppName.normalize(command.app());
+        return EventText.describeMilderThrottles(after.throttles().stream()
                 .filter(rule -> rule.ratio() < ratio)
                 .filter(rule -> rule.store() == null
                         || command.store() == null
                         || rule.store().equals(command.store()))
-                .filter(rule -> AppName.governing(rule.app()).stream().skip(1).anyMatch(app::equals))
+                .filter(rule ->
+                        AppName.selfAndAncestors(rule.app()).stream().skip(1).anyMatch(app::equals))
                 .filter(rule -> {
-                    Throttle inForce = findThrottle(rule.app(), rule.store() == null ? command.store() : rule.store());
-                    return inForce != null && inForce.ratio() < ratio;
+                    Throttle effective =
+                            findThrottle(rule.app(), rule.store() == null ? command.store() : rule.store());
+                    return effective != null && effective.ratio() < ratio;
                 })
                 .map(CommandEffect::displayName)
                 .distinct()
@@ -194,8 +197,8 @@ record CommandEffect(NodeParts node, RuleCommand command, Rules before, Rules af
      * that apply to all stores are considered.
      */
     private @Nullable Throttle findThrottle(String app, @Nullable String store) {
-        return after.match(
-                AppName.folded(app),
+        return after.findThrottle(
+                AppName.normalize(app),
                 store == null ? "" : store,
                 command.origin().atMillis());
     }
@@ -206,7 +209,7 @@ record CommandEffect(NodeParts node, RuleCommand command, Rules before, Rules af
      */
     private String describeAffectedStores(RuleCommand.SkipHost command) {
         Rules rule = Rules.of(List.of(new SkippedHost(command.host(), Expiry.NEVER, command.origin())));
-        return EventText.whereSkipped(node.stores().all().stream()
+        return EventText.describeWhereSkipped(node.stores().all().stream()
                 .map(LiveStore::key)
                 .filter(store -> {
                     StoreReport report = node.reports().apply(store);
@@ -228,7 +231,7 @@ record CommandEffect(NodeParts node, RuleCommand command, Rules before, Rules af
 
     private String describeRemainingSkips(RuleCommand.RecoverHost command) {
         String host = command.host().toLowerCase(Locale.ROOT);
-        return EventText.stillSkipped(after.skippedHosts().stream()
+        return EventText.describeRemainingSkipRules(after.skippedHosts().stream()
                 .map(SkippedHost::host)
                 .filter(name -> isSameHost(host, name.toLowerCase(Locale.ROOT)))
                 .toList());
@@ -251,7 +254,7 @@ record CommandEffect(NodeParts node, RuleCommand command, Rules before, Rules af
      * Returns whether a rule for this store name can have an effect: the name is null (all stores), a store has that
      * name, or a fallback store answers the checks for unknown names.
      */
-    private boolean isStore(@Nullable String store) {
+    private boolean isKnownStore(@Nullable String store) {
         return store == null
                 || node.stores().all().stream()
                         .anyMatch(live -> live.key().name().equals(store)
@@ -281,31 +284,31 @@ record CommandEffect(NodeParts node, RuleCommand command, Rules before, Rules af
      * first check.
      */
     private @Nullable String unknownAppWarning(String app) {
-        Map<String, Long> known = node.counters().recentApps().lastSeconds();
-        String folded = AppName.folded(app);
-        String suggestion = known == null || known.containsKey(folded) || folded.equals(AppName.ALL)
+        Map<String, Long> recentApps = node.counters().recentApps().lastCheckSecondsByApp();
+        String folded = AppName.normalize(app);
+        String suggestion = recentApps == null || recentApps.containsKey(folded) || folded.equals(AppName.ALL)
                 ? null
-                : suggestName(folded, known.keySet(), "");
+                : suggestName(folded, recentApps.keySet(), "");
         return suggestion == null ? null : appendSuggestion(app + " has not asked freno lately.", suggestion);
     }
 
     private @Nullable String unknownHostWarning(String host) {
         Set<String> hosts = new TreeSet<>();
-        boolean isThere = false;
+        boolean isKnownHost = false;
         for (LiveStore store : node.stores().all()) {
             StoreReport report = node.reports().apply(store.key());
             if (report != null) {
-                for (InstanceKey known : serversOf(report)) {
-                    for (String name : List.of(known.host(), known.toString())) {
+                for (InstanceKey server : serversOf(report)) {
+                    for (String name : List.of(server.host(), server.toString())) {
                         String inStore =
                                 name + SkippedHost.STORE_SIGN + store.key().name();
                         hosts.add(host.contains(SkippedHost.STORE_SIGN) ? inStore : name);
-                        isThere |= name.equalsIgnoreCase(host) || inStore.equalsIgnoreCase(host);
+                        isKnownHost |= name.equalsIgnoreCase(host) || inStore.equalsIgnoreCase(host);
                     }
                 }
             }
         }
-        if (isThere) {
+        if (isKnownHost) {
             return null;
         }
         String suggestion = suggestName(host, hosts, "");
@@ -325,15 +328,15 @@ record CommandEffect(NodeParts node, RuleCommand command, Rules before, Rules af
      * Returns a "Did you mean" question for a mistyped name, or null if no known name is similar. A known name is
      * similar if it differs by a typo or only adds a suffix, as {@code db1.example.com} does to {@code db1}.
      */
-    private static @Nullable String suggestName(String given, Collection<String> names, String which) {
+    private static @Nullable String suggestName(String given, Collection<String> names, String suffix) {
         String wanted = given.toLowerCase(Locale.ROOT);
-        int most = Math.min(MAX_TYPOS, wanted.length() / LETTERS_PER_TYPO);
+        int maxTypos = Math.min(MAX_TYPOS, wanted.length() / LETTERS_PER_TYPO);
         return names.stream()
                 .filter(name -> !name.equalsIgnoreCase(wanted))
                 .filter(name -> isExtensionOf(wanted, name)
-                        || (editDistance(wanted, name) <= most && !differsOnlyInDigits(wanted, name)))
+                        || (editDistance(wanted, name) <= maxTypos && !differsOnlyInDigits(wanted, name)))
                 .min(Comparator.comparingInt(name -> editDistance(wanted, name)))
-                .map(name -> "Did you mean " + name + which + "?")
+                .map(name -> "Did you mean " + name + suffix + "?")
                 .orElse(null);
     }
 
@@ -350,6 +353,6 @@ record CommandEffect(NodeParts node, RuleCommand command, Rules before, Rules af
     }
 
     private static int editDistance(String wanted, String name) {
-        return ConfigKeys.distance(wanted, name.toLowerCase(Locale.ROOT));
+        return ConfigKeys.editDistance(wanted, name.toLowerCase(Locale.ROOT));
     }
 }

@@ -7,17 +7,17 @@ import dev.freno.core.rules.Rules;
 import dev.freno.server.config.AccessLevel;
 import dev.freno.server.counters.RecentApps;
 import dev.freno.server.events.Event;
-import dev.freno.server.events.Event.Outcome;
+import dev.freno.server.events.Event.CommandOutcome;
 import dev.freno.server.group.CommandResult;
-import dev.freno.server.http.nodes.Forwarder;
-import dev.freno.server.http.nodes.Forwarder.Result;
+import dev.freno.server.http.nodes.LeaderForwarder;
+import dev.freno.server.http.nodes.LeaderForwarder.Result;
 import dev.freno.server.http.nodes.NodeProtocol;
 import dev.freno.server.http.nodes.RequestContext;
-import dev.freno.server.http.routes.RouteTable.Call;
-import dev.freno.server.http.wire.Answer;
-import dev.freno.server.http.wire.NodeParts;
-import dev.freno.server.http.wire.Parameters;
-import dev.freno.server.http.wire.Rejected;
+import dev.freno.server.http.routes.RouteTable.RouteRequest;
+import dev.freno.server.http.wire.HttpAnswer;
+import dev.freno.server.http.wire.NodeComponents;
+import dev.freno.server.http.wire.RequestParameters;
+import dev.freno.server.http.wire.RequestRejectedException;
 import dev.freno.server.responses.StatusResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.vertx.core.http.HttpMethod;
@@ -33,82 +33,87 @@ import org.jspecify.annotations.Nullable;
  * commits a command in its group of freno nodes; any other node forwards it to the leader. Thread-safe.
  */
 public final class CommandRunner {
-    private final NodeParts node;
-    private final Forwarder forwarder;
-    private final RuleRateLimit newRules;
+    private final NodeComponents node;
+    private final LeaderForwarder forwarder;
+    private final RuleRateLimit rateLimit;
 
-    CommandRunner(NodeParts node, Forwarder forwarder) {
+    CommandRunner(NodeComponents node, LeaderForwarder forwarder) {
         this.node = node;
         this.forwarder = forwarder;
-        this.newRules = new RuleRateLimit(node.moments());
+        this.rateLimit = new RuleRateLimit(node.moments());
     }
 
     /** Returns who sent a command, from which address, when, and with what reason. */
-    public RuleOrigin origin(Call call) throws Rejected {
+    public RuleOrigin ruleOrigin(RouteRequest call) throws RequestRejectedException {
         RequestContext context = call.context();
         return new RuleOrigin(
                 context.caller().name(),
-                RecentApps.remote(context.sender().client()),
+                RecentApps.sanitizeAddress(context.sender().client()),
                 node.moments().now().epochMillis(),
-                Parameters.reason(call.text("reason")));
+                RequestParameters.parseReason(call.longQueryParameter("reason")));
     }
 
     /**
      * Commits a command and returns the response. The command is forwarded to the leader if this node is not the
      * leader, or loses leadership before anything has changed. Blocks for a few seconds at most.
      */
-    public Answer carryOut(Call call, RuleCommand command) throws Rejected {
+    public HttpAnswer execute(RouteRequest call, RuleCommand command) throws RequestRejectedException {
         RequestContext context = call.context();
         Rules before = node.group().rules();
         CommandResult result = node.group().isLeading() ? propose(command, context) : new CommandResult.NoLeader();
         if (result instanceof CommandResult.NoLeader && forwarder.mayForward(context.request())) {
-            CommandResult tooMany = refuseTooMany(command, context);
-            if (tooMany != null) {
-                return answer(context, command, tooMany, before);
+            CommandResult rateLimited = refuseIfRateLimited(command, context);
+            if (rateLimited != null) {
+                return reportResult(context, command, rateLimited, before);
             }
-            Result passed =
-                    RouteTable.await(forwarder.pass(AccessLevel.OPERATE, call.target(), Duration.ZERO, context));
-            if (passed instanceof Result.Answered(Answer leaderAnswer) && !isUnknownToLeader(command, leaderAnswer)) {
+            Result forwardResult =
+                    RouteTable.await(forwarder.forward(AccessLevel.OPERATE, call.target(), Duration.ZERO, context));
+            if (forwardResult instanceof Result.Answered(HttpAnswer leaderAnswer)
+                    && !isUnsupportedByLeader(command, leaderAnswer)) {
                 return leaderAnswer;
             }
-            result = passed instanceof Result.LeadsHere ? propose(command, context) : toCommandResult(passed, command);
+            result = forwardResult instanceof Result.BecameLeader
+                    ? propose(command, context)
+                    : toCommandResult(forwardResult, command);
         }
-        return answer(context, command, result, before);
+        return reportResult(context, command, result, before);
     }
 
     private CommandResult propose(RuleCommand command, RequestContext context) {
         Rules rules = node.group().rules();
-        if (rules.size() >= RuleRateLimit.MANY) {
+        if (rules.size() >= RuleRateLimit.MIN_RULES_TO_LIMIT) {
             // Enforce the limit on the number of rules before the command enters the raft log. Nodes of an older
             // version reserve no room for throttles with ratio 1, and would apply a command that this node refuses.
-            String refusal = rules.apply(rules.commandsFor(command).getFirst()).refusal();
+            String refusal =
+                    rules.apply(rules.expandCommand(command).getFirst()).refusal();
             if (refusal != null) {
                 return new CommandResult.Refused(refusal);
             }
         }
-        CommandResult tooMany = refuseTooMany(command, context);
-        if (tooMany != null) {
-            return tooMany;
+        CommandResult rateLimited = refuseIfRateLimited(command, context);
+        if (rateLimited != null) {
+            return rateLimited;
         }
         try {
-            node.events().announce(command, context.sender());
+            node.events().recordBeforeExecution(command, context.sender());
         } catch (IOException e) {
             return new CommandResult.Failed(
                     "it cannot be written into the audit file, which Audit.Required demands (" + e.getMessage() + ")");
         }
-        return submit(node.group().rules().commandsFor(command));
+        return submit(node.group().rules().expandCommand(command));
     }
 
     /** Refuses a command that adds a rule if its client has recently added too many. Returns null if it may proceed. */
-    private @Nullable CommandResult refuseTooMany(RuleCommand command, RequestContext context) {
+    private @Nullable CommandResult refuseIfRateLimited(RuleCommand command, RequestContext context) {
         Rules rules = node.group().rules();
         boolean isNode = node.config().group().secrets().isEmpty() && NodeProtocol.isForwarded(context.request());
-        return rules.size() < RuleRateLimit.MANY
-                        || !rules.addsRule(rules.commandsFor(command).getFirst())
-                        || newRules.tryAdd(context.sender(), isNode)
+        return rules.size() < RuleRateLimit.MIN_RULES_TO_LIMIT
+                        || !rules.addsRule(rules.expandCommand(command).getFirst())
+                        || rateLimit.tryAcquire(context.sender(), isNode)
                 ? null
                 : new CommandResult.Busy("there are " + rules.size() + " rules, and one client can add "
-                        + RuleRateLimit.AT_ONCE + " more at once and then one each " + RuleRateLimit.EACH.toSeconds()
+                        + RuleRateLimit.BURST_SIZE + " more at once and then one each "
+                        + RuleRateLimit.REFILL_INTERVAL.toSeconds()
                         + " s");
     }
 
@@ -120,24 +125,24 @@ public final class CommandRunner {
     private CommandResult submit(List<RuleCommand> commands) {
         boolean hasChanged = false;
         for (RuleCommand command : commands) {
-            long begun = node.moments().now().nanos();
+            long startNanos = node.moments().now().nanos();
             CommandResult result =
                     node.group().submit(command).toCompletableFuture().join();
             if (!(result instanceof CommandResult.Committed)) {
                 return hasChanged
-                        ? new CommandResult.Unknown(
+                        ? new CommandResult.OutcomeUnknown(
                                 "there are rules for several spellings of the name, and not all have changed")
                         : result;
             }
             hasChanged = true;
-            node.counters().commitLatency().record(node.moments().now().nanos() - begun);
+            node.counters().commitLatency().record(node.moments().now().nanos() - startNanos);
         }
         return new CommandResult.Committed();
     }
 
     /** Converts the result of a forwarded command that the leader did not confirm. */
-    private static CommandResult toCommandResult(Result passed, RuleCommand command) {
-        return switch (passed) {
+    private static CommandResult toCommandResult(Result forwardResult, RuleCommand command) {
+        return switch (forwardResult) {
             // Report a failure (503), because Alertmanager retries after that but not after a refusal (400).
             case Result.Answered _
             when isFromAlert(command) -> new CommandResult.Failed("the leader runs an older freno: upgrade it first");
@@ -145,13 +150,13 @@ public final class CommandRunner {
                 new CommandResult.Refused(
                         "the leader runs an older freno, which does not know exemptions: upgrade it first");
             case Result.Busy _ -> new CommandResult.Busy("too many commands wait for the leader");
-            case Result.Unknown(String why) -> new CommandResult.Unknown(why);
-            case Result.NoLeader _, Result.LeadsHere _ -> new CommandResult.NoLeader();
+            case Result.OutcomeUnknown(String why) -> new CommandResult.OutcomeUnknown(why);
+            case Result.NoLeader _, Result.BecameLeader _ -> new CommandResult.NoLeader();
         };
     }
 
     /** Returns whether the leader responded with 404 because its older version lacks the route for this command. */
-    private static boolean isUnknownToLeader(RuleCommand command, Answer leaderAnswer) {
+    private static boolean isUnsupportedByLeader(RuleCommand command, HttpAnswer leaderAnswer) {
         return leaderAnswer.status() == HttpResponseStatus.NOT_FOUND.code()
                 && (command instanceof RuleCommand.ExemptApp
                         || command instanceof RuleCommand.UnexemptApp
@@ -159,7 +164,7 @@ public final class CommandRunner {
     }
 
     private static boolean isFromAlert(RuleCommand command) {
-        return command instanceof RuleCommand.OfApp of && of.alert() != null;
+        return command instanceof RuleCommand.AppCommand of && of.alert() != null;
     }
 
     /**
@@ -167,77 +172,86 @@ public final class CommandRunner {
      *
      * @param before the rules before the command, used to suppress the event for an alert that changes nothing
      */
-    private Answer answer(RequestContext context, RuleCommand given, CommandResult result, Rules before) {
+    private HttpAnswer reportResult(RequestContext context, RuleCommand given, CommandResult result, Rules before) {
         HttpServerRequest request = context.request();
-        boolean leads = !(result instanceof CommandResult.NoLeader);
-        NodeProtocol.putLeadershipHeader(request, leads, node.group());
+        boolean isLeader = !(result instanceof CommandResult.NoLeader);
+        NodeProtocol.putLeadershipHeader(request, isLeader, node.group());
         RuleCommand command = result instanceof CommandResult.Committed ? withEffectiveValues(given) : given;
-        Outcome outcome =
+        CommandOutcome outcome =
                 switch (result) {
-                    case CommandResult.Committed committed -> Outcome.DONE;
-                    case CommandResult.Refused refused -> new Outcome.NotDone(refused.why());
-                    case CommandResult.Busy busy -> new Outcome.NotDone(busy.why());
-                    case CommandResult.Failed failed -> new Outcome.NotDone(failed.why());
-                    case CommandResult.NoLeader none -> new Outcome.NotDone("no leader");
-                    case CommandResult.Unknown unknown -> new Outcome.Unknown(unknown.why());
+                    case CommandResult.Committed committed -> CommandOutcome.DONE;
+                    case CommandResult.Refused refused -> new CommandOutcome.NotDone(refused.reason());
+                    case CommandResult.Busy busy -> new CommandOutcome.NotDone(busy.reason());
+                    case CommandResult.Failed failed -> new CommandOutcome.NotDone(failed.reason());
+                    case CommandResult.NoLeader none -> new CommandOutcome.NotDone("no leader");
+                    case CommandResult.OutcomeUnknown unknown -> new CommandOutcome.Unknown(unknown.reason());
                 };
-        boolean isNews = node.events().wantsAllCommands()
+        boolean shouldPublish = node.events().wantsAllCommands()
                 || !before.isRedundantAlertCommand(given)
-                || !(outcome instanceof Outcome.Done);
-        if ((leads || !NodeProtocol.isForwarded(request)) && isNews) {
-            node.events().publish(new Event.RuleCommanded(command, context.sender(), outcome));
+                || !(outcome instanceof CommandOutcome.Done);
+        if ((isLeader || !NodeProtocol.isForwarded(request)) && shouldPublish) {
+            node.events().publish(new Event.RuleCommandHandled(command, context.sender(), outcome));
         }
         return switch (result) {
             case CommandResult.Committed committed -> successResponse(command, request.method(), before);
-            case CommandResult.Refused refused -> Answer.general(HttpResponseStatus.BAD_REQUEST.code(), refused.why());
-            case CommandResult.Busy busy -> unavailable("Too busy, nothing has changed: " + busy.why());
-            case CommandResult.Failed failed -> unavailable("Not done, nothing has changed: " + failed.why());
-            case CommandResult.Unknown unknown ->
-                unavailable("Outcome unknown, the command may or may not have been applied: " + unknown.why());
+            case CommandResult.Refused refused ->
+                HttpAnswer.withMessage(HttpResponseStatus.BAD_REQUEST.code(), refused.reason());
+            case CommandResult.Busy busy -> serviceUnavailable("Too busy, nothing has changed: " + busy.reason());
+            case CommandResult.Failed failed -> serviceUnavailable("Not done, nothing has changed: " + failed.reason());
+            case CommandResult.OutcomeUnknown unknown ->
+                serviceUnavailable(
+                        "Outcome unknown, the command may or may not have been applied: " + unknown.reason());
             case CommandResult.NoLeader none -> {
                 forwarder.putLeaderHeader(request);
-                yield unavailable(
+                yield serviceUnavailable(
                         node.group().status().forced()
                                 ? "No leader: nothing has changed. Leadership is forced here, which commits nothing:"
                                         + " commands need the group"
-                                : forwarder.refusal());
+                                : forwarder.noLeaderMessage());
             }
         };
     }
 
-    private static Answer unavailable(String message) {
-        return Answer.general(HttpResponseStatus.SERVICE_UNAVAILABLE.code(), message);
+    private static HttpAnswer serviceUnavailable(String message) {
+        return HttpAnswer.withMessage(HttpResponseStatus.SERVICE_UNAVAILABLE.code(), message);
     }
 
     /**
      * Builds the response to a committed command. The response to POST and DELETE describes the command's effect in the
      * field {@code Done}. GET and HEAD omit that field, for compatibility with the original freno.
      */
-    private Answer successResponse(RuleCommand command, HttpMethod method, Rules before) {
-        Rules after = node.group().rules().activeAt(node.moments().now().epochMillis());
+    private HttpAnswer successResponse(RuleCommand command, HttpMethod method, Rules before) {
+        Rules after =
+                node.group().rules().withoutExpiredRules(node.moments().now().epochMillis());
         CommandEffect effect = new CommandEffect(
-                node, command, before.activeAt(command.origin().atMillis()), after);
+                node, command, before.withoutExpiredRules(command.origin().atMillis()), after);
         String warning = effect.warning();
         boolean isRead = HttpMethod.GET.equals(method) || HttpMethod.HEAD.equals(method);
         return isRead && warning == null
-                ? Answer.OK
-                : Answer.json(new StatusResponse(
+                ? HttpAnswer.OK
+                : HttpAnswer.json(new StatusResponse(
                         HttpResponseStatus.OK.code(), "OK", isRead ? null : effect.describe(), warning));
     }
 
     /** Fills in the ratio and expiry of a throttle command from the resulting rule, if the command omitted them. */
     private RuleCommand withEffectiveValues(RuleCommand command) {
-        if (!(command instanceof RuleCommand.ThrottleApp open) || (open.ratio() != null && open.expiry() != null)) {
+        if (!(command instanceof RuleCommand.ThrottleApp throttle)
+                || (throttle.ratio() != null && throttle.expiry() != null)) {
             return command;
         }
-        String app = AppName.folded(open.app());
+        String app = AppName.normalize(throttle.app());
         return node.group().rules().throttles().stream()
                 .filter(rule -> rule.alert() == null
-                        && AppName.folded(rule.app()).equals(app)
-                        && Objects.equals(rule.store(), open.store()))
+                        && AppName.normalize(rule.app()).equals(app)
+                        && Objects.equals(rule.store(), throttle.store()))
                 .findAny()
                 .<RuleCommand>map(rule -> new RuleCommand.ThrottleApp(
-                        open.app(), open.store(), rule.ratio(), rule.expiry(), open.defaultExpiry(), open.origin()))
+                        throttle.app(),
+                        throttle.store(),
+                        rule.ratio(),
+                        rule.expiry(),
+                        throttle.defaultExpiry(),
+                        throttle.origin()))
                 .orElse(command);
     }
 }

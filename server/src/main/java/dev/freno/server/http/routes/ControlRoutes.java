@@ -3,12 +3,12 @@ package dev.freno.server.http.routes;
 import dev.freno.core.rules.Exemption;
 import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.RuleCommand;
-import dev.freno.server.http.routes.RouteTable.Call;
-import dev.freno.server.http.wire.Answer;
-import dev.freno.server.http.wire.NodeParts;
-import dev.freno.server.http.wire.Parameters;
-import dev.freno.server.http.wire.Rejected;
+import dev.freno.server.http.routes.RouteTable.RouteRequest;
+import dev.freno.server.http.wire.HttpAnswer;
+import dev.freno.server.http.wire.NodeComponents;
 import dev.freno.server.http.wire.RequestBody;
+import dev.freno.server.http.wire.RequestParameters;
+import dev.freno.server.http.wire.RequestRejectedException;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
@@ -38,10 +38,10 @@ final class ControlRoutes {
      */
     private static final String STORE_NAME = "store_name";
 
-    private final NodeParts node;
+    private final NodeComponents node;
     private final CommandRunner runner;
 
-    ControlRoutes(NodeParts node, CommandRunner runner) {
+    ControlRoutes(NodeComponents node, CommandRunner runner) {
         this.node = node;
         this.runner = runner;
     }
@@ -49,76 +49,86 @@ final class ControlRoutes {
     /** Converts an HTTP request into the command that changes the rules. */
     @FunctionalInterface
     private interface CommandParser {
-        RuleCommand parse(Call call) throws Rejected;
+        RuleCommand parse(RouteRequest call) throws RequestRejectedException;
     }
 
     /**
      * Handles {@code /throttle-app}. If the request has neither a ratio nor a TTL, the app's throttle is reset to the
      * default TTL and a ratio of 1, which refuses all checks.
      */
-    Answer throttle(Call call) throws Rejected {
-        return runCommand(call, Set.of(RATIO, REASON, STORE, TTL), sent -> {
-            String ratio = sent.pathOrQuery(RATIO);
-            String ttl = sent.pathOrQuery(TTL);
+    HttpAnswer throttleApp(RouteRequest call) throws RequestRejectedException {
+        return runCommand(call, Set.of(RATIO, REASON, STORE, TTL), request -> {
+            String ratio = request.pathOrQueryParameter(RATIO);
+            String ttl = request.pathOrQueryParameter(TTL);
             boolean usesDefaults = ratio == null && ttl == null;
-            Expiry byDefault = expiry(node.config().defaultThrottleTtl().toMinutes());
+            Expiry defaultExpiry =
+                    expiryAfter(node.config().defaultThrottleTtl().toMinutes());
             return new RuleCommand.ThrottleApp(
-                    Parameters.nonInternalApp(sent.parameter("app"), "throttled"),
-                    store(sent),
-                    usesDefaults ? Double.valueOf(1) : ratio == null ? null : Double.valueOf(Parameters.ratio(ratio)),
-                    usesDefaults ? byDefault : ttl == null ? null : expiry(Parameters.ttlMinutes(ttl)),
-                    byDefault,
-                    runner.origin(sent));
+                    RequestParameters.parseNonInternalAppName(request.pathParameter("app"), "throttled"),
+                    parseStoreName(request),
+                    usesDefaults
+                            ? Double.valueOf(1)
+                            : ratio == null ? null : Double.valueOf(RequestParameters.parseRatio(ratio)),
+                    usesDefaults
+                            ? defaultExpiry
+                            : ttl == null ? null : expiryAfter(RequestParameters.parseTtlMinutes(ttl)),
+                    defaultExpiry,
+                    runner.ruleOrigin(request));
         });
     }
 
-    Answer unthrottle(Call call) throws Rejected {
+    HttpAnswer unthrottleApp(RouteRequest call) throws RequestRejectedException {
         return runCommand(
                 call,
                 Set.of(REASON, STORE),
-                sent -> new RuleCommand.UnthrottleApp(
-                        Parameters.app(sent.parameter("app")), store(sent), runner.origin(sent)));
+                request -> new RuleCommand.UnthrottleApp(
+                        RequestParameters.parseAppName(request.pathParameter("app")),
+                        parseStoreName(request),
+                        runner.ruleOrigin(request)));
     }
 
-    Answer exempt(Call call) throws Rejected {
-        return runCommand(call, Set.of(REASON, STORE, TTL), sent -> {
-            String ttl = sent.pathOrQuery(TTL);
+    HttpAnswer exemptApp(RouteRequest call) throws RequestRejectedException {
+        return runCommand(call, Set.of(REASON, STORE, TTL), request -> {
+            String ttl = request.pathOrQueryParameter(TTL);
             return new RuleCommand.ExemptApp(
-                    Parameters.nonInternalApp(sent.parameter("app"), "exempt"),
-                    store(sent),
-                    expiry(ttl == null ? Exemption.USUAL_MINUTES : Parameters.exemptionMinutes(ttl)),
-                    runner.origin(sent));
+                    RequestParameters.parseNonInternalAppName(request.pathParameter("app"), "exempt"),
+                    parseStoreName(request),
+                    expiryAfter(ttl == null ? Exemption.DEFAULT_MINUTES : RequestParameters.parseExemptionMinutes(ttl)),
+                    runner.ruleOrigin(request));
         });
     }
 
-    Answer unexempt(Call call) throws Rejected {
+    HttpAnswer unexemptApp(RouteRequest call) throws RequestRejectedException {
         return runCommand(
                 call,
                 Set.of(REASON, STORE),
-                sent -> new RuleCommand.UnexemptApp(
-                        Parameters.app(sent.parameter("app")), store(sent), runner.origin(sent)));
+                request -> new RuleCommand.UnexemptApp(
+                        RequestParameters.parseAppName(request.pathParameter("app")),
+                        parseStoreName(request),
+                        runner.ruleOrigin(request)));
     }
 
     /**
      * Handles {@code /skip-host}, which excludes a host from the metrics. A host is never skipped permanently: a TTL of
      * 0 means the default of 60 minutes, as in the original freno.
      */
-    Answer skip(Call call) throws Rejected {
-        return runCommand(call, Set.of(REASON, TTL), sent -> {
-            String ttl = sent.pathOrQuery(TTL);
-            long minutes = ttl == null ? 0 : Parameters.ttlMinutes(ttl);
+    HttpAnswer skipHost(RouteRequest call) throws RequestRejectedException {
+        return runCommand(call, Set.of(REASON, TTL), request -> {
+            String ttl = request.pathOrQueryParameter(TTL);
+            long minutes = ttl == null ? 0 : RequestParameters.parseTtlMinutes(ttl);
             return new RuleCommand.SkipHost(
-                    Parameters.host(sent.parameter("hostName")),
-                    expiry(minutes == 0 ? DEFAULT_SKIP_MINUTES : minutes),
-                    runner.origin(sent));
+                    RequestParameters.parseHost(request.pathParameter("hostName")),
+                    expiryAfter(minutes == 0 ? DEFAULT_SKIP_MINUTES : minutes),
+                    runner.ruleOrigin(request));
         });
     }
 
-    Answer recover(Call call) throws Rejected {
+    HttpAnswer recoverHost(RouteRequest call) throws RequestRejectedException {
         return runCommand(
                 call,
                 Set.of(REASON),
-                sent -> new RuleCommand.RecoverHost(Parameters.host(sent.parameter("hostName")), runner.origin(sent)));
+                request -> new RuleCommand.RecoverHost(
+                        RequestParameters.parseHost(request.pathParameter("hostName")), runner.ruleOrigin(request)));
     }
 
     /**
@@ -128,59 +138,63 @@ final class ControlRoutes {
      *
      * @param keys the fields that the body may have, unless they are parameters of the path
      */
-    private Answer runCommand(Call call, Set<String> keys, CommandParser parser) throws Rejected {
+    private HttpAnswer runCommand(RouteRequest call, Set<String> keys, CommandParser parser)
+            throws RequestRejectedException {
         HttpServerRequest request = call.context().request();
         StringBuilder target = new StringBuilder(call.target());
         if (!HttpMethod.GET.equals(request.method()) && !HttpMethod.HEAD.equals(request.method())) {
-            RequestBody.demandJson(request);
+            RequestBody.requireJsonContentType(request);
             Set<String> allowedKeys = new TreeSet<>(keys);
             allowedKeys.removeAll(call.parameters().keySet());
             if (call.body().length() > 0) {
-                addQuery(target, call.body(), allowedKeys);
+                appendToQuery(target, call.body(), allowedKeys);
             }
         }
-        String store = call.query(STORE);
-        if (!keys.contains(STORE) && (store != null || call.query(STORE_NAME) != null)) {
-            throw Rejected.badInput("a host is skipped in one store, and counts there again, by the name HOST@STORE");
+        String store = call.queryParameter(STORE);
+        if (!keys.contains(STORE) && (store != null || call.queryParameter(STORE_NAME) != null)) {
+            throw RequestRejectedException.badRequest(
+                    "a host is skipped in one store, and counts there again, by the name HOST@STORE");
         }
         if (store != null) {
-            addQuery(target, STORE, store);
+            appendToQuery(target, STORE, store);
         }
-        Call withQuery = call.with(target.toString());
-        return runner.carryOut(withQuery, parser.parse(withQuery));
+        RouteRequest withQuery = call.withTarget(target.toString());
+        return runner.execute(withQuery, parser.parse(withQuery));
     }
 
     /** Appends the fields of a JSON request body to the request's URL as query parameters. */
-    private static void addQuery(StringBuilder target, Buffer body, Set<String> allowedKeys) throws Rejected {
+    private static void appendToQuery(StringBuilder target, Buffer body, Set<String> allowedKeys)
+            throws RequestRejectedException {
         for (Map.Entry<String, @Nullable Object> field :
-                RequestBody.object(body.getBytes()).entrySet()) {
+                RequestBody.parseJsonObject(body.getBytes()).entrySet()) {
             String key = field.getKey();
             Object value = field.getValue();
             if (!allowedKeys.contains(key)) {
-                throw Rejected.badInput(
-                        Rejected.quoted(key) + " is no key here; possible keys: " + String.join(", ", allowedKeys));
+                throw RequestRejectedException.badRequest(RequestRejectedException.quote(key)
+                        + " is no key here; possible keys: " + String.join(", ", allowedKeys));
             }
             if (value instanceof Map || value instanceof List) {
-                throw Rejected.badInput(Rejected.quoted(key) + " has a value that is neither a text nor a number");
+                throw RequestRejectedException.badRequest(
+                        RequestRejectedException.quote(key) + " has a value that is neither a text nor a number");
             }
             if (value != null) {
-                addQuery(target, key, value);
+                appendToQuery(target, key, value);
             }
         }
     }
 
-    private static void addQuery(StringBuilder target, String key, Object value) {
+    private static void appendToQuery(StringBuilder target, String key, Object value) {
         target.append(target.indexOf("?") < 0 ? '?' : '&')
                 .append(key.equals(STORE) ? STORE_NAME : key)
                 .append('=')
                 .append(URLEncoder.encode(value.toString(), StandardCharsets.UTF_8));
     }
 
-    private static @Nullable String store(Call call) throws Rejected {
-        return Parameters.store(call.query(STORE_NAME));
+    private static @Nullable String parseStoreName(RouteRequest call) throws RequestRejectedException {
+        return RequestParameters.parseStoreName(call.queryParameter(STORE_NAME));
     }
 
-    private Expiry expiry(long ttlMinutes) {
+    private Expiry expiryAfter(long ttlMinutes) {
         return Expiry.afterMinutes(node.moments().now().epochMillis(), ttlMinutes);
     }
 }

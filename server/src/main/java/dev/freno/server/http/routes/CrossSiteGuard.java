@@ -3,8 +3,8 @@ package dev.freno.server.http.routes;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.config.AccessLevel;
 import dev.freno.server.group.GroupStatus;
-import dev.freno.server.http.wire.NodeParts;
-import dev.freno.server.http.wire.Rejected;
+import dev.freno.server.http.wire.NodeComponents;
+import dev.freno.server.http.wire.RequestRejectedException;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.NetUtil;
 import io.vertx.core.http.HttpHeaders;
@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class CrossSiteGuard {
     private static final CharSequence FETCH_SITE = HttpHeaders.createOptimized("sec-fetch-site");
-    private static final Set<String> OWN_OR_TYPED = Set.of("same-origin", "none");
-    private static final int HTTP = 80;
-    private static final int HTTPS = 443;
+    private static final Set<String> ALLOWED_FETCH_SITES = Set.of("same-origin", "none");
+    private static final int HTTP_PORT = 80;
+    private static final int HTTPS_PORT = 443;
 
     private CrossSiteGuard() {}
 
@@ -31,7 +31,8 @@ final class CrossSiteGuard {
      * Rejects a request that a page of another web site has made a browser send. The {@code Host} header is verified
      * from the access level {@code OBSERVE} upwards, and the origin of the page from {@code OPERATE} upwards.
      */
-    static void rejectCrossSite(NodeParts node, HttpServerRequest request, AccessLevel access) throws Rejected {
+    static void rejectCrossSite(NodeComponents node, HttpServerRequest request, AccessLevel access)
+            throws RequestRejectedException {
         if (access.compareTo(AccessLevel.OBSERVE) >= 0) {
             rejectUnknownHost(node, request);
         }
@@ -45,15 +46,17 @@ final class CrossSiteGuard {
      * DNS rebinding, in which an attacker's domain resolves to this node. IP addresses and {@code localhost} are always
      * allowed. Names that cannot be parsed are rejected, because some browsers accept more than RFC 3986 does.
      */
-    private static void rejectUnknownHost(NodeParts node, HttpServerRequest request) throws Rejected {
+    private static void rejectUnknownHost(NodeComponents node, HttpServerRequest request)
+            throws RequestRejectedException {
         HostAndPort authority = request.authority();
-        String given = request.getHeader(HttpHeaders.HOST);
+        String hostHeader = request.getHeader(HttpHeaders.HOST);
         Set<String> hosts = node.config().browsers().hosts();
-        if (hosts.isEmpty() || (authority == null && given == null)) {
+        if (hosts.isEmpty() || (authority == null && hostHeader == null)) {
             return;
         }
-        String name =
-                authority == null ? String.valueOf(given) : authority.host().toLowerCase(Locale.ROOT);
+        String name = authority == null
+                ? String.valueOf(hostHeader)
+                : authority.host().toLowerCase(Locale.ROOT);
         GroupStatus status = node.group().status();
         boolean isKnown = hosts.contains(name)
                 || name.equals("localhost")
@@ -64,7 +67,7 @@ final class CrossSiteGuard {
                 || isHostOf(status.leaderHttp(), name)
                 || status.serviceId().toLowerCase(Locale.ROOT).startsWith(name + ":");
         if (!isKnown) {
-            throw forbidden("Hosts in the configuration has no " + Rejected.quoted(name));
+            throw forbidden("Hosts in the configuration has no " + RequestRejectedException.quote(name));
         }
     }
 
@@ -76,31 +79,33 @@ final class CrossSiteGuard {
      * Rejects a command from a page of another site, according to {@code Sec-Fetch-Site}. Older browsers, and all
      * browsers without TLS, send only {@code Origin} or {@code Referer}.
      */
-    private static void rejectForeignOrigin(HttpServerRequest request) throws Rejected {
+    private static void rejectForeignOrigin(HttpServerRequest request) throws RequestRejectedException {
         String site = request.getHeader(FETCH_SITE);
         String origin = request.getHeader(HttpHeaders.ORIGIN);
         String page = origin == null ? request.getHeader(HttpHeaders.REFERER) : origin;
-        boolean isOther =
-                site == null ? page != null && !isPageOf(page, request.authority()) : !OWN_OR_TYPED.contains(site);
-        if (isOther) {
+        boolean isCrossSite = site == null
+                ? page != null && !hasSameHostAndPort(page, request.authority())
+                : !ALLOWED_FETCH_SITES.contains(site);
+        if (isCrossSite) {
             throw forbidden("a page of another web site sends this command"
-                    + (page == null ? "" : ": " + Rejected.quoted(page)));
+                    + (page == null ? "" : ": " + RequestRejectedException.quote(page)));
         }
     }
 
-    private static boolean isPageOf(String page, @Nullable HostAndPort authority) {
+    private static boolean hasSameHostAndPort(String page, @Nullable HostAndPort authority) {
         try {
             URI uri = URI.create(page);
-            int usual = "https".equalsIgnoreCase(uri.getScheme()) ? HTTPS : HTTP;
+            int defaultPort = "https".equalsIgnoreCase(uri.getScheme()) ? HTTPS_PORT : HTTP_PORT;
             return authority != null
                     && authority.host().equalsIgnoreCase(uri.getHost())
-                    && (authority.port() < 0 ? usual : authority.port()) == (uri.getPort() < 0 ? usual : uri.getPort());
+                    && (authority.port() < 0 ? defaultPort : authority.port())
+                            == (uri.getPort() < 0 ? defaultPort : uri.getPort());
         } catch (IllegalArgumentException none) {
             return false;
         }
     }
 
-    private static Rejected forbidden(String why) {
-        return Rejected.general(HttpResponseStatus.FORBIDDEN, why + ": nothing has changed");
+    private static RequestRejectedException forbidden(String why) {
+        return RequestRejectedException.withStatus(HttpResponseStatus.FORBIDDEN, why + ": nothing has changed");
     }
 }

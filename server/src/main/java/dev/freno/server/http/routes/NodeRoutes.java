@@ -1,23 +1,23 @@
 package dev.freno.server.http.routes;
 
-import dev.freno.core.check.Finding;
+import dev.freno.core.check.MetricFinding;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moment;
 import dev.freno.server.counters.HealthMonitor;
-import dev.freno.server.group.DomainServices;
+import dev.freno.server.group.DomainStatus;
 import dev.freno.server.group.GroupReport;
 import dev.freno.server.group.GroupStatus;
-import dev.freno.server.group.Member;
-import dev.freno.server.group.PeerAbout;
+import dev.freno.server.group.MemberStatus;
+import dev.freno.server.group.PeerInfo;
 import dev.freno.server.group.PeerState;
-import dev.freno.server.http.check.VerdictText;
-import dev.freno.server.http.nodes.OtherNodes;
-import dev.freno.server.http.routes.RouteTable.Call;
-import dev.freno.server.http.wire.Answer;
-import dev.freno.server.http.wire.NodeParts;
-import dev.freno.server.http.wire.Parameters;
-import dev.freno.server.http.wire.Rejected;
-import dev.freno.server.net.Fields;
+import dev.freno.server.http.check.VerdictFormatter;
+import dev.freno.server.http.nodes.PeerQueryClient;
+import dev.freno.server.http.routes.RouteTable.RouteRequest;
+import dev.freno.server.http.wire.HttpAnswer;
+import dev.freno.server.http.wire.NodeComponents;
+import dev.freno.server.http.wire.RequestParameters;
+import dev.freno.server.http.wire.RequestRejectedException;
+import dev.freno.server.net.JsonFields;
 import dev.freno.server.net.JsonWriter;
 import dev.freno.server.responses.ConsensusStatusResponse;
 import dev.freno.server.responses.GroupResponse;
@@ -47,30 +47,31 @@ public final class NodeRoutes {
     private static final int DECIMALS = 6;
     private static final int BRIEF_DECIMALS = 3;
 
-    private final Answer leads = Answer.json(JsonWriter.of("HTTP 200"));
-    private final Answer follows =
-            new Answer(HttpResponseStatus.NOT_FOUND.code(), Answer.JSON, JsonWriter.of("HTTP 404"));
-    private final NodeParts node;
+    private final HttpAnswer leaderResponse = HttpAnswer.json(JsonWriter.serialize("HTTP 200"));
+    private final HttpAnswer followerResponse =
+            new HttpAnswer(HttpResponseStatus.NOT_FOUND.code(), HttpAnswer.JSON, JsonWriter.serialize("HTTP 404"));
+    private final NodeComponents node;
 
-    NodeRoutes(NodeParts node) {
+    NodeRoutes(NodeComponents node) {
         this.node = node;
     }
 
-    Answer leaderCheck() {
-        return node.group().isLeading() ? leads : follows;
+    HttpAnswer leaderCheck() {
+        return node.group().isLeading() ? leaderResponse : followerResponse;
     }
 
-    Answer hostName() {
-        return Answer.json(JsonWriter.of(node.hostName()));
+    HttpAnswer hostName() {
+        return HttpAnswer.json(JsonWriter.serialize(node.hostName()));
     }
 
     /**
      * Handles {@code /group}: lists the freno nodes of the group, omitting fields whose value is unknown. With
      * {@code look=true}, the method also queries each node for its raft state, and blocks meanwhile.
      */
-    Answer members(Call call) throws Rejected {
-        GroupReport report = "true".equals(call.query("look")) ? node.group().look() : null;
-        return Answer.json(new GroupResponse(
+    HttpAnswer listMembers(RouteRequest call) throws RequestRejectedException {
+        GroupReport report =
+                "true".equals(call.queryParameter("look")) ? node.group().queryNodeStates() : null;
+        return HttpAnswer.json(new GroupResponse(
                 node.group().status().leader(),
                 node.group().members().stream().map(NodeRoutes::toMemberEntry).toList(),
                 node.warnings().get(),
@@ -78,25 +79,26 @@ public final class NodeRoutes {
                 report == null
                         ? null
                         : report.nodes().entrySet().stream()
-                                .map(peer -> toPeerEntry(peer.getKey(), peer.getValue(), report.about(peer.getKey())))
+                                .map(peer ->
+                                        toPeerEntry(peer.getKey(), peer.getValue(), report.peerInfo(peer.getKey())))
                                 .toList(),
                 ReloadStatus.of(node.configuration().get())));
     }
 
-    private static MemberEntry toMemberEntry(Member member) {
+    private static MemberEntry toMemberEntry(MemberStatus member) {
         return new MemberEntry(
                 member.name(),
                 Objects.toString(member.http(), null),
-                member.leads(),
+                member.isLeader(),
                 member.self(),
-                member.answers(),
+                member.reachable(),
                 member.entriesBehind(),
-                toMillis(member.sinceAnswer()),
-                member.about().version(),
-                toMillis(member.about().clockAhead()));
+                toMillis(member.sinceLastResponse()),
+                member.peerInfo().version(),
+                toMillis(member.peerInfo().clockAhead()));
     }
 
-    private static RaftPeerEntry toPeerEntry(InstanceKey address, PeerState state, PeerAbout about) {
+    private static RaftPeerEntry toPeerEntry(InstanceKey address, PeerState state, PeerInfo about) {
         String name = address.toString();
         Long clockAhead = toMillis(about.clockAhead());
         return switch (state) {
@@ -120,22 +122,22 @@ public final class NodeRoutes {
         return duration == null ? null : Long.valueOf(duration.toMillis());
     }
 
-    Answer leader() {
+    HttpAnswer consensusLeader() {
         String leader = node.group().status().leader();
         return leader == null
-                ? Answer.empty(HttpResponseStatus.INTERNAL_SERVER_ERROR.code())
-                : Answer.json(JsonWriter.of(leader));
+                ? HttpAnswer.empty(HttpResponseStatus.INTERNAL_SERVER_ERROR.code())
+                : HttpAnswer.json(JsonWriter.serialize(leader));
     }
 
-    Answer state() {
-        return Answer.json(JsonWriter.of(node.group().status().state()));
+    HttpAnswer consensusState() {
+        return HttpAnswer.json(JsonWriter.serialize(node.group().status().state()));
     }
 
-    Answer status() {
+    HttpAnswer consensusStatus() {
         GroupStatus status = node.group().status();
-        DomainServices services = status.services();
+        DomainStatus services = status.services();
         Map<String, String> leaders = services == null ? null : new TreeMap<>(services.leadersByDomain());
-        return Answer.json(new ConsensusStatusResponse(
+        return HttpAnswer.json(new ConsensusStatusResponse(
                 status.serviceId(),
                 status.healthy(),
                 status.leading(),
@@ -154,37 +156,38 @@ public final class NodeRoutes {
                 status.forced()));
     }
 
-    Answer aggregatedMetrics(Call call) throws Rejected {
-        int decimals = "true".equals(call.query("brief")) ? BRIEF_DECIMALS : DECIMALS;
+    HttpAnswer aggregatedMetrics(RouteRequest call) throws RequestRejectedException {
+        int decimals = "true".equals(call.queryParameter("brief")) ? BRIEF_DECIMALS : DECIMALS;
         Moment now = node.moments().now();
         SortedMap<String, String> values = new TreeMap<>();
         for (LiveStore store : node.stores().all()) {
             String name = store.key().toString();
-            for (Finding finding : Checker.verdict(store.state(), now).findings()) {
+            for (MetricFinding finding :
+                    Checker.evaluateStore(store.state(), now).findings()) {
                 String text = finding.reason().hasValue()
                         ? new BigDecimal(finding.value())
                                 .setScale(decimals, RoundingMode.HALF_EVEN)
                                 .toPlainString()
-                        : "error: " + VerdictText.of(finding.reason(), finding);
+                        : "error: " + VerdictFormatter.messageFor(finding.reason(), finding);
                 // The first metric is listed under the store's name, as in the original freno, and others as
                 // store/metric.
                 values.put(values.containsKey(name) ? name + "/" + finding.metric() : name, text);
             }
         }
-        return Answer.json(JsonWriter.of(values));
+        return HttpAnswer.json(JsonWriter.serialize(values));
     }
 
-    Answer metricsHealth() {
+    HttpAnswer metricsHealth() {
         Moment now = node.moments().now();
-        JsonWriter json = JsonWriter.object();
+        JsonWriter json = JsonWriter.startObject();
         node.counters()
-                .health()
-                .lastHealthy()
+                .healthMonitor()
+                .lastHealthyTimes()
                 .forEach((store, last) -> json.openObject(store.toString())
                         .put("LastHealthyAt", Instant.ofEpochMilli(last.epochMillis()))
                         .put("SecondsSinceLastHealthy", HealthMonitor.secondsSince(last, now))
                         .closeObject());
-        return Answer.json(json);
+        return HttpAnswer.json(json);
     }
 
     /**
@@ -193,24 +196,25 @@ public final class NodeRoutes {
      * @param answers the other nodes' replies to the same request, because each node records only the checks that it
      *     answered
      */
-    Answer recentApps(Call call, List<OtherNodes.PeerReply> answers) throws Rejected {
-        String minutes = call.parameter("lastMinutes");
-        SortedMap<String, LastCheck> checks =
-                node.counters().recentApps().report(minutes.isEmpty() ? 0 : Parameters.minutes(minutes));
-        for (OtherNodes.PeerReply answer : answers) {
-            Fields peerChecks = answer instanceof OtherNodes.PeerReply.Answered answered
-                    ? Fields.of(answered.body().toString(StandardCharsets.UTF_8))
+    HttpAnswer recentApps(RouteRequest call, List<PeerQueryClient.PeerReply> answers) throws RequestRejectedException {
+        String minutes = call.pathParameter("lastMinutes");
+        SortedMap<String, LastCheck> checks = node.counters()
+                .recentApps()
+                .lastChecksByClient(minutes.isEmpty() ? 0 : RequestParameters.parseMinutes(minutes));
+        for (PeerQueryClient.PeerReply answer : answers) {
+            JsonFields peerChecks = answer instanceof PeerQueryClient.PeerReply.Answered answered
+                    ? JsonFields.parseOrNull(answered.body().toString(StandardCharsets.UTF_8))
                     : null;
             if (peerChecks == null) {
                 continue;
             }
             for (String client : peerChecks.keySet()) {
-                LastCheck last = LastCheck.read(peerChecks.fields(client));
+                LastCheck last = LastCheck.read(peerChecks.getObject(client));
                 checks.merge(client, last, (one, other) -> one.checkedAtEpoch() < other.checkedAtEpoch() ? other : one);
             }
         }
-        JsonWriter json = JsonWriter.object();
+        JsonWriter json = JsonWriter.startObject();
         checks.forEach(json::putRecord);
-        return Answer.json(json);
+        return HttpAnswer.json(json);
     }
 }

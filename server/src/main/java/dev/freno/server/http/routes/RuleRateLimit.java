@@ -2,8 +2,8 @@ package dev.freno.server.http.routes;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import dev.freno.core.time.Moments;
-import dev.freno.server.events.Event.Sender;
+import dev.freno.core.time.TimeSource;
+import dev.freno.server.events.Event.RequestSender;
 import io.netty.util.NetUtil;
 import java.time.Duration;
 import java.util.Arrays;
@@ -11,8 +11,8 @@ import java.util.HexFormat;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limits the rate at which one client can add rules, such as throttles, once {@link #MANY} rules exist: a burst of
- * {@link #AT_ONCE} rules, and then one per {@link #EACH}. Changing or removing a rule is not limited. A client is
+ * Limits the rate at which one client can add rules, such as throttles, once {@link #MIN_RULES_TO_LIMIT} rules exist: a burst of
+ * {@link #BURST_SIZE} rules, and then one per {@link #REFILL_INTERVAL}. Changing or removing a rule is not limited. A client is
  * identified by its login, or else by its address; for IPv6 by its /64 network, because one host can use any address in
  * that network.
  *
@@ -20,30 +20,31 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class RuleRateLimit {
     /** Adding rules is rate-limited only once this many rules exist. Until then, scripts may add rules at any speed. */
-    static final int MANY = 1_000;
+    static final int MIN_RULES_TO_LIMIT = 1_000;
 
     /** How many rules a client may add in a burst. A legitimate script may throttle several hundred apps. */
-    static final int AT_ONCE = 500;
+    static final int BURST_SIZE = 500;
 
-    static final Duration EACH = Duration.ofSeconds(2);
+    static final Duration REFILL_INTERVAL = Duration.ofSeconds(2);
 
     /** A forwarding node gets this multiple of a client's rate, because it forwards the commands of several clients. */
-    private static final int CLIENTS_OF_A_NODE = 4;
+    private static final int NODE_RATE_FACTOR = 4;
 
     private static final int MAX_CLIENTS = 10_000;
     private static final int NETWORK_BYTES = 8;
-    private static final long HORIZON_NANOS = EACH.multipliedBy(AT_ONCE).toNanos();
+    private static final long FULL_REFILL_NANOS =
+            REFILL_INTERVAL.multipliedBy(BURST_SIZE).toNanos();
 
-    private final Moments moments;
+    private final TimeSource moments;
 
     /** For each client, the time in nanoseconds at which the client may again add a full burst of rules. */
-    private final Cache<String, AtomicLong> restedAt;
+    private final Cache<String, AtomicLong> refilledAtByClient;
 
-    RuleRateLimit(Moments moments) {
+    RuleRateLimit(TimeSource moments) {
         this.moments = moments;
-        this.restedAt = Caffeine.newBuilder()
+        this.refilledAtByClient = Caffeine.newBuilder()
                 .maximumSize(MAX_CLIENTS)
-                .expireAfterAccess(Duration.ofNanos(HORIZON_NANOS))
+                .expireAfterAccess(Duration.ofNanos(FULL_REFILL_NANOS))
                 .ticker(() -> moments.now().nanos())
                 .executor(Runnable::run)
                 .build();
@@ -54,23 +55,24 @@ final class RuleRateLimit {
      *
      * @param isNode whether the sender claims to be a forwarding node, in a group without a secret to verify that
      */
-    boolean tryAdd(Sender sender, boolean isNode) {
+    boolean tryAcquire(RequestSender sender, boolean isNode) {
         long now = moments.now().nanos();
-        long cost = EACH.toNanos() / (isNode ? CLIENTS_OF_A_NODE : 1);
-        AtomicLong rested = restedAt.get(client(sender) + (isNode ? " node" : ""), name -> new AtomicLong(now));
+        long cost = REFILL_INTERVAL.toNanos() / (isNode ? NODE_RATE_FACTOR : 1);
+        AtomicLong refilledAt =
+                refilledAtByClient.get(clientKey(sender) + (isNode ? " node" : ""), name -> new AtomicLong(now));
         while (true) {
-            long previous = rested.get();
+            long previous = refilledAt.get();
             long next = Math.max(previous - now, 0) + cost;
-            if (next > HORIZON_NANOS) {
+            if (next > FULL_REFILL_NANOS) {
                 return false;
             }
-            if (rested.compareAndSet(previous, now + next)) {
+            if (refilledAt.compareAndSet(previous, now + next)) {
                 return true;
             }
         }
     }
 
-    private static String client(Sender sender) {
+    private static String clientKey(RequestSender sender) {
         if (sender.who() != null) {
             return "user " + sender.who();
         }

@@ -7,8 +7,8 @@ import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.Rules;
 import dev.freno.core.rules.SkippedHost;
 import dev.freno.core.rules.Throttle;
-import dev.freno.server.http.wire.Answer;
-import dev.freno.server.http.wire.NodeParts;
+import dev.freno.server.http.wire.HttpAnswer;
+import dev.freno.server.http.wire.NodeComponents;
 import dev.freno.server.net.JsonWriter;
 import dev.freno.server.responses.AppRuleSummary;
 import dev.freno.server.responses.RulesResponse;
@@ -20,35 +20,37 @@ import org.jspecify.annotations.Nullable;
 
 /** The routes that list the active throttles, exemptions and skipped hosts. */
 final class RuleRoutes {
-    private final NodeParts node;
+    private final NodeComponents node;
 
-    RuleRoutes(NodeParts node) {
+    RuleRoutes(NodeComponents node) {
         this.node = node;
     }
 
     /** Lists the active throttles or exemptions, by app and store. */
-    Answer listAppRules(Function<Rules, List<? extends AppRule>> which) {
-        JsonWriter json = JsonWriter.object();
-        List<? extends AppRule> active = which.apply(active());
-        for (AppRule rule : AppRule.byName(active)) {
+    HttpAnswer listAppRules(Function<Rules, List<? extends AppRule>> selector) {
+        JsonWriter json = JsonWriter.startObject();
+        List<? extends AppRule> active = selector.apply(activeRules());
+        for (AppRule rule : AppRule.strongestPerName(active)) {
             json.putRecord(
                     rule.name(),
                     new AppRuleSummary(
-                            text(rule.expiry()), ratioOf(rule), rule.origin().reason()));
+                            formatExpiry(rule.expiry()),
+                            ratioOf(rule),
+                            rule.origin().reason()));
         }
-        return Answer.json(json);
+        return HttpAnswer.json(json);
     }
 
-    Answer skippedHosts() {
-        JsonWriter json = JsonWriter.object();
-        active().skippedHosts().forEach(host -> json.put(host.host(), text(host.expiry())));
-        return Answer.json(json);
+    HttpAnswer listSkippedHosts() {
+        JsonWriter json = JsonWriter.startObject();
+        activeRules().skippedHosts().forEach(host -> json.put(host.host(), formatExpiry(host.expiry())));
+        return HttpAnswer.json(json);
     }
 
     /** Lists all active rules, each with who set it, when and why. */
-    Answer all() {
-        Rules rules = active();
-        return Answer.json(new RulesResponse(
+    HttpAnswer listAllRules() {
+        Rules rules = activeRules();
+        return HttpAnswer.json(new RulesResponse(
                 rules.throttles().stream().map(RuleRoutes::toEntry).toList(),
                 rules.skippedHosts().stream().map(RuleRoutes::toEntry).toList(),
                 rules.exemptions().stream().map(RuleRoutes::toEntry).toList()));
@@ -67,7 +69,7 @@ final class RuleRoutes {
                         ? throttle.alert().group()
                         : null,
                 ratioOf(rule),
-                text(rule.expiry()),
+                formatExpiry(rule.expiry()),
                 Instant.ofEpochMilli(origin.atMillis()).toString(),
                 origin.who(),
                 origin.from(),
@@ -78,11 +80,11 @@ final class RuleRoutes {
         return rule instanceof Throttle throttle ? Double.valueOf(throttle.ratio()) : null;
     }
 
-    private Rules active() {
-        return node.group().rules().activeAt(node.moments().now().epochMillis());
+    private Rules activeRules() {
+        return node.group().rules().withoutExpiredRules(node.moments().now().epochMillis());
     }
 
-    private static String text(Expiry expiry) {
+    private static String formatExpiry(Expiry expiry) {
         return expiry.isPermanent()
                 ? RulesResponse.NEVER_EXPIRES
                 : Instant.ofEpochMilli(expiry.epochMillis()).toString();

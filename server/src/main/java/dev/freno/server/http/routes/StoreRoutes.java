@@ -1,7 +1,7 @@
 package dev.freno.server.http.routes;
 
 import dev.freno.core.check.CheckRequest;
-import dev.freno.core.check.Finding;
+import dev.freno.core.check.MetricFinding;
 import dev.freno.core.check.Verdict;
 import dev.freno.core.reading.FailureKind;
 import dev.freno.core.reading.HostReading;
@@ -12,18 +12,18 @@ import dev.freno.core.time.Moment;
 import dev.freno.server.access.Caller;
 import dev.freno.server.config.AccessLevel;
 import dev.freno.server.group.GroupStatus;
-import dev.freno.server.http.check.VerdictText;
-import dev.freno.server.http.nodes.Forwarder;
-import dev.freno.server.http.nodes.Forwarder.Result;
+import dev.freno.server.http.check.VerdictFormatter;
+import dev.freno.server.http.nodes.LeaderForwarder;
+import dev.freno.server.http.nodes.LeaderForwarder.Result;
 import dev.freno.server.http.nodes.NodeProtocol;
-import dev.freno.server.http.routes.RouteTable.Call;
-import dev.freno.server.http.wire.Answer;
-import dev.freno.server.http.wire.NodeParts;
-import dev.freno.server.http.wire.Rejected;
-import dev.freno.server.http.wire.TargetText;
+import dev.freno.server.http.routes.RouteTable.RouteRequest;
+import dev.freno.server.http.wire.HttpAnswer;
+import dev.freno.server.http.wire.NodeComponents;
+import dev.freno.server.http.wire.RequestRejectedException;
+import dev.freno.server.http.wire.RequestTarget;
 import dev.freno.server.net.JsonWriter;
-import dev.freno.server.sources.StoreInventory.InventoryState;
-import dev.freno.server.stores.check.Checker.Explained;
+import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
+import dev.freno.server.stores.check.Checker.CheckExplanation;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.report.StoreReport;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -41,77 +41,79 @@ import org.jspecify.annotations.Nullable;
 final class StoreRoutes {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    private final NodeParts node;
-    private final Forwarder forwarder;
+    private final NodeComponents node;
+    private final LeaderForwarder forwarder;
 
-    StoreRoutes(NodeParts node, Forwarder forwarder) {
+    StoreRoutes(NodeComponents node, LeaderForwarder forwarder) {
         this.node = node;
         this.forwarder = forwarder;
     }
 
-    Answer all() {
-        JsonWriter json = JsonWriter.object();
+    HttpAnswer listStores() {
+        JsonWriter json = JsonWriter.startObject();
         for (LiveStore store : node.stores().all()) {
             StoreReport report = node.reports().apply(store.key());
             if (report != null) {
                 putStore(json.openObject(store.key().toString()), report);
             }
         }
-        return Answer.json(json);
+        return HttpAnswer.json(json);
     }
 
-    Answer one(Call call) {
-        String type = call.parameter("storeType");
-        String name = call.parameter("storeName");
+    HttpAnswer showStore(RouteRequest call) {
+        String type = call.pathParameter("storeType");
+        String name = call.pathParameter("storeName");
         StoreReport report = findReport(type, name);
         return report == null
-                ? Answer.general(HttpResponseStatus.NOT_FOUND.code(), "No store " + Rejected.quoted(type + "/" + name))
-                : Answer.json(putStore(JsonWriter.object(), report));
+                ? HttpAnswer.withMessage(
+                        HttpResponseStatus.NOT_FOUND.code(),
+                        "No store " + RequestRejectedException.quote(type + "/" + name))
+                : HttpAnswer.json(putStore(JsonWriter.startObject(), report));
     }
 
     /**
      * Explains how a check would be answered, without side effects such as counting it. The request is forwarded to the
      * leader like a check; if no leader is reachable, this node explains the check from its own measurements.
      */
-    Answer explain(Call call) throws Rejected {
+    HttpAnswer explainCheck(RouteRequest call) throws RequestRejectedException {
         CheckRequest check = node.checker()
-                .resolved(new CheckRequest(
-                        call.parameter("app"),
-                        call.parameter("storeType"),
-                        call.parameter("storeName"),
+                .resolveFallbackStore(new CheckRequest(
+                        call.pathParameter("app"),
+                        call.pathParameter("storeType"),
+                        call.pathParameter("storeName"),
                         null,
                         false,
-                        "low".equals(call.query("p")),
+                        "low".equals(call.queryParameter("p")),
                         CheckRequest.Origin.CLIENT));
         HttpServerRequest request = call.context().request();
         if (!node.group().isLeading() && forwarder.mayForward(request)) {
-            Result passed = RouteTable.await(forwarder.pass(
-                    AccessLevel.OBSERVE, TargetText.originForm(request.uri()), Duration.ZERO, call.context()));
+            Result forwardResult = RouteTable.await(forwarder.forward(
+                    AccessLevel.OBSERVE, RequestTarget.pathAndQuery(request.uri()), Duration.ZERO, call.context()));
             // A local token is valid only on this node, so in a group without a secret the leader responds with 401. In
             // that case, explain the check from this node's own measurements.
-            if (passed instanceof Result.Answered answered
+            if (forwardResult instanceof Result.Answered answered
                     && (answered.answer().status() != HttpResponseStatus.UNAUTHORIZED.code()
-                            || call.context().caller().source() != Caller.Source.LOCAL_TOKEN)) {
+                            || call.context().caller().source() != Caller.AuthenticationSource.LOCAL_TOKEN)) {
                 return answered.answer();
             }
         }
-        return explain(check, request);
+        return explainCheck(check, request);
     }
 
-    private Answer explain(CheckRequest check, HttpServerRequest request) {
+    private HttpAnswer explainCheck(CheckRequest check, HttpServerRequest request) {
         GroupStatus status = node.group().status();
         NodeProtocol.putLeadershipHeader(request, node.group().isLeading(), node.group());
         Moment now = node.moments().now();
         StoreReport found = findReport(check.storeType(), check.storeName());
-        StoreReport report = found == null ? null : found.lastKnown(now);
-        Explained explained = node.checker()
+        StoreReport report = found == null ? null : found.withLastKnownValues(now);
+        CheckExplanation explained = node.checker()
                 .explain(
                         check,
                         report == null ? null : report.state(),
                         report == null ? Map.of() : report.required(),
                         now);
-        String leader = explained.evidence().leading() ? status.serviceId() : status.leader();
-        return Answer.json(new Explanation(explained, report, leader == null ? "" : leader).toResponse());
+        String leader = explained.collectEvidence().leading() ? status.serviceId() : status.leader();
+        return HttpAnswer.json(new ExplanationWriter(explained, report, leader == null ? "" : leader).toResponse());
     }
 
     private @Nullable StoreReport findReport(String type, String name) {
@@ -122,40 +124,42 @@ final class StoreRoutes {
     /** Writes the fields of a store into the open JSON object, and closes the object. */
     private JsonWriter putStore(JsonWriter json, StoreReport report) {
         Moment now = node.moments().now();
-        Verdict.Measured verdict = report.verdict(now);
-        Verdict.Dependency blocker = verdict.blocker();
+        Verdict.ByMetrics verdict = report.verdict(now);
+        Verdict.RequiredStoreVerdict blocker = verdict.blocker();
         json.put("Reason", verdict.reason())
-                .put("Message", VerdictText.message(verdict))
-                .putKnown("BlockingMetricName", blocker == null ? null : blocker.store())
-                .putKnown("Dormant", report.dormant() ? true : null)
+                .put("Message", VerdictFormatter.message(verdict))
+                .putIfNotNull("BlockingMetricName", blocker == null ? null : blocker.store())
+                .putIfNotNull("Dormant", report.dormant() ? true : null)
                 .openObject("Metrics");
         List<MetricSpec> metrics = report.state().spec().metrics();
         for (int i = 0; i < metrics.size(); i++) {
             MetricSpec metric = metrics.get(i);
-            Finding finding = verdict.findings().get(i);
+            MetricFinding finding = verdict.findings().get(i);
             boolean hasValue = finding.reason().hasValue();
             json.openObject(metric.name())
-                    .putKnown("Value", hasValue ? finding.value() : null)
+                    .putIfNotNull("Value", hasValue ? finding.value() : null)
                     .put("Threshold", finding.threshold())
-                    .putKnown("Load", hasValue ? finding.shownLoad() : null)
+                    .putIfNotNull("Load", hasValue ? finding.roundedLoad() : null)
                     .put("Reason", finding.reason())
-                    .put("Message", VerdictText.of(finding.reason(), finding))
-                    .putKnown("Host", finding.host())
-                    .putKnown("AgeMillis", finding.ageNanos() == Finding.NO_AGE ? null : millis(finding.ageNanos()))
+                    .put("Message", VerdictFormatter.messageFor(finding.reason(), finding))
+                    .putIfNotNull("Host", finding.host())
+                    .putIfNotNull(
+                            "AgeMillis",
+                            finding.ageNanos() == MetricFinding.NO_AGE ? null : toMillis(finding.ageNanos()))
                     .openObject("Hosts");
             report.hosts(metric, now).forEach(host -> putHost(json, host, metric, now));
             json.closeObject().closeObject();
         }
         json.closeObject();
-        report.notes().forEach(note -> note.put(json));
-        InventoryState inventory = report.inventory();
+        report.notes().forEach(note -> note.writeJson(json));
+        DiscoveryStatus inventory = report.inventory();
         Long confirmed = inventory.confirmedAtNanos();
         return json.openObject("Inventory")
                 .put("Source", inventory.source())
                 .put("Hosts", inventory.hosts())
-                .putKnown("AgeMillis", confirmed == null ? null : millis(now.nanos() - confirmed))
+                .putIfNotNull("AgeMillis", confirmed == null ? null : toMillis(now.nanos() - confirmed))
                 .put("Failing", inventory.isFailing())
-                .putKnown("Message", inventory.isFailing() ? inventory.failure() : inventory.warning())
+                .putIfNotNull("Message", inventory.isFailing() ? inventory.failure() : inventory.warning())
                 .closeObject()
                 .closeObject();
     }
@@ -164,8 +168,8 @@ final class StoreRoutes {
         HostStatus status = host.status(metric.freshnessNanos(), now.nanos());
         json.openObject(host.host().toString())
                 .put("Counted", status == HostStatus.COUNTED)
-                .putKnown("Why", status == HostStatus.COUNTED ? null : status)
-                .putKnown("Awaits", host.joining(metric, now.nanos()));
+                .putIfNotNull("Why", status == HostStatus.COUNTED ? null : status)
+                .putIfNotNull("Awaits", host.joiningReason(metric, now.nanos()));
         switch (host.reading()) {
             case Reading.Value value -> {
                 long age = now.nanos() - value.atNanos();
@@ -173,11 +177,11 @@ final class StoreRoutes {
                 if (age > metric.freshnessNanos()) {
                     putFailure(json, FailureKind.STALE);
                 }
-                json.put("AgeMillis", millis(age)).putKnown("Detail", value.note());
+                json.put("AgeMillis", toMillis(age)).putIfNotNull("Detail", value.note());
             }
             case Reading.Failure failure ->
                 putFailure(json, failure.kind())
-                        .put("AgeMillis", millis(now.nanos() - failure.atNanos()))
+                        .put("AgeMillis", toMillis(now.nanos() - failure.atNanos()))
                         .put("Detail", failure.detail());
             case null -> {}
         }
@@ -185,10 +189,10 @@ final class StoreRoutes {
     }
 
     private static JsonWriter putFailure(JsonWriter json, FailureKind kind) {
-        return json.put("Failure", kind).put("Message", kind.text());
+        return json.put("Failure", kind).put("Message", kind.description());
     }
 
-    private static long millis(long ageNanos) {
+    private static long toMillis(long ageNanos) {
         return Math.max(0, ageNanos) / NANOS_PER_MILLI;
     }
 }

@@ -40,19 +40,19 @@ public final class ClientConnections {
      * When the connection limit is exceeded, one in this many connections is closed in a single batch, so that the list
      * need not be sorted again for each new connection.
      */
-    private static final int PART_TO_CUT = 64;
+    private static final int CLOSE_ONE_IN = 64;
     /**
      * Limits each socket read to 8 KiB, because Netty processes all bytes of a read even if the first of them cause the
      * connection to be closed.
      */
-    private static final RecvByteBufAllocator READ_AT_ONCE = new AdaptiveRecvByteBufAllocator(64, 2048, 8192);
+    private static final RecvByteBufAllocator READ_BUFFER_ALLOCATOR = new AdaptiveRecvByteBufAllocator(64, 2048, 8192);
 
-    private final Map<Channel, Client> clients = new LinkedHashMap<>();
+    private final Map<Channel, ClientConnection> clients = new LinkedHashMap<>();
     private final Limits limits;
     private final HttpMeters meters;
-    private final Consumer<Throwable> broken;
+    private final Consumer<Throwable> onError;
     private int streams;
-    private long held;
+    private long bufferedBytes;
 
     /**
      * The connection limits of one event loop.
@@ -66,52 +66,52 @@ public final class ClientConnections {
     public record Limits(int sweepsForFirst, int sweepsForNext, int connections, int bytes, int streams) {}
 
     /** The state of one client connection. */
-    public final class Client {
+    public final class ClientConnection {
         private final Channel channel;
-        private int sweepsUntilCut = limits.sweepsForFirst();
-        private int sweeps;
-        private int waits;
+        private int maxIdleSweeps = limits.sweepsForFirst();
+        private int idleSweeps;
+        private int waitingRequests;
         private int streams;
         /** An estimate of the bytes that are buffered for this connection's incomplete request. */
-        private int held;
+        private int bufferedBytes;
 
-        private boolean hasAsked;
+        private boolean hasNewRequest;
         private @Nullable String address;
         private @Nullable String certificate;
 
-        private Client(Channel channel) {
+        private ClientConnection(Channel channel) {
             this.channel = channel;
         }
 
         /** Resets the idle timeout, because the headers of a request have arrived completely. */
-        public void asked() {
-            sweeps = 0;
-            sweepsUntilCut = limits.sweepsForNext();
-            hasAsked = true;
+        public void recordRequest() {
+            idleSweeps = 0;
+            maxIdleSweeps = limits.sweepsForNext();
+            hasNewRequest = true;
         }
 
         /** Resets the idle timeout, because the client has read part of a streaming response. */
-        public void reads() {
-            sweeps = 0;
+        public void recordResponseRead() {
+            idleSweeps = 0;
         }
 
-        /** Suspends the idle timeout while a request waits for its response, until {@link #endWait} is called. */
-        public void beginWait() {
-            waits++;
+        /** Suspends the idle timeout while a request waits for its response, until {@link #resumeIdleTimeout} is called. */
+        public void suspendIdleTimeout() {
+            waitingRequests++;
         }
 
-        public void endWait() {
-            waits--;
-            sweeps = 0;
+        public void resumeIdleTimeout() {
+            waitingRequests--;
+            idleSweeps = 0;
         }
 
         /** Returns the connection's idle time as a fraction of its idle timeout. */
         private double idleFraction() {
-            return (double) sweeps / sweepsUntilCut;
+            return (double) idleSweeps / maxIdleSweeps;
         }
 
         /** Closes the socket without flushing, so that a client that does not read cannot keep it open. */
-        public void cut() {
+        public void forceClose() {
             ChannelFuture _ = channel.pipeline().firstContext().close();
         }
 
@@ -142,7 +142,7 @@ public final class ClientConnections {
         /**
          * Returns the remote IP address, with IPv6 in its short form, or {@code unknown} if the connection has none.
          */
-        public String address() {
+        public String remoteAddress() {
             if (address == null) {
                 address = channel.remoteAddress() instanceof InetSocketAddress peer && !peer.isUnresolved()
                         ? NetUtil.toAddressString(peer.getAddress())
@@ -152,45 +152,45 @@ public final class ClientConnections {
         }
 
         /** Returns the given {@code X-Forwarded-For} value, or the remote address if that value is missing. */
-        public String origin(@Nullable String forwardedFor) {
-            return forwardedFor == null || forwardedFor.isEmpty() ? address() : forwardedFor;
+        public String forwardedForOrAddress(@Nullable String forwardedFor) {
+            return forwardedFor == null || forwardedFor.isEmpty() ? remoteAddress() : forwardedFor;
         }
     }
 
     /** Creates the connection tracker of one event loop. {@code onError} is called for each connection that fails. */
-    public ClientConnections(Limits limits, HttpMeters meters, Consumer<Throwable> broken) {
+    public ClientConnections(Limits limits, HttpMeters meters, Consumer<Throwable> onError) {
         this.limits = limits;
         this.meters = meters;
-        this.broken = broken;
+        this.onError = onError;
     }
 
     /** Returns the tracked state of a client connection, and starts tracking the connection if it is new. */
-    public Client accepted(Channel channel) {
-        Client existing = clients.get(channel);
+    public ClientConnection trackConnection(Channel channel) {
+        ClientConnection existing = clients.get(channel);
         if (existing != null) {
             return existing;
         }
-        Client client = new Client(channel);
+        ClientConnection client = new ClientConnection(channel);
         clients.put(channel, client);
-        channel.config().setRecvByteBufAllocator(READ_AT_ONCE);
+        channel.config().setRecvByteBufAllocator(READ_BUFFER_ALLOCATOR);
         channel.pipeline().addFirst(new ConnectionMonitor(client));
-        meters.opened();
+        meters.connectionOpened();
         ChannelFuture _ = channel.closeFuture().addListener(closed -> {
             clients.remove(channel);
-            held -= client.held;
-            meters.closed();
+            bufferedBytes -= client.bufferedBytes;
+            meters.connectionClosed();
         });
         if (clients.size() > limits.connections()) {
             // Among equally idle connections the oldest are closed first, so that a new one can send its request.
-            closeHighest(Client::idleFraction);
+            closeWorstConnections(ClientConnection::idleFraction);
         }
         return client;
     }
 
     /** Starts tracking errors and HTTP/2 streams, once the protocol of a connection is known. */
-    public void opened(HttpConnection connection) {
+    public void trackErrorsAndStreams(HttpConnection connection) {
         Channel channel = channelOf(connection);
-        Client client = accepted(channel);
+        ClientConnection client = trackConnection(channel);
         connection.exceptionHandler(failure -> closeAfterError(client, failure));
         Http2ConnectionHandler http2 = channel.pipeline().get(Http2ConnectionHandler.class);
         if (http2 != null) {
@@ -220,48 +220,48 @@ public final class ClientConnections {
     }
 
     /** Reports and closes a connection that had an I/O error or violated the HTTP/2 protocol. */
-    private void closeAfterError(Client client, Throwable failure) {
+    private void closeAfterError(ClientConnection client, Throwable failure) {
         if (client.channel.isOpen()) {
-            broken.accept(failure);
-            client.cut();
+            onError.accept(failure);
+            client.forceClose();
         }
     }
 
     /** Resets a connection's idle timeout because a request has arrived, and returns the connection's tracked state. */
-    public Client asked(HttpConnection connection) {
-        Client client = accepted(channelOf(connection));
-        client.asked();
+    public ClientConnection recordRequest(HttpConnection connection) {
+        ClientConnection client = trackConnection(channelOf(connection));
+        client.recordRequest();
         return client;
     }
 
     /** Closes the connections that have exceeded their idle timeout. */
-    public void sweep() {
-        for (Client client : new ArrayList<>(clients.values())) {
-            client.sweeps = client.waits > 0 ? 0 : client.sweeps + 1;
-            if (client.sweeps > client.sweepsUntilCut) {
-                cut(client);
+    public void closeIdleConnections() {
+        for (ClientConnection client : new ArrayList<>(clients.values())) {
+            client.idleSweeps = client.waitingRequests > 0 ? 0 : client.idleSweeps + 1;
+            if (client.idleSweeps > client.maxIdleSweeps) {
+                forceClose(client);
             }
         }
     }
 
-    private void cut(Client client) {
-        meters.cut();
-        client.cut();
+    private void forceClose(ClientConnection client) {
+        meters.countForcedClose();
+        client.forceClose();
     }
 
-    private void closeHighest(ToDoubleFunction<Client> taken) {
-        List<Client> most = clients.values().stream()
-                .sorted(Comparator.comparingDouble(taken).reversed())
-                .limit(1 + clients.size() / PART_TO_CUT)
+    private void closeWorstConnections(ToDoubleFunction<ClientConnection> score) {
+        List<ClientConnection> worst = clients.values().stream()
+                .sorted(Comparator.comparingDouble(score).reversed())
+                .limit(1 + clients.size() / CLOSE_ONE_IN)
                 .toList();
-        most.forEach(this::cut);
+        worst.forEach(this::forceClose);
     }
 
     private void closeConnectionWithMostStreams() {
         if (streams > limits.streams()) {
             clients.values().stream()
-                    .max(Comparator.comparingInt((Client client) -> client.streams))
-                    .ifPresent(this::cut);
+                    .max(Comparator.comparingInt((ClientConnection client) -> client.streams))
+                    .ifPresent(this::forceClose);
         }
     }
 
@@ -270,9 +270,9 @@ public final class ClientConnections {
      * {@code FastCheckHandler} answers do not reach this handler.
      */
     private final class ConnectionMonitor extends ChannelInboundHandlerAdapter {
-        private final Client client;
+        private final ClientConnection client;
 
-        ConnectionMonitor(Client client) {
+        ConnectionMonitor(ClientConnection client) {
             this.client = client;
         }
 
@@ -281,12 +281,12 @@ public final class ClientConnections {
             int bytes = ((ByteBuf) message).readableBytes();
             ctx.fireChannelRead(message);
             if (client.channel.isOpen()) {
-                int before = client.held;
-                client.held = client.hasAsked ? bytes : before + bytes;
-                client.hasAsked = false;
-                held += client.held - before;
-                if (held > limits.bytes()) {
-                    closeHighest(other -> other.held);
+                int before = client.bufferedBytes;
+                client.bufferedBytes = client.hasNewRequest ? bytes : before + bytes;
+                client.hasNewRequest = false;
+                bufferedBytes += client.bufferedBytes - before;
+                if (bufferedBytes > limits.bytes()) {
+                    closeWorstConnections(other -> other.bufferedBytes);
                 }
             }
         }

@@ -2,7 +2,7 @@ package dev.freno.server.stores.check;
 
 import dev.freno.core.check.CheckRequest;
 import dev.freno.core.check.Decision;
-import dev.freno.core.check.Evidence;
+import dev.freno.core.check.DecisionInputs;
 import dev.freno.core.check.RetryAfter;
 import dev.freno.core.check.StoreState;
 import dev.freno.core.check.Verdict;
@@ -12,7 +12,7 @@ import dev.freno.core.rules.Rules;
 import dev.freno.core.rules.Throttle;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.Moment;
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import dev.freno.server.group.Group;
 import java.util.HashMap;
 import java.util.List;
@@ -34,64 +34,65 @@ public final class Checker {
      * A random generator that always draws just below 1, so that a throttle with a ratio below 1 never refuses the
      * check.
      */
-    private static final RandomGenerator LET_THROUGH = () -> -1;
+    private static final RandomGenerator NEVER_THROTTLED = () -> -1;
 
-    private final Stores stores;
+    private final StoreRegistry stores;
     private final Group group;
-    private final Moments moments;
-    private final RandomGenerator chance;
-    private final Waiting waiting = new Waiting();
+    private final TimeSource moments;
+    private final RandomGenerator random;
+    private final WaitingCheckCounts waiting = new WaitingCheckCounts();
 
-    public Checker(Stores stores, Group group, Moments moments, RandomGenerator chance) {
+    public Checker(StoreRegistry stores, Group group, TimeSource moments, RandomGenerator random) {
         this.stores = stores;
         this.group = group;
         this.moments = moments;
-        this.chance = chance;
+        this.random = random;
     }
 
     /**
      * Redirects a check to the fallback store if the store that the check names is not configured; otherwise returns
      * the check unchanged. The other methods of this class expect a check that has passed through this method.
      */
-    public CheckRequest resolved(CheckRequest request) {
-        String fallback = stores.fallback(request.storeType());
+    public CheckRequest resolveFallbackStore(CheckRequest request) {
+        String fallback = stores.fallbackStoreName(request.storeType());
         return fallback == null
                         || request.allowsUnknownStore()
-                        || stores.state(request.storeType(), request.storeName()) != null
+                        || stores.latestState(request.storeType(), request.storeName()) != null
                 ? request
-                : request.answeredBy(fallback);
+                : request.forFallbackStore(fallback);
     }
 
     /**
      * Looks up a waiting check's store again. After a reload, a check that went to the fallback store may have a store
      * of its own.
      */
-    CheckRequest resolvedAgain(CheckRequest check) {
-        return resolved(check.answeredBy(check.askedName()));
+    CheckRequest resolveStoreAgain(CheckRequest check) {
+        return resolveFallbackStore(check.forFallbackStore(check.requestedStoreName()));
     }
 
     /**
-     * Records that a client has sent a check, and returns whether the check must first wait for {@link #newReadings}.
+     * Records that a client has sent a check, and returns whether the check must first wait for {@link #awaitNewReadings}.
      * That happens if the store was dormant or the check's threshold is unusually low, unless the check is refused
      * anyway. Call before {@link #check}; repeated calls are harmless.
      */
     public boolean needsNewReadings(CheckRequest request) {
-        LiveStore store = store(request);
+        LiveStore store = findStore(request);
         if (store == null) {
             return false;
         }
-        Map<StoreKey, LiveStore> others = stores.required(store);
-        if ((others.isEmpty() && !store.readings().mayHaveToWait(request.threshold())) || !group.isLeading()) {
+        Map<StoreKey, LiveStore> others = stores.requiredStores(store);
+        if ((others.isEmpty() && !store.freshReadings().mayCheckHaveToWait(request.threshold()))
+                || !group.isLeading()) {
             return false;
         }
         Moment now = moments.now();
-        boolean must = store.needsNewReadings(request.threshold(), now.nanos());
+        boolean mustWait = store.needsNewReadings(request.threshold(), now.nanos());
         for (LiveStore other : others.values()) {
             // Call this for every required store even if the result is already true, because the call wakes a dormant
             // store.
-            must |= other.needsNewReadings(null, now.nanos());
+            mustWait |= other.needsNewReadings(null, now.nanos());
         }
-        return must && !isRefusedAnyway(request, store, now);
+        return mustWait && !isRefusedRegardlessOfReadings(request, store, now);
     }
 
     /**
@@ -99,26 +100,26 @@ public final class Checker {
      * A throttle with a ratio below 1 does not count, because the random number is drawn only once, when the check is
      * decided.
      */
-    private boolean isRefusedAnyway(CheckRequest request, LiveStore store, Moment now) {
-        if (request.app().isEmpty() || (request.lowPriority() && store.isLowPriorityMarked(now.nanos()))) {
+    private boolean isRefusedRegardlessOfReadings(CheckRequest request, LiveStore store, Moment now) {
+        if (request.app().isEmpty() || (request.lowPriority() && store.isLowPriorityBlocked(now.nanos()))) {
             return true;
         }
-        Throttle rule = request.throttle(group.rules(), now.epochMillis());
+        Throttle rule = request.findThrottle(group.rules(), now.epochMillis());
         return rule != null && rule.ratio() >= 1;
     }
 
     /**
      * Returns a stage that completes when the check's stores have new readings, or after a limit near
-     * {@link Dormancy#WAKE_LIMIT}. It never fails, and may complete on any thread.
+     * {@link DormancySettings#WAKE_LIMIT}. It never fails, and may complete on any thread.
      */
-    public CompletionStage<Void> newReadings(CheckRequest request) {
-        LiveStore store = store(request);
+    public CompletionStage<Void> awaitNewReadings(CheckRequest request) {
+        LiveStore store = findStore(request);
         if (store == null) {
             return CompletableFuture.completedStage(null);
         }
-        CompletionStage<Void> all = store.readings().newReadings();
-        for (LiveStore other : stores.required(store).values()) {
-            all = all.runAfterBoth(other.readings().newReadings(), () -> {});
+        CompletionStage<Void> all = store.freshReadings().awaitNewReadings();
+        for (LiveStore other : stores.requiredStores(store).values()) {
+            all = all.runAfterBoth(other.freshReadings().awaitNewReadings(), () -> {});
         }
         return all;
     }
@@ -127,16 +128,17 @@ public final class Checker {
      * Records that a client has requested the store's load (how close its metrics are to their thresholds), which makes
      * probes more frequent for a while. One call per second is enough.
      */
-    public void loadAsked(CheckRequest request, Moment now) {
-        LiveStore store = store(request);
+    public void recordLoadRequest(CheckRequest request, Moment now) {
+        LiveStore store = findStore(request);
         if (store != null) {
-            store.readings().loadAsked(now.nanos());
-            stores.required(store).forEach((key, other) -> other.readings().loadAsked(now.nanos()));
+            store.freshReadings().recordLoadRequest(now.nanos());
+            stores.requiredStores(store)
+                    .forEach((key, other) -> other.freshReadings().recordLoadRequest(now.nanos()));
         }
     }
 
     /** Returns the counts, by store and app, of the checks that are waiting to be allowed. */
-    public Waiting waiting() {
+    public WaitingCheckCounts waitingCheckCounts() {
         return waiting;
     }
 
@@ -146,20 +148,21 @@ public final class Checker {
      */
     public boolean isWorthWaiting(CheckRequest request, Verdict verdict) {
         return Decision.isWorthWaiting(verdict)
-                && (request.allowsUnknownStore() || stores.state(request.storeType(), request.storeName()) != null);
+                && (request.allowsUnknownStore()
+                        || stores.latestState(request.storeType(), request.storeName()) != null);
     }
 
     /** Returns the store of a check; null if the store is not served. */
-    public @Nullable LiveStore store(CheckRequest request) {
+    public @Nullable LiveStore findStore(CheckRequest request) {
         return stores.find(request.storeType(), request.storeName());
     }
 
     /** Returns the store of a check, followed by the stores that it requires; empty if the store is not served. */
-    List<LiveStore> storesOf(CheckRequest request) {
-        LiveStore store = store(request);
+    List<LiveStore> storeAndRequiredStores(CheckRequest request) {
+        LiveStore store = findStore(request);
         return store == null
                 ? List.of()
-                : Stream.concat(Stream.of(store), stores.required(store).values().stream())
+                : Stream.concat(Stream.of(store), stores.requiredStores(store).values().stream())
                         .distinct()
                         .toList();
     }
@@ -168,8 +171,8 @@ public final class Checker {
      * Returns a random generator that always repeats one number. A waiting check uses it so that a partial throttle,
      * such as a ratio of 0.5, gives the same result each time the check is decided again.
      */
-    public RandomGenerator draw() {
-        long drawn = chance.nextLong();
+    public RandomGenerator newFixedRandom() {
+        long drawn = random.nextLong();
         return () -> drawn;
     }
 
@@ -184,16 +187,16 @@ public final class Checker {
 
     /** Decides a check at the given instant. A refusal can also block low-priority checks of the store for a while. */
     public Verdict check(CheckRequest request, Moment now) {
-        return check(request, now, chance);
+        return check(request, now, random);
     }
 
     /**
      * Decides a check, using the given random generator for partial throttles. A waiting check gets its generator from
-     * {@link #draw}.
+     * {@link #newFixedRandom}.
      */
     public Verdict check(CheckRequest request, Moment now, RandomGenerator draw) {
-        LiveStore store = store(request);
-        Evidence evidence = evidence(request, store, store == null ? null : store.state(), Map.of(), now);
+        LiveStore store = findStore(request);
+        DecisionInputs evidence = collectEvidence(request, store, store == null ? null : store.state(), Map.of(), now);
         Verdict verdict = Decision.decide(request, evidence, draw);
         if (store != null) {
             blockLowPriority(store, request, verdict, now);
@@ -206,10 +209,10 @@ public final class Checker {
      * including required stores.
      */
     private void blockLowPriority(LiveStore store, CheckRequest request, Verdict verdict, Moment now) {
-        if (Decision.marksLowPriority(request, verdict)) {
-            store.markLowPriority(now.nanos());
+        if (Decision.blocksLowPriorityChecks(request, verdict)) {
+            store.blockLowPriority(now.nanos());
         }
-        for (Verdict.Dependency other : verdict.dependencies()) {
+        for (Verdict.RequiredStoreVerdict other : verdict.dependencies()) {
             LiveStore required = stores.find(other.store());
             if (required != null) {
                 blockLowPriority(required, request, other.verdict(), now);
@@ -221,42 +224,42 @@ public final class Checker {
      * Evaluates each metric of a store as a check would, ignoring leadership, rules and required stores. No side
      * effects.
      */
-    public static Verdict.Measured verdict(StoreState store, Moment now) {
-        Verdict.Measured all = verdict(store, Map.of(), Set.of(), now);
-        return new Verdict.Measured(all.decisive().reason(), all.decisive(), all.findings());
+    public static Verdict.ByMetrics evaluateStore(StoreState store, Moment now) {
+        Verdict.ByMetrics all = evaluateStore(store, Map.of(), Set.of(), now);
+        return new Verdict.ByMetrics(all.decisive().reason(), all.decisive(), all.findings());
     }
 
     /**
      * Evaluates a store as a check would, ignoring leadership and rules. No side effects.
      *
-     * @param required the states of the stores that this store requires, from {@link Stores#required}
+     * @param required the states of the stores that this store requires, from {@link StoreRegistry#requiredStores}
      * @param unhealthyElsewhere the stores that another leader of the share domain reports as unhealthy
      */
-    public static Verdict.Measured verdict(
+    public static Verdict.ByMetrics evaluateStore(
             StoreState store, Map<StoreKey, StoreState> required, Set<StoreKey> unhealthyElsewhere, Moment now) {
         StoreKey key = store.spec().key();
-        Map<StoreKey, Evidence.RequiredStore> others = required.isEmpty() ? Map.of() : new HashMap<>();
+        Map<StoreKey, DecisionInputs.RequiredStore> others = required.isEmpty() ? Map.of() : new HashMap<>();
         required.forEach((name, other) ->
-                others.put(name, new Evidence.RequiredStore(other, false, !unhealthyElsewhere.contains(name))));
-        Evidence evidence =
-                new Evidence(true, true, store, false, !unhealthyElsewhere.contains(key), Rules.NONE, now, others);
+                others.put(name, new DecisionInputs.RequiredStore(other, false, !unhealthyElsewhere.contains(name))));
+        DecisionInputs evidence = new DecisionInputs(
+                true, true, store, false, !unhealthyElsewhere.contains(key), Rules.NONE, now, others);
         // Evaluate the store as a client's write check. An internal check would ignore what the other leaders of the
         // share domain report about the store.
-        CheckRequest check = CheckRequest.write(AppName.SELF_CHECK, key.type(), key.name());
-        Verdict verdict = Decision.decide(check, evidence, LET_THROUGH);
-        if (verdict instanceof Verdict.Measured measured) {
+        CheckRequest check = CheckRequest.writeCheck(AppName.SELF_CHECK, key.type(), key.name());
+        Verdict verdict = Decision.decide(check, evidence, NEVER_THROTTLED);
+        if (verdict instanceof Verdict.ByMetrics measured) {
             return measured;
         }
         throw new IllegalStateException("a check of a known store without rules was answered " + verdict.reason());
     }
 
     /** Returns the check request that freno uses internally to evaluate a store's health. */
-    public static CheckRequest internalCheck(StoreKey store) {
-        return internalCheck(store, null);
+    public static CheckRequest internalCheckRequest(StoreKey store) {
+        return internalCheckRequest(store, null);
     }
 
     /** @param threshold a custom threshold for the first metric; null for the configured one */
-    static CheckRequest internalCheck(StoreKey store, @Nullable Double threshold) {
+    static CheckRequest internalCheckRequest(StoreKey store, @Nullable Double threshold) {
         return new CheckRequest(
                 AppName.SELF_CHECK, store.type(), store.name(), threshold, false, false, CheckRequest.Origin.INTERNAL);
     }
@@ -265,14 +268,14 @@ public final class Checker {
      * Returns whether a store and the stores that it requires are within their thresholds, ignoring leadership and
      * rules.
      */
-    public boolean isFine(LiveStore store, Moment now) {
-        return isFine(internalCheck(store.key()), store, now);
+    public boolean isHealthy(LiveStore store, Moment now) {
+        return isHealthy(internalCheckRequest(store.key()), store, now);
     }
 
     /** Returns whether a check would be allowed if there were no rules and this node were the leader. */
-    public boolean isFine(CheckRequest check, LiveStore store, Moment now) {
-        boolean isHealthyElsewhere = stores.isHealthyElsewhere(store.key(), now.nanos());
-        Evidence evidence = new Evidence(
+    public boolean isHealthy(CheckRequest check, LiveStore store, Moment now) {
+        boolean isHealthyElsewhere = stores.isHealthyInShareDomain(store.key(), now.nanos());
+        DecisionInputs evidence = new DecisionInputs(
                 true,
                 true,
                 store.state(),
@@ -280,20 +283,21 @@ public final class Checker {
                 isHealthyElsewhere,
                 Rules.NONE,
                 now,
-                requiredEvidence(store, Map.of(), now));
-        return Decision.decide(check, evidence, LET_THROUGH).allows();
+                evidenceOfRequiredStores(store, Map.of(), now));
+        return Decision.decide(check, evidence, NEVER_THROTTLED).allows();
     }
 
     /** Returns the number of seconds after which the client should retry a refused check; 0 if the check is allowed. */
-    public int retryAfter(CheckRequest request, Verdict verdict, Moment now) {
+    public int retryAfterSeconds(CheckRequest request, Verdict verdict, Moment now) {
         if (verdict.allows()) {
             return 0;
         }
-        Verdict.Dependency blocker = verdict instanceof Verdict.Measured measured ? measured.blocker() : null;
-        LiveStore store = blocker == null ? store(request) : stores.find(blocker.store());
-        return RetryAfter.seconds(
+        Verdict.RequiredStoreVerdict blocker =
+                verdict instanceof Verdict.ByMetrics measured ? measured.blocker() : null;
+        LiveStore store = blocker == null ? findStore(request) : stores.find(blocker.store());
+        return RetryAfter.delaySeconds(
                 blocker == null ? verdict : blocker.verdict(),
-                store == null ? 0 : store.refusedNanos(now.nanos()),
+                store == null ? 0 : store.refusalDurationNanos(now.nanos()),
                 now.epochMillis());
     }
 
@@ -304,62 +308,63 @@ public final class Checker {
      * @param state the state of the store to explain; null to use the latest state
      * @param required the states of the required stores; the latest state is used for any that is missing
      */
-    public Explained explain(
+    public CheckExplanation explain(
             CheckRequest request, @Nullable StoreState state, Map<StoreKey, StoreState> required, Moment now) {
-        Evidence evidence = evidence(request, store(request), state, required, now);
-        Throttle rule = request.throttle(evidence.rules(), now.epochMillis());
-        Exemption exemption = request.exemption(evidence.rules(), now.epochMillis());
-        return new Explained(request, evidence, Decision.decide(request, evidence, LET_THROUGH), rule, exemption);
+        DecisionInputs evidence = collectEvidence(request, findStore(request), state, required, now);
+        Throttle rule = request.findThrottle(evidence.rules(), now.epochMillis());
+        Exemption exemption = request.findExemption(evidence.rules(), now.epochMillis());
+        return new CheckExplanation(
+                request, evidence, Decision.decide(request, evidence, NEVER_THROTTLED), rule, exemption);
     }
 
-    private Evidence evidence(
+    private DecisionInputs collectEvidence(
             CheckRequest request,
             @Nullable LiveStore store,
             @Nullable StoreState state,
             Map<StoreKey, StoreState> required,
             Moment now) {
-        return new Evidence(
+        return new DecisionInputs(
                 group.isLeading(),
-                stores.knowsType(request.storeType()),
-                state == null ? stores.state(request.storeType(), request.storeName()) : state,
-                store != null && store.isLowPriorityMarked(now.nanos()),
-                store == null || stores.isHealthyElsewhere(store.key(), now.nanos()),
+                stores.hasStoreType(request.storeType()),
+                state == null ? stores.latestState(request.storeType(), request.storeName()) : state,
+                store != null && store.isLowPriorityBlocked(now.nanos()),
+                store == null || stores.isHealthyInShareDomain(store.key(), now.nanos()),
                 group.rules(),
                 now,
-                store == null ? Map.of() : requiredEvidence(store, required, now));
+                store == null ? Map.of() : evidenceOfRequiredStores(store, required, now));
     }
 
-    private Map<StoreKey, Evidence.RequiredStore> requiredEvidence(
+    private Map<StoreKey, DecisionInputs.RequiredStore> evidenceOfRequiredStores(
             LiveStore store, Map<StoreKey, StoreState> states, Moment now) {
-        Map<StoreKey, LiveStore> required = stores.required(store);
-        Map<StoreKey, Evidence.RequiredStore> others = required.isEmpty() ? Map.of() : new HashMap<>();
+        Map<StoreKey, LiveStore> required = stores.requiredStores(store);
+        Map<StoreKey, DecisionInputs.RequiredStore> others = required.isEmpty() ? Map.of() : new HashMap<>();
         required.forEach((key, other) -> others.put(
                 key,
-                new Evidence.RequiredStore(
+                new DecisionInputs.RequiredStore(
                         states.getOrDefault(key, other.state()),
-                        other.isLowPriorityMarked(now.nanos()),
-                        stores.isHealthyElsewhere(key, now.nanos()))));
+                        other.isLowPriorityBlocked(now.nanos()),
+                        stores.isHealthyInShareDomain(key, now.nanos()))));
         return others;
     }
 
     /**
      * The answer that a check would get, with the evidence behind it.
      *
-     * @param verdict the answer, assuming that the check passes a throttle with a ratio below 1
+     * @param evaluateStore the answer, assuming that the check passes a throttle with a ratio below 1
      * @param rule the throttle that applies to the app on the store; null if there is none
      * @param exemption the exemption that applies to the app on the store; null if there is none
      */
-    public record Explained(
+    public record CheckExplanation(
             CheckRequest request,
-            Evidence evidence,
-            Verdict verdict,
+            DecisionInputs collectEvidence,
+            Verdict evaluateStore,
             @Nullable Throttle rule,
             @Nullable Exemption exemption) {
         /**
          * Returns whether the app's throttle has a ratio between 0 and 1, so that it refuses only a random share of the
          * checks.
          */
-        public boolean isDrawn() {
+        public boolean isPartlyThrottled() {
             return rule != null && rule.ratio() > 0 && rule.ratio() < 1;
         }
     }

@@ -1,8 +1,8 @@
 package dev.freno.server.stores.check;
 
 import dev.freno.core.check.StoreState;
-import dev.freno.core.reading.Aggregate;
-import dev.freno.server.stores.probe.Schedule;
+import dev.freno.core.reading.MetricAggregate;
+import dev.freno.server.stores.probe.ProbeSchedule;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -27,15 +27,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Checks call this class on any thread, at the cost of a few volatile reads. Some methods require the store's lock.
  */
-public final class FreshReadings implements Schedule.Demand {
+public final class FreshReadings implements ProbeSchedule.ClientDemand {
     /** For how long a store is probed more often after a check has used a custom threshold below the configured one. */
-    static final Duration KEPT = Duration.ofMinutes(1);
+    static final Duration THRESHOLD_RETENTION = Duration.ofMinutes(1);
 
     /** For how long a store is probed more often after a client has requested the store's load. */
-    private static final Duration LOAD_KEPT = Duration.ofSeconds(10);
+    private static final Duration LOAD_REQUEST_RETENTION = Duration.ofSeconds(10);
 
     /** The longest time that a read check with a low threshold waits for newer readings. */
-    static final Duration LIMIT = Duration.ofMillis(100);
+    static final Duration READ_CHECK_WAIT_LIMIT = Duration.ofMillis(100);
 
     /** The most checks of a store that wait for newer readings. Further checks are decided at once. */
     static final int MAX_WAITING = 10_000;
@@ -43,12 +43,13 @@ public final class FreshReadings implements Schedule.Demand {
     /**
      * The time of a store's last check is updated only this often, because a volatile write per check is too costly.
      */
-    private static final long NOTE_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long CHECK_TIME_RESOLUTION_NANOS =
+            Duration.ofSeconds(1).toNanos();
 
     /** Marks a round of probes that has not started yet. As a start time, this value is later than any reading. */
     private static final long NOT_YET = Long.MAX_VALUE;
 
-    private static final CompletionStage<Void> NOW = CompletableFuture.completedStage(null);
+    private static final CompletionStage<Void> COMPLETED = CompletableFuture.completedStage(null);
 
     /**
      * Selects which checks must wait for an extra round of probes: those with a custom threshold, those that the old
@@ -66,17 +67,17 @@ public final class FreshReadings implements Schedule.Demand {
      * @param sinceNanos only readings from this instant on count; {@link #NOT_YET} if the round has not begun
      */
     private record ProbeRound(
-            WaitingScope who, long sinceNanos, long limitNanos, CompletableFuture<Void> done, AtomicInteger waiting) {
-        ProbeRound(WaitingScope who, long sinceNanos, Duration limit) {
-            this(who, sinceNanos, limit.toNanos(), new CompletableFuture<>(), new AtomicInteger());
+            WaitingScope scope, long sinceNanos, long limitNanos, CompletableFuture<Void> done, AtomicInteger waiting) {
+        ProbeRound(WaitingScope scope, long sinceNanos, Duration limit) {
+            this(scope, sinceNanos, limit.toNanos(), new CompletableFuture<>(), new AtomicInteger());
         }
 
-        boolean isUnderWay() {
+        boolean isProbeRoundRunning() {
             return !done.isDone();
         }
 
         boolean isDormant() {
-            return who == WaitingScope.ALL && sinceNanos == NOT_YET;
+            return scope == WaitingScope.ALL && sinceNanos == NOT_YET;
         }
     }
 
@@ -85,12 +86,12 @@ public final class FreshReadings implements Schedule.Demand {
 
     private final Duration wakeLimit;
     /** The latest extra round of probes; null if there has been none. */
-    private final AtomicReference<@Nullable ProbeRound> latest = new AtomicReference<>();
+    private final AtomicReference<@Nullable ProbeRound> latestRound = new AtomicReference<>();
 
-    private volatile long askedNanos;
-    private volatile AskedThreshold lowest = new AskedThreshold(Double.POSITIVE_INFINITY, 0, 0);
-    private volatile long loadAskedNanos = Long.MIN_VALUE;
-    private volatile Runnable alarm = () -> {};
+    private volatile long lastCheckNanos;
+    private volatile RequestedThreshold lowest = new RequestedThreshold(Double.POSITIVE_INFINITY, 0, 0);
+    private volatile long lastLoadRequestNanos = Long.MIN_VALUE;
+    private volatile Runnable probeAllCallback = () -> {};
 
     /**
      * The lowest custom threshold among recent checks.
@@ -98,24 +99,24 @@ public final class FreshReadings implements Schedule.Demand {
      * @param sinceNanos when a check first used the threshold
      * @param atNanos when a check last used the threshold; updated only occasionally
      */
-    private record AskedThreshold(double threshold, long sinceNanos, long atNanos) {
+    private record RequestedThreshold(double threshold, long sinceNanos, long atNanos) {
         /** Returns whether checks began to use this threshold so recently that probes have not sped up for it yet. */
         boolean isNew(long nowNanos) {
-            return nowNanos - sinceNanos < LIMIT.toNanos();
+            return nowNanos - sinceNanos < READ_CHECK_WAIT_LIMIT.toNanos();
         }
 
         boolean isInEffect(long nowNanos) {
-            return nowNanos - atNanos < KEPT.toNanos();
+            return nowNanos - atNanos < THRESHOLD_RETENTION.toNanos();
         }
 
-        boolean isOld(long nowNanos) {
-            return nowNanos - atNanos > KEPT.toNanos() / 10;
+        boolean needsTimestampRefresh(long nowNanos) {
+            return nowNanos - atNanos > THRESHOLD_RETENTION.toNanos() / 10;
         }
     }
 
     /** Creates the tracker of recent checks for a store that never becomes dormant. */
     public FreshReadings() {
-        this(null, Dormancy.WAKE_LIMIT, 0);
+        this(null, DormancySettings.WAKE_LIMIT, 0);
     }
 
     /**
@@ -127,53 +128,53 @@ public final class FreshReadings implements Schedule.Demand {
     public FreshReadings(@Nullable Duration dormantAfter, Duration wakeLimit, long nowNanos) {
         this.dormantAfter = dormantAfter;
         this.wakeLimit = wakeLimit;
-        this.askedNanos = nowNanos;
+        this.lastCheckNanos = nowNanos;
     }
 
     /**
      * Sets the callback that triggers a probe of all hosts. It runs on the check's thread. Call before the first check.
      */
-    public void onAlarm(Runnable callback) {
-        alarm = callback;
+    public void setProbeAllCallback(Runnable callback) {
+        probeAllCallback = callback;
     }
 
     /** Returns whether {@link #needsNewReadings} must be called for a check at all. Cheap and thread-safe. */
-    boolean mayHaveToWait(@Nullable Double threshold) {
-        return dormantAfter != null || threshold != null || mayBeTooOldForAnyCheck();
+    boolean mayCheckHaveToWait(@Nullable Double threshold) {
+        return dormantAfter != null || threshold != null || mayBeStaleFromSlowProbing();
     }
 
     /**
-     * Records a check, and returns whether it must wait for {@link #newReadings} before it is decided. Thread-safe.
+     * Records a check, and returns whether it must wait for {@link #awaitNewReadings} before it is decided. Thread-safe.
      *
      * @param threshold the check's custom threshold; null for the store's thresholds
      */
     boolean needsNewReadings(@Nullable Double threshold, StoreState state, long nowNanos) {
-        if (nowNanos - askedNanos >= noteNanos()) {
-            askedNanos = nowNanos;
+        if (nowNanos - lastCheckNanos >= checkTimeResolutionNanos()) {
+            lastCheckNanos = nowNanos;
         }
         if (threshold != null) {
             recordThreshold(threshold, nowNanos);
         }
-        ProbeRound last = latest.get();
+        ProbeRound last = latestRound.get();
         if (last != null && last.isDormant()) {
             if (beginProbeRound(last, WaitingScope.ALL, wakeLimit, nowNanos)) {
-                alarm.run();
+                probeAllCallback.run();
             }
             return true;
         }
-        if (last != null && last.who() == WaitingScope.ALL && last.isUnderWay()) {
+        if (last != null && last.scope() == WaitingScope.ALL && last.isProbeRoundRunning()) {
             return true;
         }
-        if (mayBeTooOldForAnyCheck()) {
-            return !state.isProven(threshold, nowNanos);
+        if (mayBeStaleFromSlowProbing()) {
+            return !state.isProvenWithinThresholds(threshold, nowNanos);
         }
         return threshold != null
-                && state.aggregates().getFirst() instanceof Aggregate.Collected first
+                && state.aggregates().getFirst() instanceof MetricAggregate.HighestValue first
                 && nowNanos <= first.staleAfterNanos()
                 // Only a replication lag has an upper bound that grows with the age of the reading, and that a newer
                 // reading can lower. Checks do not wait for other metrics.
                 && first.oldest() != null
-                && first.oldest().atMost(nowNanos) > threshold
+                && first.oldest().maxPossibleLag(nowNanos) > threshold
                 && (first.value() <= threshold || lowest.isNew(nowNanos))
                 && requestNewerReadings(last, nowNanos);
     }
@@ -183,28 +184,28 @@ public final class FreshReadings implements Schedule.Demand {
      * wait for the new readings.
      */
     private boolean requestNewerReadings(@Nullable ProbeRound last, long nowNanos) {
-        if (last != null && nowNanos - last.sinceNanos() < LIMIT.toNanos()) {
-            return last.isUnderWay();
+        if (last != null && nowNanos - last.sinceNanos() < READ_CHECK_WAIT_LIMIT.toNanos()) {
+            return last.isProbeRoundRunning();
         }
-        if (beginProbeRound(last, WaitingScope.THOSE_WITH_A_THRESHOLD, LIMIT, nowNanos)) {
-            alarm.run();
+        if (beginProbeRound(last, WaitingScope.THOSE_WITH_A_THRESHOLD, READ_CHECK_WAIT_LIMIT, nowNanos)) {
+            probeAllCallback.run();
         }
         return true;
     }
 
     private void recordThreshold(double threshold, long nowNanos) {
-        AskedThreshold current = lowest;
+        RequestedThreshold current = lowest;
         if (!current.isInEffect(nowNanos) || threshold < current.threshold()) {
-            lowest = new AskedThreshold(threshold, nowNanos, nowNanos);
-        } else if (threshold == current.threshold() && current.isOld(nowNanos)) {
-            lowest = new AskedThreshold(threshold, current.sinceNanos(), nowNanos);
+            lowest = new RequestedThreshold(threshold, nowNanos, nowNanos);
+        } else if (threshold == current.threshold() && current.needsTimestampRefresh(nowNanos)) {
+            lowest = new RequestedThreshold(threshold, current.sinceNanos(), nowNanos);
         }
     }
 
     /** Starts an extra round of probes for waiting checks, and returns false if another thread started one first. */
-    private boolean beginProbeRound(@Nullable ProbeRound last, WaitingScope who, Duration limit, long nowNanos) {
-        ProbeRound begun = new ProbeRound(who, nowNanos, limit);
-        if (!latest.compareAndSet(last, begun)) {
+    private boolean beginProbeRound(@Nullable ProbeRound last, WaitingScope scope, Duration limit, long nowNanos) {
+        ProbeRound begun = new ProbeRound(scope, nowNanos, limit);
+        if (!latestRound.compareAndSet(last, begun)) {
             return false;
         }
         // This timeout releases the waiting checks even if the store's timer thread stalls.
@@ -219,10 +220,10 @@ public final class FreshReadings implements Schedule.Demand {
      * Returns a stage that completes when all hosts have new readings, or at the time limit. It never fails, and is
      * already complete if no round of probes is pending.
      */
-    public CompletionStage<Void> newReadings() {
-        ProbeRound last = latest.get();
-        if (last == null || !last.isUnderWay() || last.waiting().getAndIncrement() >= MAX_WAITING) {
-            return NOW;
+    public CompletionStage<Void> awaitNewReadings() {
+        ProbeRound last = latestRound.get();
+        if (last == null || !last.isProbeRoundRunning() || last.waiting().getAndIncrement() >= MAX_WAITING) {
+            return COMPLETED;
         }
         return last.sinceNanos() == NOT_YET
                 ? last.done().copy().completeOnTimeout(null, wakeLimit.toNanos(), TimeUnit.NANOSECONDS)
@@ -233,9 +234,9 @@ public final class FreshReadings implements Schedule.Demand {
      * Releases the waiting checks if all hosts have new readings or the time limit has passed. Requires the store's
      * lock.
      */
-    void settle(LongPredicate isReadSince, long nowNanos) {
-        ProbeRound last = latest.get();
-        if (last != null && last.isUnderWay() && last.sinceNanos() != NOT_YET) {
+    void finishProbeRoundIfDone(LongPredicate isReadSince, long nowNanos) {
+        ProbeRound last = latestRound.get();
+        if (last != null && last.isProbeRoundRunning() && last.sinceNanos() != NOT_YET) {
             long since = last.sinceNanos();
             if (nowNanos - since >= last.limitNanos() || isReadSince.test(since)) {
                 last.done().complete(null);
@@ -247,11 +248,11 @@ public final class FreshReadings implements Schedule.Demand {
      * Called when this freno node becomes the leader. Makes checks wait for new readings, because the node probed only
      * slowly as a follower. Requires the store's lock.
      */
-    public void leadershipBegins(long nowNanos) {
-        askedNanos = nowNanos;
+    public void onBecameLeader(long nowNanos) {
+        lastCheckNanos = nowNanos;
         boolean begun = false;
         while (!begun) {
-            ProbeRound last = latest.get();
+            ProbeRound last = latestRound.get();
             boolean wasDormant = last != null && last.isDormant();
             begun = beginProbeRound(
                     last, wasDormant ? WaitingScope.ALL : WaitingScope.THOSE_WITHOUT_PROOF, wakeLimit, nowNanos);
@@ -263,10 +264,10 @@ public final class FreshReadings implements Schedule.Demand {
      * wait for new readings, because if the node becomes the leader again, a check can arrive before the store is
      * notified. Requires the store's lock.
      */
-    public void leadershipEnds() {
-        ProbeRound last = latest.get();
+    public void onBecameFollower() {
+        ProbeRound last = latestRound.get();
         if (last == null || !last.isDormant()) {
-            latest.set(new ProbeRound(WaitingScope.THOSE_WITHOUT_PROOF, NOT_YET, wakeLimit));
+            latestRound.set(new ProbeRound(WaitingScope.THOSE_WITHOUT_PROOF, NOT_YET, wakeLimit));
             if (last != null) {
                 last.done().complete(null);
             }
@@ -276,15 +277,16 @@ public final class FreshReadings implements Schedule.Demand {
     /**
      * Makes the store dormant if no check has come for long enough, and returns true if so. Requires the store's lock.
      */
-    public boolean fallAsleep(long nowNanos) {
+    public boolean becomeDormantIfIdle(long nowNanos) {
         // The time of the last check is recorded only about once a second. Add that margin, so that a busy store never
         // becomes dormant.
-        if (dormantAfter == null || nowNanos - askedNanos < dormantAfter.toNanos() + noteNanos()) {
+        if (dormantAfter == null || nowNanos - lastCheckNanos < dormantAfter.toNanos() + checkTimeResolutionNanos()) {
             return false;
         }
-        ProbeRound last = latest.get();
-        boolean isAwake = last == null || !last.isUnderWay() || (last.sinceNanos() == NOT_YET && !last.isDormant());
-        if (!isAwake || !latest.compareAndSet(last, new ProbeRound(WaitingScope.ALL, NOT_YET, wakeLimit))) {
+        ProbeRound last = latestRound.get();
+        boolean isAwake =
+                last == null || !last.isProbeRoundRunning() || (last.sinceNanos() == NOT_YET && !last.isDormant());
+        if (!isAwake || !latestRound.compareAndSet(last, new ProbeRound(WaitingScope.ALL, NOT_YET, wakeLimit))) {
             return false;
         }
         if (last != null) {
@@ -293,47 +295,50 @@ public final class FreshReadings implements Schedule.Demand {
         return true;
     }
 
-    private long noteNanos() {
-        return dormantAfter == null ? NOTE_NANOS : Math.min(NOTE_NANOS, dormantAfter.toNanos() / 4);
+    private long checkTimeResolutionNanos() {
+        return dormantAfter == null
+                ? CHECK_TIME_RESOLUTION_NANOS
+                : Math.min(CHECK_TIME_RESOLUTION_NANOS, dormantAfter.toNanos() / 4);
     }
 
     /** Returns whether the store is dormant, so that its hosts are probed slowly. Thread-safe. */
     public boolean isDormant() {
-        ProbeRound last = latest.get();
+        ProbeRound last = latestRound.get();
         return last != null && last.isDormant();
     }
 
     /** Returns whether an extra round of probes is running for waiting checks. Thread-safe. */
-    public boolean isUnderWay() {
-        ProbeRound last = latest.get();
-        return last != null && last.isUnderWay() && last.sinceNanos() != NOT_YET;
+    public boolean isProbeRoundRunning() {
+        ProbeRound last = latestRound.get();
+        return last != null && last.isProbeRoundRunning() && last.sinceNanos() != NOT_YET;
     }
 
     /**
      * Returns whether the readings may be too old for any check, because the store is or has just been probed slowly:
      * while dormant, or while this freno node was a follower. Thread-safe.
      */
-    public boolean mayBeTooOldForAnyCheck() {
-        ProbeRound last = latest.get();
-        return last != null && last.who() != WaitingScope.THOSE_WITH_A_THRESHOLD && last.isUnderWay();
+    public boolean mayBeStaleFromSlowProbing() {
+        ProbeRound last = latestRound.get();
+        return last != null && last.scope() != WaitingScope.THOSE_WITH_A_THRESHOLD && last.isProbeRoundRunning();
     }
 
     /**
      * Records that a client has requested the store's load, which makes probes more frequent for ten seconds. Call this
      * about once a second for as long as the client needs the load.
      */
-    public void loadAsked(long nowNanos) {
-        loadAskedNanos = nowNanos;
+    public void recordLoadRequest(long nowNanos) {
+        lastLoadRequestNanos = nowNanos;
     }
 
     @Override
-    public boolean wantsLoad(long nowNanos) {
-        return loadAskedNanos != Long.MIN_VALUE && nowNanos - loadAskedNanos < LOAD_KEPT.toNanos();
+    public boolean isLoadRequested(long nowNanos) {
+        return lastLoadRequestNanos != Long.MIN_VALUE
+                && nowNanos - lastLoadRequestNanos < LOAD_REQUEST_RETENTION.toNanos();
     }
 
     @Override
     public double lowestThreshold(long nowNanos) {
-        AskedThreshold current = lowest;
+        RequestedThreshold current = lowest;
         return current.isInEffect(nowNanos) ? current.threshold() : Double.POSITIVE_INFINITY;
     }
 }

@@ -2,17 +2,17 @@ package dev.freno.server.stores.check;
 
 import dev.freno.core.check.Decision;
 import dev.freno.core.check.StoreState;
-import dev.freno.core.reading.Aggregate;
 import dev.freno.core.reading.HostReading;
 import dev.freno.core.reading.HostStatus;
+import dev.freno.core.reading.MetricAggregate;
 import dev.freno.core.reading.Reading;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
-import dev.freno.core.store.MetricSpec.Ask;
+import dev.freno.core.store.MetricSpec.ProbeTarget;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
-import dev.freno.server.sources.StoreInventory.InventoryState;
+import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
 import dev.freno.server.stores.report.StoreReport;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one store as checks see it. A new reading is visible to checks when {@link #accept} returns.
+ * The state of one store as checks see it. A new reading is visible to checks when {@link #recordReading} returns.
  *
  * <p>Methods that read or change hosts, statuses or readings require the store's lock. Any thread may read the
  * published state, and may read or set the flag that blocks low-priority checks.
@@ -39,12 +39,12 @@ public final class LiveStore {
     private @Nullable InstanceKey readOnlyPrimary;
     private volatile StoreState state;
     private volatile long lowPriorityUntilNanos = -1;
-    private volatile Refusal refusal = Refusal.NONE;
-    private final Set<Runnable> watchers = new CopyOnWriteArraySet<>();
+    private volatile RefusalPeriod refusal = RefusalPeriod.NONE;
+    private final Set<Runnable> stateListeners = new CopyOnWriteArraySet<>();
     private final FreshReadings readings;
-    private final @Nullable Recovery recovery;
+    private final @Nullable OverloadRecovery recovery;
     /** Whether several changes to the store are being applied as a batch, which checks must see only as a whole. */
-    private boolean isChanging;
+    private boolean isInBatch;
 
     /** Creates the state of a store that has no readings yet and never becomes dormant. */
     public LiveStore(StoreSpec spec) {
@@ -55,8 +55,8 @@ public final class LiveStore {
     public LiveStore(StoreSpec spec, FreshReadings readings) {
         this.spec = spec;
         this.readings = readings;
-        StoreSpec.Recovery settings = spec.policy().recovery();
-        this.recovery = settings == null ? null : new Recovery(settings);
+        StoreSpec.RecoveryPeriod settings = spec.policy().recovery();
+        this.recovery = settings == null ? null : new OverloadRecovery(settings);
         for (MetricSpec metric : spec.metrics()) {
             metrics.add(new MetricState(metric, spec));
         }
@@ -78,17 +78,17 @@ public final class LiveStore {
     }
 
     /** Adds a callback that runs each time the store publishes a new state. It must be quick. Thread-safe. */
-    public void watch(Runnable watcher) {
-        watchers.add(watcher);
+    public void addStateListener(Runnable listener) {
+        stateListeners.add(listener);
     }
 
     /** Removes a callback for new states. A publication in progress may still call it once. Thread-safe. */
-    public void unwatch(Runnable watcher) {
-        watchers.remove(watcher);
+    public void removeStateListener(Runnable listener) {
+        stateListeners.remove(listener);
     }
 
     /** Returns the tracker that makes checks wait for newer readings. Thread-safe. */
-    public FreshReadings readings() {
+    public FreshReadings freshReadings() {
         return readings;
     }
 
@@ -98,29 +98,29 @@ public final class LiveStore {
     }
 
     /** Returns whether low-priority checks of the store are refused at the given instant. Thread-safe. */
-    public boolean isLowPriorityMarked(long nowNanos) {
+    public boolean isLowPriorityBlocked(long nowNanos) {
         return nowNanos < lowPriorityUntilNanos;
     }
 
     /** Refuses low-priority checks of the store for a short time from now. Thread-safe. */
-    public void markLowPriority(long nowNanos) {
+    public void blockLowPriority(long nowNanos) {
         lowPriorityUntilNanos = nowNanos + Decision.LOW_PRIORITY_MARK_NANOS;
     }
 
     /** Publishes since when the store has refused writes, ignoring required stores. Requires the store's lock. */
-    public void refuses(Refusal latest) {
+    public void setRefusal(RefusalPeriod latest) {
         refusal = latest;
     }
 
     /** Returns since when the store has refused writes. Thread-safe. */
-    public Refusal refusal() {
+    public RefusalPeriod refusal() {
         return refusal;
     }
 
     /** Returns for how long the store has refused writes without a break; 0 if it allows them. Thread-safe. */
-    public long refusedNanos(long nowNanos) {
+    public long refusalDurationNanos(long nowNanos) {
         long since = refusal.unbrokenSinceNanos();
-        return since == Refusal.NEVER ? 0 : Math.max(0, nowNanos - since);
+        return since == RefusalPeriod.NEVER ? 0 : Math.max(0, nowNanos - since);
     }
 
     /**
@@ -134,19 +134,19 @@ public final class LiveStore {
         if (recovery != null) {
             recovery.inheritFrom(before.recovery);
         }
-        publish();
+        publishState();
     }
 
     /**
      * Returns whether the hosts are known, and each counted host has a value or a failure. Requires the store's lock.
      */
-    public boolean isRead() {
-        return metrics.stream().allMatch(MetricState::isRead);
+    public boolean hasAllReadings() {
+        return metrics.stream().allMatch(MetricState::hasAllReadings);
     }
 
     /** Sets the same hosts for all metrics of the store. Removed hosts are forgotten, together with their readings. */
-    public void hostsChanged(Collection<InstanceKey> hosts, Moment now) {
-        hostsChanged(metric -> hosts, null, now);
+    public void setHosts(Collection<InstanceKey> hosts, Moment now) {
+        setHosts(metric -> hosts, null, now);
     }
 
     /**
@@ -154,29 +154,29 @@ public final class LiveStore {
      *
      * @param readOnly the primary if it is read-only; otherwise null
      */
-    public void hostsChanged(
+    public void setHosts(
             Function<MetricSpec, Collection<InstanceKey>> hosts, @Nullable InstanceKey readOnly, Moment now) {
         readOnlyPrimary = readOnly;
-        metrics.forEach(metric -> metric.hostsChanged(hosts.apply(metric.spec()), statuses, now.nanos()));
-        publish();
+        metrics.forEach(metric -> metric.setHosts(hosts.apply(metric.spec()), statuses, now.nanos()));
+        publishState();
     }
 
     /** Re-evaluates which hosts count, after a change of skip rules, roles or HTTP check results. */
-    public void statusesChanged(BiFunction<MetricSpec, InstanceKey, HostStatus> latest, Moment now) {
+    public void updateHostStatuses(BiFunction<MetricSpec, InstanceKey, HostStatus> latest, Moment now) {
         statuses = latest;
-        metrics.forEach(metric -> metric.statusesChanged(latest, now.nanos()));
-        publish();
+        metrics.forEach(metric -> metric.updateHostStatuses(latest, now.nanos()));
+        publishState();
     }
 
     /** Applies several changes to the store's hosts and readings, and publishes them to checks as one new state. */
-    public void together(Runnable changes, Moment now) {
-        isChanging = true;
+    public void applyAsBatch(Runnable changes, Moment now) {
+        isInBatch = true;
         try {
             changes.run();
         } finally {
-            isChanging = false;
+            isInBatch = false;
         }
-        publish();
+        publishState();
         releaseWaitingChecks(now);
     }
 
@@ -191,9 +191,9 @@ public final class LiveStore {
     }
 
     /** Records a host's new reading of a metric. A reading from a host that has left the store is dropped. */
-    public void accept(InstanceKey host, int metric, Reading reading, Moment now) {
-        if (metrics.get(metric).accept(host, reading, now.nanos())) {
-            publish();
+    public void recordReading(InstanceKey host, int metric, Reading reading, Moment now) {
+        if (metrics.get(metric).recordReading(host, reading, now.nanos())) {
+            publishState();
         }
         releaseWaitingChecks(now);
     }
@@ -204,70 +204,70 @@ public final class LiveStore {
     }
 
     /** Recomputes each metric's value over all hosts if a host's reading has expired. Cheap if none has expired. */
-    public void review(Moment now) {
-        publishIfAny(metric -> metric.review(now.nanos()));
+    public void reviewExpiredReadings(Moment now) {
+        updateMetricsAndPublish(metric -> metric.reviewExpiredReadings(now.nanos()));
         releaseWaitingChecks(now);
     }
 
     /**
-     * Returns when {@link #review} is next needed, in monotonic nanoseconds: {@link Long#MAX_VALUE} for never, and
+     * Returns when {@link #reviewExpiredReadings} is next needed, in monotonic nanoseconds: {@link Long#MAX_VALUE} for never, and
      * {@link Long#MIN_VALUE} while checks wait for a round of probes. Requires the store's lock.
      */
-    public long reviewAtNanos() {
-        if (readings.isUnderWay()) {
+    public long nextReviewNanos() {
+        if (readings.isProbeRoundRunning()) {
             return Long.MIN_VALUE;
         }
         long soonest = Long.MAX_VALUE;
         for (MetricState metric : metrics) {
-            soonest = Math.min(soonest, metric.reviewAtNanos());
+            soonest = Math.min(soonest, metric.nextReviewNanos());
         }
         return soonest;
     }
 
     private void releaseWaitingChecks(Moment now) {
-        if (isChanging) {
+        if (isInBatch) {
             return;
         }
-        readings.settle(
+        readings.finishProbeRoundIfDone(
                 sinceNanos -> {
-                    boolean areRead = metrics.stream()
+                    boolean hasAllReadings = metrics.stream()
                             // External metrics are polled at a fixed rate, so checks do not wait for them.
-                            .filter(metric -> metric.spec().ask() != Ask.ELSEWHERE)
+                            .filter(metric -> metric.spec().probeTarget() != ProbeTarget.ELSEWHERE)
                             .allMatch(metric -> metric.hasReadingsSince(sinceNanos));
-                    if (areRead) {
+                    if (hasAllReadings) {
                         // Recompute each metric's value over all hosts, so that the waiting checks see all new
                         // readings.
-                        publishIfAny(metric -> metric.catchUp(now.nanos()));
+                        updateMetricsAndPublish(metric -> metric.runPendingAggregation(now.nanos()));
                     }
-                    return areRead;
+                    return hasAllReadings;
                 },
                 now.nanos());
     }
 
     /** Applies an update to every metric, and publishes a new state if any update returns true. */
-    private void publishIfAny(Predicate<MetricState> makesAnew) {
+    private void updateMetricsAndPublish(Predicate<MetricState> update) {
         boolean changed = false;
         for (MetricState metric : metrics) {
-            changed |= makesAnew.test(metric);
+            changed |= update.test(metric);
         }
         if (changed) {
-            publish();
+            publishState();
         }
     }
 
     /** Returns each host's reading of one metric, sorted by host. Requires the store's lock. */
-    public List<HostReading> hosts(int metric) {
-        return metrics.get(metric).hosts();
+    public List<HostReading> hostReadings(int metric) {
+        return metrics.get(metric).hostReadings();
     }
 
     /** Returns the hosts' readings of all metrics, in the order of the metrics. Requires the store's lock. */
-    public List<List<HostReading>> hosts() {
-        return metrics.stream().map(MetricState::hosts).toList();
+    public List<List<HostReading>> hostReadings() {
+        return metrics.stream().map(MetricState::hostReadings).toList();
     }
 
     /** Returns a report with the store's state and the readings behind it. Requires the store's lock. */
-    public StoreReport report(InventoryState inventory) {
-        return report(inventory, hosts(), List.of(), null);
+    public StoreReport report(DiscoveryStatus inventory) {
+        return report(inventory, hostReadings(), List.of(), null);
     }
 
     /**
@@ -275,7 +275,7 @@ public final class LiveStore {
      * describes the parameters.
      */
     public StoreReport report(
-            InventoryState inventory,
+            DiscoveryStatus inventory,
             List<List<HostReading>> hosts,
             List<Map<InstanceKey, Long>> failingSinceNanos,
             @Nullable String unwatched) {
@@ -294,16 +294,17 @@ public final class LiveStore {
                 Set.of());
     }
 
-    private void publish() {
-        if (isChanging) {
+    private void publishState() {
+        if (isInBatch) {
             return;
         }
-        List<Aggregate> aggregates = new ArrayList<>(metrics.size());
+        List<MetricAggregate> aggregates = new ArrayList<>(metrics.size());
         metrics.forEach(metric -> aggregates.add(metric.aggregate()));
         StoreState latest = new StoreState(spec, aggregates, readOnlyPrimary);
         state = recovery == null
                 ? latest
-                : latest.withRecovering(recovery.observe(latest, isDormant() || readings.mayBeTooOldForAnyCheck()));
-        watchers.forEach(Runnable::run);
+                : latest.withRecovering(
+                        recovery.recordState(latest, isDormant() || readings.mayBeStaleFromSlowProbing()));
+        stateListeners.forEach(Runnable::run);
     }
 }

@@ -1,16 +1,16 @@
 package dev.freno.server.stores.check;
 
-import dev.freno.core.reading.Aggregate;
-import dev.freno.core.reading.Aggregation;
+import dev.freno.core.reading.AggregationResult;
 import dev.freno.core.reading.Aggregator;
 import dev.freno.core.reading.FailureKind;
 import dev.freno.core.reading.HostReading;
 import dev.freno.core.reading.HostStatus;
+import dev.freno.core.reading.MetricAggregate;
 import dev.freno.core.reading.Reading;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
-import dev.freno.core.store.MetricSpec.Ask;
+import dev.freno.core.store.MetricSpec.ProbeTarget;
 import dev.freno.core.store.StoreSpec;
 import java.time.Duration;
 import java.util.Collection;
@@ -36,49 +36,50 @@ final class MetricState {
      * The pause between two optional recomputations of a metric's value over all hosts, per host of the store. Each
      * host costs up to 100 ns, so the recomputations take a few percent of the time.
      */
-    private static final long LOOK_NANOS_PER_HOST = 4_000;
+    private static final long AGGREGATION_PAUSE_NANOS_PER_HOST = 4_000;
 
     /**
      * In a store with more hosts than this, the metric's value is not recomputed over all hosts after every reading
      * while one host is failing.
      */
-    private static final int FEW = 100;
+    private static final int LARGE_STORE_HOSTS = 100;
 
     private final MetricSpec metric;
     private final IgnoreRules ignore;
-    private final JoinGrace grace;
+    private final NewHostGrace grace;
     private final Map<InstanceKey, HostReading> hosts = new HashMap<>();
     /** When the metric's value was last computed from the readings of all hosts. */
-    private long lookedNanos;
+    private long lastAggregationNanos;
 
     private boolean inventoryKnown;
-    private boolean hasBegun;
+    private boolean hasFirstReadings;
     /**
      * Whether the metric's value comes from hosts that normally do not count, such as the primary, because no other
      * host has a value.
      */
-    private boolean isStoodIn;
+    private boolean usesFallbackHosts;
 
-    private Aggregation aggregation = new Aggregation(Aggregate.NOT_COLLECTED, Long.MAX_VALUE);
+    private AggregationResult aggregation = new AggregationResult(MetricAggregate.NOT_COLLECTED, Long.MAX_VALUE);
     /** The earliest instant at which an approximate value of the metric is recomputed exactly from all hosts. */
-    private long nextLookNanos = Long.MIN_VALUE;
+    private long nextAggregationNanos = Long.MIN_VALUE;
 
     MetricState(MetricSpec metric, StoreSpec store) {
         this.metric = metric;
-        this.ignore = store.ignore(metric);
-        this.grace = new JoinGrace(metric.ask().isOfHosts() ? store.joinGraceNanos() : 0, metric.threshold());
+        this.ignore = store.ignoreRules(metric);
+        this.grace = new NewHostGrace(
+                metric.probeTarget().isReadFromEachHost() ? store.joinGraceNanos() : 0, metric.threshold());
     }
 
     MetricSpec spec() {
         return metric;
     }
 
-    Aggregate aggregate() {
+    MetricAggregate aggregate() {
         return aggregation.aggregate();
     }
 
-    List<HostReading> hosts() {
-        return (isStoodIn ? withStandIns() : hosts.values())
+    List<HostReading> hostReadings() {
+        return (usesFallbackHosts ? hostsIncludingFallbacks() : hosts.values())
                 .stream().sorted(Comparator.comparing(HostReading::host)).toList();
     }
 
@@ -87,31 +88,31 @@ final class MetricState {
      * for a primary, whose lag of 0 is used if it has no replicas, and for a skipped or ignored host of an external
      * metric, which may be that metric's only series.
      */
-    private boolean mayStandIn(HostReading host) {
+    private boolean countsIfNoOtherHost(HostReading host) {
         return switch (host.status()) {
-            case PRIMARY -> metric.ask() == Ask.ALL;
-            case IGNORED, SKIPPED -> metric.ask() == Ask.ELSEWHERE;
+            case PRIMARY -> metric.probeTarget() == ProbeTarget.ALL;
+            case IGNORED, SKIPPED -> metric.probeTarget() == ProbeTarget.ELSEWHERE;
             case HTTP_CHECK_404, ABANDONED, JOINING, COUNTED -> false;
         };
     }
 
-    private List<HostReading> withStandIns() {
+    private List<HostReading> hostsIncludingFallbacks() {
         return hosts.values().stream()
-                .map(host -> mayStandIn(host) ? host.withStatus(HostStatus.COUNTED) : host)
+                .map(host -> countsIfNoOtherHost(host) ? host.withStatus(HostStatus.COUNTED) : host)
                 .toList();
     }
 
-    void hostsChanged(
+    void setHosts(
             Collection<InstanceKey> latest, BiFunction<MetricSpec, InstanceKey, HostStatus> statuses, long nowNanos) {
         inventoryKnown = true;
         boolean areFirst = hosts.isEmpty();
         Set<InstanceKey> kept = Set.copyOf(latest);
         hosts.values().removeIf(existing -> removeIfGone(existing, kept, nowNanos));
-        hasBegun &= !hosts.isEmpty();
+        hasFirstReadings &= !hosts.isEmpty();
         for (InstanceKey host : latest) {
             hosts.computeIfAbsent(
                     host,
-                    added -> grace.join(
+                    added -> grace.applyGracePeriod(
                             new HostReading(added, statuses.apply(metric, added), nowNanos, null), !areFirst));
         }
         aggregate(nowNanos);
@@ -120,12 +121,12 @@ final class MetricState {
     private boolean removeIfGone(HostReading existing, Set<InstanceKey> kept, long nowNanos) {
         boolean leaves = !kept.contains(existing.host());
         if (leaves) {
-            grace.leave(existing, nowNanos);
+            grace.recordDeparture(existing, nowNanos);
         }
         return leaves;
     }
 
-    void statusesChanged(BiFunction<MetricSpec, InstanceKey, HostStatus> statuses, long nowNanos) {
+    void updateHostStatuses(BiFunction<MetricSpec, InstanceKey, HostStatus> statuses, long nowNanos) {
         hosts.replaceAll((host, reading) -> withStatus(reading, statuses.apply(metric, host), nowNanos));
         aggregate(nowNanos);
     }
@@ -135,44 +136,47 @@ final class MetricState {
      * gets a failure, so that it cannot pass as healthy.
      */
     private HostReading withStatus(HostReading host, HostStatus latest, long nowNanos) {
-        boolean isBack = hasBegun
+        boolean countsAgain = hasFirstReadings
                 && host.reading() == null
                 && latest == HostStatus.COUNTED
                 && host.status() != HostStatus.COUNTED
                 && host.status() != HostStatus.JOINING;
         HostReading after = host.withStatus(latest);
-        return isBack
+        return countsAgain
                 ? after.withReading(new Reading.Failure(FailureKind.TIMEOUT, "no first reading", nowNanos), metric)
                 : after;
     }
 
     /** Records a host's new reading, and returns whether the metric's value over all hosts may have changed. */
-    boolean accept(InstanceKey host, Reading reading, long nowNanos) {
+    boolean recordReading(InstanceKey host, Reading reading, long nowNanos) {
         HostReading before = hosts.get(host);
         if (before == null) {
-            return review(nowNanos);
+            return reviewExpiredReadings(nowNanos);
         }
         HostReading after = before.withReading(reading, metric);
         hosts.put(host, after);
-        Aggregate was = aggregate();
-        Aggregation advanced = Aggregator.advance(
-                aggregation, before, after, ignore, metric.freshnessNanos(), nextLookNanos, nowNanos);
-        boolean mayLook = nowNanos >= nextLookNanos;
-        if (advanced == null && !mayLook && hosts.size() > FEW && !(was instanceof Aggregate.Collected)) {
+        MetricAggregate previousAggregate = aggregate();
+        AggregationResult advanced = Aggregator.updateIncrementally(
+                aggregation, before, after, ignore, metric.freshnessNanos(), nextAggregationNanos, nowNanos);
+        boolean mayAggregate = nowNanos >= nextAggregationNanos;
+        if (advanced == null
+                && !mayAggregate
+                && hosts.size() > LARGE_STORE_HOSTS
+                && !(previousAggregate instanceof MetricAggregate.HighestValue)) {
             // The metric's current state already refuses checks, so it is safe to postpone the recomputation over all
             // hosts.
-            aggregation = new Aggregation(was, aggregation.reviewAtNanos(), false);
-        } else if (advanced == null || (!advanced.exact() && mayLook)) {
+            aggregation = new AggregationResult(previousAggregate, aggregation.recomputeAtNanos(), false);
+        } else if (advanced == null || (!advanced.exact() && mayAggregate)) {
             aggregate(nowNanos);
         } else {
             aggregation = advanced;
-            grace.observe(aggregate());
+            grace.recordAggregate(aggregate());
         }
-        return !aggregate().equals(was);
+        return !aggregate().equals(previousAggregate);
     }
 
     /** Recomputes the metric's value over all hosts if that was postponed, and returns whether it was. */
-    boolean catchUp(long nowNanos) {
+    boolean runPendingAggregation(long nowNanos) {
         if (aggregation.exact()) {
             return false;
         }
@@ -190,7 +194,7 @@ final class MetricState {
      */
     boolean hasReadingsSince(long nanos) {
         return hosts.values().stream()
-                .filter(host -> host.status() == HostStatus.COUNTED || mayStandIn(host))
+                .filter(host -> host.status() == HostStatus.COUNTED || countsIfNoOtherHost(host))
                 .allMatch(host -> switch (host.reading()) {
                     case Reading.Value value -> value.atNanos() >= nanos;
                     case Reading.Failure failure -> failure.atNanos() >= nanos;
@@ -199,18 +203,18 @@ final class MetricState {
     }
 
     /** Returns whether the hosts and their statuses are known, and each counted host has a value or a failure. */
-    boolean isRead() {
+    boolean hasAllReadings() {
         return inventoryKnown
                 && hosts.values().stream().allMatch(host -> switch (host.status()) {
                     case IGNORED, SKIPPED, HTTP_CHECK_404, PRIMARY, ABANDONED ->
-                        !mayStandIn(host) || host.reading() != null;
+                        !countsIfNoOtherHost(host) || host.reading() != null;
                     case JOINING -> false;
                     case COUNTED -> host.reading() != null;
                 });
     }
 
     /** Returns whether a host's first reading is still pending and has not timed out. */
-    private boolean isAwaited(HostReading host, long nowNanos) {
+    private boolean isFirstReadingPending(HostReading host, long nowNanos) {
         return host.status() == HostStatus.JOINING
                 || (host.status() == HostStatus.COUNTED
                         && host.reading() == null
@@ -221,8 +225,8 @@ final class MetricState {
      * Recomputes the metric's value over all hosts if a reading has expired or a postponed recomputation is due, and
      * returns whether it did.
      */
-    boolean review(long nowNanos) {
-        if (nowNanos < reviewAtNanos()) {
+    boolean reviewExpiredReadings(long nowNanos) {
+        if (nowNanos < nextReviewNanos()) {
             return false;
         }
         aggregate(nowNanos);
@@ -233,8 +237,10 @@ final class MetricState {
      * Returns when the metric's value must next be recomputed if no new reading arrives, for example because a reading
      * expires.
      */
-    long reviewAtNanos() {
-        return aggregation.exact() ? aggregation.reviewAtNanos() : Math.min(aggregation.reviewAtNanos(), nextLookNanos);
+    long nextReviewNanos() {
+        return aggregation.exact()
+                ? aggregation.recomputeAtNanos()
+                : Math.min(aggregation.recomputeAtNanos(), nextAggregationNanos);
     }
 
     /**
@@ -254,9 +260,11 @@ final class MetricState {
             boolean isWithin = reading.reading() instanceof Reading.Value value && value.value() <= metric.threshold();
             return isWithin
                     ? reading
-                    : existing == null ? grace.join(reading, hadHosts) : grace.resume(reading, existing);
+                    : existing == null
+                            ? grace.applyGracePeriod(reading, hadHosts)
+                            : grace.resumeGracePeriod(reading, existing);
         });
-        aggregate(lookedNanos);
+        aggregate(lastAggregationNanos);
     }
 
     /**
@@ -278,22 +286,24 @@ final class MetricState {
     }
 
     private void aggregate(long nowNanos) {
-        lookedNanos = nowNanos;
+        lastAggregationNanos = nowNanos;
         if (inventoryKnown) {
             aggregation = Aggregator.aggregate(hosts.values(), ignore, metric.freshnessNanos(), nowNanos);
-            boolean hasNone = aggregation.aggregate() instanceof Aggregate.NoHosts
-                    || aggregation.aggregate() instanceof Aggregate.NotCollected;
-            isStoodIn = hasNone && hosts.values().stream().anyMatch(this::mayStandIn);
-            if (isStoodIn) {
-                aggregation = Aggregator.aggregate(withStandIns(), ignore, metric.freshnessNanos(), nowNanos);
-            }
-            if (!hasBegun && !hosts.isEmpty()) {
-                hasBegun = hosts.values().stream().noneMatch(host -> isAwaited(host, nowNanos));
+            boolean hasNone = aggregation.aggregate() instanceof MetricAggregate.NoHosts
+                    || aggregation.aggregate() instanceof MetricAggregate.NotCollected;
+            usesFallbackHosts = hasNone && hosts.values().stream().anyMatch(this::countsIfNoOtherHost);
+            if (usesFallbackHosts) {
                 aggregation =
-                        hasBegun ? aggregation : new Aggregation(Aggregate.NOT_COLLECTED, aggregation.reviewAtNanos());
+                        Aggregator.aggregate(hostsIncludingFallbacks(), ignore, metric.freshnessNanos(), nowNanos);
             }
-            nextLookNanos = nowNanos + LOOK_NANOS_PER_HOST * hosts.size();
-            grace.observe(aggregation.aggregate());
+            if (!hasFirstReadings && !hosts.isEmpty()) {
+                hasFirstReadings = hosts.values().stream().noneMatch(host -> isFirstReadingPending(host, nowNanos));
+                aggregation = hasFirstReadings
+                        ? aggregation
+                        : new AggregationResult(MetricAggregate.NOT_COLLECTED, aggregation.recomputeAtNanos());
+            }
+            nextAggregationNanos = nowNanos + AGGREGATION_PAUSE_NANOS_PER_HOST * hosts.size();
+            grace.recordAggregate(aggregation.aggregate());
         }
     }
 
@@ -302,11 +312,11 @@ final class MetricState {
      * refuse checks. Grace periods start only once the metric has been within its threshold on this node. Guarded by
      * the store's lock.
      *
-     * <p>A host that was away for less than {@link #ABSENCE} only keeps the rest of its earlier grace period.
+     * <p>A host that was away for less than {@link #MIN_ABSENCE} only keeps the rest of its earlier grace period.
      * Otherwise, flapping host discovery could exclude a lagging host forever.
      */
-    static final class JoinGrace {
-        static final Duration ABSENCE = Duration.ofMinutes(1);
+    static final class NewHostGrace {
+        static final Duration MIN_ABSENCE = Duration.ofMinutes(1);
 
         /**
          * The most hosts that are remembered after they have left the store. Beyond this number, the oldest entries are
@@ -317,13 +327,13 @@ final class MetricState {
         private final long graceNanos;
         private final double threshold;
         /** The hosts that have left the store, oldest departure first. */
-        private final Map<InstanceKey, Departure> left = new LinkedHashMap<>();
+        private final Map<InstanceKey, Departure> departures = new LinkedHashMap<>();
 
         private boolean wasHealthy;
 
         private record Departure(long graceUntilNanos, long atNanos) {}
 
-        public JoinGrace(long graceNanos, double threshold) {
+        public NewHostGrace(long graceNanos, double threshold) {
             this.graceNanos = graceNanos;
             this.threshold = threshold;
         }
@@ -331,8 +341,8 @@ final class MetricState {
         /**
          * Records whether the metric's value is within its threshold. Once it has been, new hosts get a grace period.
          */
-        public void observe(Aggregate aggregate) {
-            wasHealthy |= aggregate instanceof Aggregate.Collected collected && collected.value() <= threshold;
+        public void recordAggregate(MetricAggregate aggregate) {
+            wasHealthy |= aggregate instanceof MetricAggregate.HighestValue collected && collected.value() <= threshold;
         }
 
         /**
@@ -341,10 +351,10 @@ final class MetricState {
          *
          * @param isNew whether the store already had hosts; a store's first hosts get no grace period
          */
-        public HostReading join(HostReading joining, boolean isNew) {
+        public HostReading applyGracePeriod(HostReading joining, boolean isNew) {
             long now = joining.sinceNanos();
-            Departure before = left.remove(joining.host());
-            if (before != null && now - before.atNanos <= ABSENCE.toNanos()) {
+            Departure before = departures.remove(joining.host());
+            if (before != null && now - before.atNanos <= MIN_ABSENCE.toNanos()) {
                 return joining.withGraceUntil(before.graceUntilNanos);
             }
             return isNew && wasHealthy && graceNanos > 0 ? joining.withGraceUntil(now + graceNanos) : joining;
@@ -354,15 +364,15 @@ final class MetricState {
          * Inherits, from before a reload, the hosts that recently left the store, and whether the metric has ever been
          * within its threshold.
          */
-        void inheritFrom(JoinGrace before) {
+        void inheritFrom(NewHostGrace before) {
             wasHealthy |= before.wasHealthy;
-            before.left.forEach(left::putIfAbsent);
+            before.departures.forEach(departures::putIfAbsent);
         }
 
         /**
          * Returns a host's reading with the rest of its grace period from before a reload, capped at the new setting.
          */
-        HostReading resume(HostReading host, HostReading before) {
+        HostReading resumeGracePeriod(HostReading host, HostReading before) {
             return host.withGraceUntil(
                     graceNanos == 0
                             ? HostReading.NO_GRACE
@@ -370,23 +380,24 @@ final class MetricState {
         }
 
         /** Remembers the grace period of a host that leaves the store, in case the host returns soon. */
-        public void leave(HostReading leaving, long nowNanos) {
+        public void recordDeparture(HostReading leaving, long nowNanos) {
             if (graceNanos > 0) {
-                left.put(leaving.host(), new Departure(leaving.graceUntilNanos(), nowNanos));
-                forget(nowNanos);
+                departures.put(leaving.host(), new Departure(leaving.graceUntilNanos(), nowNanos));
+                forgetOldDepartures(nowNanos);
             }
         }
 
-        private void forget(long nowNanos) {
-            Iterator<Departure> eldest = left.values().iterator();
+        private void forgetOldDepartures(long nowNanos) {
+            Iterator<Departure> eldest = departures.values().iterator();
             while (eldest.hasNext()
-                    && (eldest.next().atNanos + ABSENCE.toNanos() < nowNanos || left.size() > MAX_REMEMBERED)) {
+                    && (eldest.next().atNanos + MIN_ABSENCE.toNanos() < nowNanos
+                            || departures.size() > MAX_REMEMBERED)) {
                 eldest.remove();
             }
         }
 
-        public int remembered() {
-            return left.size();
+        public int departureCount() {
+            return departures.size();
         }
     }
 }

@@ -1,8 +1,8 @@
 package dev.freno.server.stores.check;
 
+import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.CheckRequest;
 import dev.freno.core.check.Decision;
-import dev.freno.core.check.Reason;
 import dev.freno.core.check.Verdict;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.Moment;
@@ -35,28 +35,28 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe: all work runs on one thread, which exists only while checks wait, and never blocks.
  */
 public final class WaitingChecks implements AutoCloseable {
-    public static final Duration LONGEST = Duration.ofSeconds(60);
+    public static final Duration MAX_WAIT = Duration.ofSeconds(60);
 
     /** The most checks that may wait on this node. Further checks are answered at once. */
-    public static final int MAX = 10_000;
+    public static final int MAX_WAITING = 10_000;
 
     /** The most waiting checks that one client may have. */
-    public static final int MAX_OF_CLIENT = 2_000;
+    public static final int MAX_WAITING_PER_CLIENT = 2_000;
 
     /** The time between two batches while waiting checks are being released. */
-    public static final Duration STEP = Duration.ofMillis(10);
+    public static final Duration RELEASE_INTERVAL = Duration.ofMillis(10);
 
     /**
      * The number of batches in which the waiting checks are released when a store recovers. That spreads the release
      * over a second, so that readings can show the effect of the first writes.
      */
-    private static final int STEPS = 100;
+    private static final int RELEASE_BATCHES = 100;
 
     /**
      * How often waiting checks are decided again if no new reading triggers that. The review notices expired throttle
      * rules, and renews the block on low-priority checks, which lasts twice as long as this interval.
      */
-    public static final Duration REVIEW = Duration.ofNanos(Decision.LOW_PRIORITY_MARK_NANOS / 2);
+    public static final Duration REVIEW_INTERVAL = Duration.ofNanos(Decision.LOW_PRIORITY_MARK_NANOS / 2);
 
     private static final Duration IDLE = Duration.ofSeconds(5);
 
@@ -64,23 +64,24 @@ public final class WaitingChecks implements AutoCloseable {
      * The verdict reasons, such as a read-only primary, for which a lower metric value would not release a waiting
      * check.
      */
-    private static final Set<Reason> WITHOUT_READING = EnumSet.of(Reason.OK, Reason.READ_ONLY, Reason.RECOVERING);
+    private static final Set<CheckReason> REASONS_INDEPENDENT_OF_VALUE =
+            EnumSet.of(CheckReason.OK, CheckReason.READ_ONLY, CheckReason.RECOVERING);
 
     private final Checker checker;
     private final ScheduledExecutorService thread;
-    private final Map<StoreKey, Queue> queues = new HashMap<>();
+    private final Map<StoreKey, StoreQueue> queues = new HashMap<>();
     private final Map<String, Integer> clients = new HashMap<>();
     private int size;
     private boolean closed;
 
-    public static final class Waiter {
+    public static final class WaitingCheck {
         private final CheckRequest request;
         private final RandomGenerator draw;
         private final String client;
         private final CompletableFuture<Verdict> verdict = new CompletableFuture<>();
         private @Nullable Future<?> limit;
 
-        private Waiter(CheckRequest request, RandomGenerator draw, String client) {
+        private WaitingCheck(CheckRequest request, RandomGenerator draw, String client) {
             this.request = request;
             this.draw = draw;
             this.client = client;
@@ -93,18 +94,18 @@ public final class WaitingChecks implements AutoCloseable {
     }
 
     public WaitingChecks(Checker checker) {
-        this(checker, ownThread());
+        this(checker, newExecutor());
     }
 
     public WaitingChecks(Checker checker, ScheduledExecutorService thread) {
         this.checker = checker;
         this.thread = thread;
-        checker.waiting()
-                .onChange(
-                        () -> thread.execute(() -> List.copyOf(queues.values()).forEach(Queue::scheduleStepSoon)));
+        checker.waitingCheckCounts()
+                .setReevaluationListener(() ->
+                        thread.execute(() -> List.copyOf(queues.values()).forEach(StoreQueue::scheduleReleaseSoon)));
     }
 
-    private static ScheduledExecutorService ownThread() {
+    private static ScheduledExecutorService newExecutor() {
         ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
                 1, Thread.ofPlatform().daemon().name("freno-waiting").factory());
         thread.setRemoveOnCancelPolicy(true);
@@ -117,28 +118,33 @@ public final class WaitingChecks implements AutoCloseable {
      * Answers a check: waits for new readings if the present ones are too old, decides, and if refused waits until the
      * check is allowed or the deadline passes.
      *
-     * @param draw the check's fixed random number, from {@link Checker#draw}
+     * @param draw the check's fixed random number, from {@link Checker#newFixedRandom}
      * @param client the client whose limit of waiting checks applies
      * @param untilNanos the deadline; the present instant if the client does not wait
-     * @param waits receives a thread-safe action that cancels the wait, if the check starts waiting to be allowed
+     * @param cancelActionReceiver receives a thread-safe action that cancels the wait, if the check starts waiting to be allowed
      * @return a stage that never fails, and completes at once or on one of freno's threads
      */
-    public CompletionStage<Verdict> answer(
-            CheckRequest check, RandomGenerator draw, String client, long untilNanos, Consumer<Runnable> waits) {
+    public CompletionStage<Verdict> answerCheck(
+            CheckRequest check,
+            RandomGenerator draw,
+            String client,
+            long untilNanos,
+            Consumer<Runnable> cancelActionReceiver) {
         Supplier<CompletionStage<Verdict>> decided = () -> {
             Moment now = checker.now();
             Verdict verdict = checker.check(check, now, draw);
             if (untilNanos <= now.nanos() || !checker.isWorthWaiting(check, verdict)) {
                 return CompletableFuture.completedStage(verdict);
             }
-            Waiter waiter = begin(check, draw, client, verdict, Duration.ofNanos(untilNanos - now.nanos()));
-            waits.accept(() -> forget(waiter));
+            WaitingCheck waiter =
+                    startWaiting(check, draw, client, verdict, Duration.ofNanos(untilNanos - now.nanos()));
+            cancelActionReceiver.accept(() -> cancelWait(waiter));
             return waiter.verdict();
         };
         // Decide the check on another thread, because the probe thread that delivers the new readings holds the store's
         // lock.
         return checker.needsNewReadings(check)
-                ? checker.newReadings(check).thenComposeAsync(read -> decided.get(), thread)
+                ? checker.awaitNewReadings(check).thenComposeAsync(read -> decided.get(), thread)
                 : decided.get();
     }
 
@@ -146,39 +152,41 @@ public final class WaitingChecks implements AutoCloseable {
      * Makes a refused check wait. The wait ends when the check is allowed or can never be allowed, when the time is up,
      * or when the node stops, with the verdict of that moment.
      *
-     * @param draw the check's fixed random number, from {@link Checker#draw}
+     * @param draw the check's fixed random number, from {@link Checker#newFixedRandom}
      * @param client the client whose limit of waiting checks applies
      * @param refusal the present verdict, which is returned if too many checks are waiting
      */
-    public Waiter begin(CheckRequest request, RandomGenerator draw, String client, Verdict refusal, Duration atMost) {
-        Waiter waiter = new Waiter(request, draw, client);
+    public WaitingCheck startWaiting(
+            CheckRequest request, RandomGenerator draw, String client, Verdict refusal, Duration atMost) {
+        WaitingCheck waiter = new WaitingCheck(request, draw, client);
         thread.execute(() -> {
-            if (closed || size >= MAX || clients.getOrDefault(client, 0) >= MAX_OF_CLIENT) {
+            if (closed || size >= MAX_WAITING || clients.getOrDefault(client, 0) >= MAX_WAITING_PER_CLIENT) {
                 waiter.verdict.complete(refusal);
                 return;
             }
             size++;
             clients.merge(client, 1, Integer::sum);
-            waiter.limit = thread.schedule(() -> endNow(waiter), atMost.toNanos(), TimeUnit.NANOSECONDS);
+            waiter.limit =
+                    thread.schedule(() -> answerWithCurrentVerdict(waiter), atMost.toNanos(), TimeUnit.NANOSECONDS);
             StoreKey store = new StoreKey(request.storeType(), request.storeName());
-            checker.waiting().began(store, request.app());
-            queues.computeIfAbsent(store, added -> new Queue()).add(waiter);
+            checker.waitingCheckCounts().recordWaitStart(store, request.app());
+            queues.computeIfAbsent(store, added -> new StoreQueue()).add(waiter);
         });
         return waiter;
     }
 
     /** Cancels a waiting check whose answer is no longer needed. */
-    public void forget(Waiter waiter) {
-        thread.execute(() -> end(waiter, new Verdict.NoLeader()));
+    public void cancelWait(WaitingCheck waiter) {
+        thread.execute(() -> completeWait(waiter, new Verdict.NoLeader()));
     }
 
-    private void endNow(Waiter waiter) {
-        end(waiter, checker.check(checker.resolvedAgain(waiter.request), checker.now(), waiter.draw));
+    private void answerWithCurrentVerdict(WaitingCheck waiter) {
+        completeWait(waiter, checker.check(checker.resolveStoreAgain(waiter.request), checker.now(), waiter.draw));
     }
 
-    private void end(Waiter waiter, Verdict verdict) {
+    private void completeWait(WaitingCheck waiter, Verdict verdict) {
         StoreKey store = new StoreKey(waiter.request.storeType(), waiter.request.storeName());
-        Queue queue = queues.get(store);
+        StoreQueue queue = queues.get(store);
         if (queue == null || !queue.remove(waiter)) {
             return;
         }
@@ -188,7 +196,7 @@ public final class WaitingChecks implements AutoCloseable {
         }
         size--;
         clients.computeIfPresent(waiter.client, (client, checks) -> checks == 1 ? null : checks - 1);
-        checker.waiting().ended(store, waiter.request.app());
+        checker.waitingCheckCounts().recordWaitEnd(store, waiter.request.app());
         if (waiter.limit != null) {
             waiter.limit.cancel(false);
         }
@@ -200,10 +208,10 @@ public final class WaitingChecks implements AutoCloseable {
     public void close() {
         thread.execute(() -> {
             closed = true;
-            List<Waiter> all = queues.values().stream()
+            List<WaitingCheck> all = queues.values().stream()
                     .flatMap(queue -> queue.groups.values().stream().flatMap(Set::stream))
                     .toList();
-            all.forEach(this::endNow);
+            all.forEach(this::answerWithCurrentVerdict);
         });
     }
 
@@ -212,17 +220,17 @@ public final class WaitingChecks implements AutoCloseable {
      * again, and releases a few checks if they are allowed. The groups take turns, so a job with a thousand workers
      * cannot starve other apps.
      */
-    private final class Queue {
+    private final class StoreQueue {
         /** The waiting checks grouped by identical request, each group with its oldest check first. */
-        private final Map<CheckRequest, SequencedSet<Waiter>> groups = new HashMap<>();
+        private final Map<CheckRequest, SequencedSet<WaitingCheck>> groups = new HashMap<>();
 
         /** The distinct requests of the waiting checks, in the round-robin order in which they are released. */
         private final SequencedSet<CheckRequest> turns = new LinkedHashSet<>();
 
         private int waiters;
         private int perStep;
-        private boolean soon;
-        private long steppedNanos = checker.now().nanos() - STEP.toNanos();
+        private boolean isReleaseScheduled;
+        private long steppedNanos = checker.now().nanos() - RELEASE_INTERVAL.toNanos();
         private @Nullable Future<?> next;
         /** The store and its required stores. A new reading of any of them may release a waiting check. */
         private List<LiveStore> watched = List.of();
@@ -233,20 +241,20 @@ public final class WaitingChecks implements AutoCloseable {
          * A check request that each new state of the store is tested against. When the request would be allowed, the
          * waiting checks are decided again. Null if no new reading could release a waiting check.
          */
-        private volatile @Nullable CheckRequest awaited;
+        private volatile @Nullable CheckRequest wakeUpCheck;
 
-        void add(Waiter waiter) {
+        void add(WaitingCheck waiter) {
             groups.computeIfAbsent(waiter.request, asked -> new LinkedHashSet<>())
                     .add(waiter);
             waiters++;
             if (turns.add(waiter.request)) {
-                scheduleStepSoon();
+                scheduleReleaseSoon();
             }
         }
 
         /** Removes a waiting check, and returns whether it was in this queue. */
-        boolean remove(Waiter waiter) {
-            SequencedSet<Waiter> group = groups.get(waiter.request);
+        boolean remove(WaitingCheck waiter) {
+            SequencedSet<WaitingCheck> group = groups.get(waiter.request);
             if (group == null || !group.remove(waiter)) {
                 return false;
             }
@@ -259,69 +267,72 @@ public final class WaitingChecks implements AutoCloseable {
         }
 
         /** Schedules the next release of waiting checks as soon as possible, because one of them may be allowed now. */
-        void scheduleStepSoon() {
-            if (!soon && waiters > 0) {
-                soon = true;
-                stepAfter(Math.max(
-                        0, steppedNanos + STEP.toNanos() - checker.now().nanos()));
+        void scheduleReleaseSoon() {
+            if (!isReleaseScheduled && waiters > 0) {
+                isReleaseScheduled = true;
+                scheduleReleaseAfter(Math.max(
+                        0,
+                        steppedNanos
+                                + RELEASE_INTERVAL.toNanos()
+                                - checker.now().nanos()));
             }
         }
 
-        private void stepAfter(long nanos) {
+        private void scheduleReleaseAfter(long nanos) {
             if (next != null) {
                 next.cancel(false);
             }
-            next = thread.schedule(this::step, nanos, TimeUnit.NANOSECONDS);
+            next = thread.schedule(this::releaseAllowedChecks, nanos, TimeUnit.NANOSECONDS);
         }
 
         void close() {
             if (next != null) {
                 next.cancel(false);
             }
-            awaited = null;
-            watch(List.of());
+            wakeUpCheck = null;
+            watchStores(List.of());
         }
 
-        private void step() {
+        private void releaseAllowedChecks() {
             if (waiters == 0) {
                 return;
             }
             Moment now = checker.now();
             steppedNanos = now.nanos();
-            awaited = null;
-            watch(checker.storesOf(turns.getFirst()));
+            wakeUpCheck = null;
+            watchStores(checker.storeAndRequiredStores(turns.getFirst()));
             List<CheckRequest> refused = new ArrayList<>();
-            double loosest = -1;
-            perStep = Math.max(perStep, (waiters + STEPS - 1) / STEPS);
-            int places = perStep;
-            while (places > 0 && !turns.isEmpty()) {
+            double highestThreshold = -1;
+            perStep = Math.max(perStep, (waiters + RELEASE_BATCHES - 1) / RELEASE_BATCHES);
+            int remainingReleases = perStep;
+            while (remainingReleases > 0 && !turns.isEmpty()) {
                 CheckRequest request = turns.removeFirst();
-                Waiter first = Objects.requireNonNull(groups.get(request)).getFirst();
-                CheckRequest latest = checker.resolvedAgain(request);
-                boolean sleeps = checker.needsNewReadings(latest);
+                WaitingCheck first = Objects.requireNonNull(groups.get(request)).getFirst();
+                CheckRequest latest = checker.resolveStoreAgain(request);
+                boolean needsNewReadings = checker.needsNewReadings(latest);
                 Verdict verdict = checker.check(latest, now, first.draw);
                 // If a reload has configured the requested store, stop waiting for the fallback and return that store's
                 // answer.
-                if (latest.equals(request) && (sleeps || checker.isWorthWaiting(request, verdict))) {
+                if (latest.equals(request) && (needsNewReadings || checker.isWorthWaiting(request, verdict))) {
                     refused.add(request);
-                    loosest = Math.max(loosest, awaitedThreshold(verdict));
+                    highestThreshold = Math.max(highestThreshold, awaitedThreshold(verdict));
                 } else {
                     turns.addLast(request);
-                    places -= verdict.allows() ? 1 : 0;
-                    end(first, verdict);
+                    remainingReleases -= verdict.allows() ? 1 : 0;
+                    completeWait(first, verdict);
                 }
             }
             // While checks of normal priority are still waiting for their release, keep low-priority checks blocked,
             // even if the threshold is no longer exceeded.
             if (!watched.isEmpty() && turns.stream().anyMatch(request -> !request.isRead() && !request.lowPriority())) {
-                watched.getFirst().markLowPriority(now.nanos());
+                watched.getFirst().blockLowPriority(now.nanos());
             }
-            soon = !turns.isEmpty();
-            perStep = soon ? perStep : 0;
+            isReleaseScheduled = !turns.isEmpty();
+            perStep = isReleaseScheduled ? perStep : 0;
             turns.addAll(refused);
-            await(loosest);
+            wakeWhenBelow(highestThreshold);
             if (waiters > 0) {
-                stepAfter((soon ? STEP : REVIEW).toNanos());
+                scheduleReleaseAfter((isReleaseScheduled ? RELEASE_INTERVAL : REVIEW_INTERVAL).toNanos());
             }
         }
 
@@ -330,31 +341,32 @@ public final class WaitingChecks implements AutoCloseable {
          * new reading can allow the check.
          */
         private static double awaitedThreshold(Verdict refusal) {
-            if (!(refusal instanceof Verdict.Measured measured)) {
+            if (!(refusal instanceof Verdict.ByMetrics measured)) {
                 return -1;
             }
-            Verdict.Dependency blocker = measured.blocker();
+            Verdict.RequiredStoreVerdict blocker = measured.blocker();
             Verdict refuses = blocker == null ? measured : blocker.verdict();
-            return refuses instanceof Verdict.Measured found
-                            && !WITHOUT_READING.contains(found.decisive().reason())
+            return refuses instanceof Verdict.ByMetrics found
+                            && !REASONS_INDEPENDENT_OF_VALUE.contains(
+                                    found.decisive().reason())
                     ? measured.findings().getFirst().threshold()
                     : -1;
         }
 
-        private void await(double threshold) {
+        private void wakeWhenBelow(double threshold) {
             if (!watched.isEmpty() && threshold >= 0) {
                 StoreKey store = watched.getFirst().key();
-                awaited = Checker.internalCheck(store, threshold);
+                wakeUpCheck = Checker.internalCheckRequest(store, threshold);
                 // A reading below the threshold may have arrived since the checks were last decided, so test the
                 // current state.
                 onNewState();
             }
         }
 
-        private void watch(List<LiveStore> stores) {
+        private void watchStores(List<LiveStore> stores) {
             if (!watched.equals(stores)) {
-                watched.forEach(store -> store.unwatch(watcher));
-                stores.forEach(store -> store.watch(watcher));
+                watched.forEach(store -> store.removeStateListener(watcher));
+                stores.forEach(store -> store.addStateListener(watcher));
                 watched = stores;
             }
         }
@@ -364,11 +376,11 @@ public final class WaitingChecks implements AutoCloseable {
          * probe thread, so that the thread of the waiting checks is not woken for nothing.
          */
         private void onNewState() {
-            CheckRequest asked = awaited;
-            LiveStore store = asked == null ? null : checker.store(asked);
-            if (asked != null && store != null && checker.isFine(asked, store, checker.now())) {
-                awaited = null;
-                thread.execute(this::scheduleStepSoon);
+            CheckRequest asked = wakeUpCheck;
+            LiveStore store = asked == null ? null : checker.findStore(asked);
+            if (asked != null && store != null && checker.isHealthy(asked, store, checker.now())) {
+                wakeUpCheck = null;
+                thread.execute(this::scheduleReleaseSoon);
             }
         }
     }

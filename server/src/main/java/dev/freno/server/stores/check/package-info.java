@@ -3,7 +3,7 @@
  * {@link dev.freno.server.stores.check.LiveStore} after each reading, and
  * {@link dev.freno.server.stores.check.Checker} decides by that state without taking a lock.
  *
- * <p>For example, {@code /check/archive/mysql/main1} finds the store in {@link dev.freno.server.stores.check.Stores},
+ * <p>For example, {@code /check/archive/mysql/main1} finds the store in {@link dev.freno.server.stores.check.StoreRegistry},
  * and compares the highest lag of its replicas with the threshold.
  */
 @NullMarked

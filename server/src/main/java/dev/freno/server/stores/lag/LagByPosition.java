@@ -1,17 +1,17 @@
 package dev.freno.server.stores.lag;
 
-import dev.freno.core.position.Backlog;
+import dev.freno.core.position.CatchUpEstimator;
 import dev.freno.core.position.Position;
-import dev.freno.core.position.PositionClock;
+import dev.freno.core.position.PositionHistory;
 import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Note;
 import dev.freno.core.reading.Reading;
 import dev.freno.core.reading.Reading.Failure;
 import dev.freno.core.reading.Reading.Value;
+import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.events.EventText;
-import dev.freno.server.stores.topology.Roles;
-import dev.freno.server.stores.topology.ServerState;
+import dev.freno.server.stores.topology.ReplicationRoles;
+import dev.freno.server.stores.topology.ServerStatus;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -24,22 +24,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the lag of replicas from timestamped positions of their primaries. If a replica has applied a position that
- * its primary reported, its lag is at most the age of that probe: see {@link PositionClock}.
+ * its primary reported, its lag is at most the age of that probe: see {@link PositionHistory}.
  *
  * <p>Guarded by the store's lock.
  */
 public final class LagByPosition {
     /** A primary whose position probe is overdue by this long is reported as not answering. */
-    static final long SILENCE_NANOS = Duration.ofSeconds(1).toNanos();
+    static final long POSITION_OVERDUE_NANOS = Duration.ofSeconds(1).toNanos();
 
-    private static final double NANOS = 1e9;
+    private static final double NANOS_PER_SECOND = 1e9;
 
-    private final Map<InstanceKey, PositionClock> clocks = new HashMap<>();
-    private final Map<InstanceKey, Backlog> backlogs = new HashMap<>();
+    private final Map<InstanceKey, PositionHistory> clocks = new HashMap<>();
+    private final Map<InstanceKey, CatchUpEstimator> backlogs = new HashMap<>();
     /** The state of the binlog reset detection for each pair of replica and primary. */
     private final Map<List<InstanceKey>, BinlogResetCheck> resetChecks = new HashMap<>();
     /** For each pair of replica and primary, since when the replica has appeared to be ahead of the primary. */
-    private final Map<List<InstanceKey>, AheadOfSource> aheadOfSource = new HashMap<>();
+    private final Map<List<InstanceKey>, PositionAheadOfPrimary> aheadOfSource = new HashMap<>();
 
     /**
      * A position of a replica that may contain transactions which its primary had not reported yet. That is normal for
@@ -48,7 +48,7 @@ public final class LagByPosition {
      * @param wasEverCovered whether the primary has ever reported all that the replica had from it. Until then, the
      *     replica's position may date from before a reset of the primary's binary log
      */
-    private record AheadOfSource(Position applied, long sinceNanos, boolean wasEverCovered) {}
+    private record PositionAheadOfPrimary(Position applied, long sinceNanos, boolean wasEverCovered) {}
 
     /**
      * Detects a primary whose transaction numbers have restarted, after a binlog reset or a restore from backup. The
@@ -58,35 +58,35 @@ public final class LagByPosition {
      * @param applied the replica's position when the observation began
      * @param sinceNanos when the replica had that position
      * @param written the primary's latest position, without transactions that it replicated from other primaries
-     * @param moves how often the primary's position has advanced since
+     * @param primaryAdvances how often the primary's position has advanced since
      */
-    private record BinlogResetCheck(Position applied, long sinceNanos, Position written, int moves) {
+    private record BinlogResetCheck(Position applied, long sinceNanos, Position written, int primaryAdvances) {
         /**
          * How often the primary's position may advance while the replica is already ahead of it, before a binlog reset
          * is suspected. A semi-synchronous replica can have a transaction before its primary reports that transaction.
          */
-        private static final int USUAL_MOVES = 2;
+        private static final int TOLERATED_ADVANCES = 2;
 
-        private static final long MOMENT_NANOS = Duration.ofSeconds(1).toNanos();
+        private static final long TOLERANCE_NANOS = Duration.ofSeconds(1).toNanos();
 
-        static BinlogResetCheck after(
+        static BinlogResetCheck update(
                 @Nullable BinlogResetCheck before, Position applied, Position written, long nowNanos) {
-            if (before == null || !before.applied.covers(written) || !applied.covers(before.applied)) {
+            if (before == null || !before.applied.contains(written) || !applied.contains(before.applied)) {
                 return new BinlogResetCheck(applied, nowNanos, written, 0);
             }
             return new BinlogResetCheck(
                     before.applied,
                     before.sinceNanos,
                     written,
-                    before.moves + (applied.needs(before.written, written) ? 1 : 0));
+                    before.primaryAdvances + (applied.needsChangesBetween(before.written, written) ? 1 : 0));
         }
 
-        boolean isImpossible(PositionClock primary) {
+        boolean showsBinlogReset(PositionHistory primary) {
             // A newly promoted primary may only be applying transactions that its replica already has. That is no
             // binlog reset, because the primary then reaches the replica's position.
-            return moves > USUAL_MOVES
-                    && primary.newestNanos() - sinceNanos > MOMENT_NANOS
-                    && !primary.newest().covers(applied);
+            return primaryAdvances > TOLERATED_ADVANCES
+                    && primary.newestNanos() - sinceNanos > TOLERANCE_NANOS
+                    && !primary.newestPosition().contains(applied);
         }
     }
 
@@ -95,15 +95,15 @@ public final class LagByPosition {
      *
      * @param state the replication status from the probe that began at {@code askedNanos}
      * @param primaries the primaries that the replica is compared with
-     * @param isToCome whether to estimate the time to replay the backlog, instead of the present lag
+     * @param estimatesReplayTime whether to estimate the time to replay the backlog, instead of the present lag
      */
-    public record Replica(
+    public record MeasuredReplica(
             InstanceKey server,
-            ServerState state,
-            Roles roles,
+            ServerStatus state,
+            ReplicationRoles roles,
             Set<InstanceKey> primaries,
             long askedNanos,
-            boolean isToCome) {
+            boolean estimatesReplayTime) {
         Failure failure(FailureKind kind, String detail) {
             return new Failure(kind, detail, askedNanos);
         }
@@ -116,25 +116,26 @@ public final class LagByPosition {
      * @param sampleNanos the present interval of the primaries' position probes
      * @param lastProbeAllNanos when all servers were last scheduled for an immediate probe
      */
-    public record Present(long nowNanos, double threshold, long sampleNanos, long lastProbeAllNanos) {}
+    public record MeasurementContext(long nowNanos, double threshold, long sampleNanos, long lastProbeAllNanos) {}
 
     /** Records a primary's write position with the time of the probe. */
-    public void wrote(InstanceKey primary, Position position, long askedNanos, long completeNanos) {
-        clocks.computeIfAbsent(primary, first -> new PositionClock()).add(position, askedNanos, completeNanos);
+    public void recordPrimaryPosition(InstanceKey primary, Position position, long askedNanos, long completeNanos) {
+        clocks.computeIfAbsent(primary, first -> new PositionHistory())
+                .recordPosition(position, askedNanos, completeNanos);
     }
 
     /** Returns the last position that a primary reported; null if it has reported none. */
-    public @Nullable Position newest(InstanceKey primary) {
-        PositionClock clock = clocks.get(primary);
-        return clock == null ? null : clock.newest();
+    public @Nullable Position latestPosition(InstanceKey primary) {
+        PositionHistory clock = clocks.get(primary);
+        return clock == null ? null : clock.newestPosition();
     }
 
     /**
      * Returns whether freno is still waiting for a primary's position, after it requested an immediate probe of all
      * servers.
      */
-    public boolean isAwaited(InstanceKey primary, long lastProbeAllNanos) {
-        PositionClock clock = clocks.get(primary);
+    public boolean isPositionPending(InstanceKey primary, long lastProbeAllNanos) {
+        PositionHistory clock = clocks.get(primary);
         return clock == null || clock.newestNanos() < lastProbeAllNanos;
     }
 
@@ -143,39 +144,43 @@ public final class LagByPosition {
         resetChecks.putAll(before.resetChecks);
     }
 
-    public void forget(InstanceKey server) {
+    public void forgetServer(InstanceKey server) {
         clocks.remove(server);
         backlogs.remove(server);
         resetChecks.keySet().removeIf(pair -> pair.contains(server));
         aheadOfSource.keySet().removeIf(pair -> pair.contains(server));
     }
 
-    public void forgetPrimaries(Predicate<InstanceKey> which) {
-        clocks.keySet().removeIf(which);
+    public void forgetPrimaries(Predicate<InstanceKey> filter) {
+        clocks.keySet().removeIf(filter);
     }
 
     /**
      * Returns a replica's greatest lag behind any of its primaries, or a failure; null if the lag is not known yet.
      *
-     * @param unasked returns why a primary has no recent position, or null while the primary's probe is pending
+     * @param explainMissingPosition returns why a primary has no recent position, or null while the primary's probe is pending
      */
-    public @Nullable Reading of(Replica replica, Present present, Function<InstanceKey, @Nullable Failure> unasked) {
+    public @Nullable Reading measureLag(
+            MeasuredReplica replica,
+            MeasurementContext context,
+            Function<InstanceKey, @Nullable Failure> explainMissingPosition) {
         Value worst = null;
         for (InstanceKey primary : replica.primaries()) {
-            PositionClock clock = clocks.get(primary);
+            PositionHistory clock = clocks.get(primary);
             if (clock == null) {
-                return unasked.apply(primary);
+                return explainMissingPosition.apply(primary);
             }
             Position applied = replica.state().applied();
-            if (applied != null && detectsBinlogReset(replica, primary, applied, clock, present.nowNanos())) {
+            if (applied != null && detectsBinlogReset(replica, primary, applied, clock, context.nowNanos())) {
                 return replica.failure(
                         FailureKind.REPLICATION_BROKEN,
                         "its primary " + primary + " counts anew, and the server does not get what it writes:"
                                 + " was that one reset, or restored from a backup?");
             }
-            long aheadNanos = applied == null ? 0 : aheadNanos(replica, primary, applied, clock, present.nowNanos());
+            long aheadNanos =
+                    applied == null ? 0 : nanosAheadOfPrimary(replica, primary, applied, clock, context.nowNanos());
             if (aheadNanos > 0) {
-                return aheadNanos < BinlogResetCheck.MOMENT_NANOS
+                return aheadNanos < BinlogResetCheck.TOLERANCE_NANOS
                         ? null
                         : replica.failure(
                                 FailureKind.REPLICATION_BROKEN,
@@ -183,7 +188,7 @@ public final class LagByPosition {
                                         + " that lacks what its replica has got from there:"
                                         + " another one, or one that was restored from a backup");
             }
-            if (applied == null || !applied.isComparableWith(clock.newest())) {
+            if (applied == null || !applied.isComparableWith(clock.newestPosition())) {
                 return replica.failure(
                         FailureKind.PRIMARY_UNKNOWN,
                         "its position cannot be compared with that of its primary " + primary);
@@ -191,18 +196,19 @@ public final class LagByPosition {
             if (sharesDomainWithAnotherPrimary(primary, clock, replica.primaries())) {
                 return replica.failure(FailureKind.PRIMARY_UNKNOWN, "its primaries number their transactions alike");
             }
-            if (isAwaited(primary, present.lastProbeAllNanos())
-                    && present.nowNanos() - present.lastProbeAllNanos() < SILENCE_NANOS) {
+            if (isPositionPending(primary, context.lastProbeAllNanos())
+                    && context.nowNanos() - context.lastProbeAllNanos() < POSITION_OVERDUE_NANOS) {
                 // Return no lag until the primary's pending position probe has finished. The primary's previous
                 // position is old, and would make the replica look behind.
                 return null;
             }
-            Failure silence = present.nowNanos() - clock.newestNanos() > SILENCE_NANOS + present.sampleNanos()
-                    ? silentPrimaryFailure(primary, replica, unasked)
-                    : null;
-            Reading lag = replica.isToCome()
-                    ? estimateReplayTime(primary, clock, applied, replica, silence)
-                    : computeLag(clock, applied, replica, present, silence);
+            Failure primaryFailure =
+                    context.nowNanos() - clock.newestNanos() > POSITION_OVERDUE_NANOS + context.sampleNanos()
+                            ? unresponsivePrimaryFailure(primary, replica, explainMissingPosition)
+                            : null;
+            Reading lag = replica.estimatesReplayTime()
+                    ? estimateReplayTime(primary, clock, applied, replica, primaryFailure)
+                    : computeLag(clock, applied, replica, context, primaryFailure);
             if (!(lag instanceof Value value)) {
                 return lag;
             }
@@ -212,55 +218,58 @@ public final class LagByPosition {
     }
 
     private boolean detectsBinlogReset(
-            Replica replica, InstanceKey primary, Position applied, PositionClock clock, long nowNanos) {
-        Roles roles = replica.roles();
+            MeasuredReplica replica, InstanceKey primary, Position applied, PositionHistory clock, long nowNanos) {
+        ReplicationRoles roles = replica.roles();
         // If the store has one primary, use that primary's whole GTID set and not only the GTIDs with its server_uuid:
         // Group Replication writes under the group's UUID.
         Position written = Set.copyOf(roles.primaries().values()).size() == 1
-                ? clock.newest()
-                : clock.newest().writtenBy(roles.primaries().getOrDefault(primary, ""));
+                ? clock.newestPosition()
+                : clock.newestPosition().transactionsWrittenBy(roles.primaries().getOrDefault(primary, ""));
         return resetChecks
                 .compute(
                         List.of(replica.server(), primary),
-                        (pair, before) -> BinlogResetCheck.after(before, applied, written, nowNanos))
-                .isImpossible(clock);
+                        (pair, before) -> BinlogResetCheck.update(before, applied, written, nowNanos))
+                .showsBinlogReset(clock);
     }
 
     /**
      * Returns for how long a replica has had transactions from its primary that the primary itself lacks, as after the
      * primary was restored from a backup; 0 if the replica has none.
      */
-    private long aheadNanos(
-            Replica replica, InstanceKey primary, Position applied, PositionClock clock, long nowNanos) {
+    private long nanosAheadOfPrimary(
+            MeasuredReplica replica, InstanceKey primary, Position applied, PositionHistory clock, long nowNanos) {
         String id = replica.roles().primaries().getOrDefault(primary, "");
         List<InstanceKey> pair = List.of(replica.server(), primary);
-        AheadOfSource before = aheadOfSource.get(pair);
+        PositionAheadOfPrimary before = aheadOfSource.get(pair);
         // If the replica is no longer ahead of its primary, discard its earlier position: the replica's GTIDs may have
         // been reset, too.
-        if (!applied.isAheadOf(clock.newest(), id)) {
-            aheadOfSource.put(pair, new AheadOfSource(applied, nowNanos, true));
+        if (!applied.isAheadOf(clock.newestPosition(), id)) {
+            aheadOfSource.put(pair, new PositionAheadOfPrimary(applied, nowNanos, true));
             return 0;
         }
-        AheadOfSource ahead = before != null && before.applied.isAheadOf(clock.newest(), id)
+        PositionAheadOfPrimary ahead = before != null && before.applied.isAheadOf(clock.newestPosition(), id)
                 ? before
-                : new AheadOfSource(applied, nowNanos, before != null);
+                : new PositionAheadOfPrimary(applied, nowNanos, before != null);
         aheadOfSource.put(pair, ahead);
         return Math.max(ahead.wasEverCovered ? 0 : 1, clock.newestNanos() - ahead.sinceNanos);
     }
 
     private boolean sharesDomainWithAnotherPrimary(
-            InstanceKey primary, PositionClock clock, Set<InstanceKey> primaries) {
+            InstanceKey primary, PositionHistory clock, Set<InstanceKey> primaries) {
         return primaries.size() > 1
                 && primaries.stream()
                         .filter(other -> !other.equals(primary))
                         .map(clocks::get)
-                        .anyMatch(other -> other != null && clock.newest().isNumberedLike(other.newest()));
+                        .anyMatch(other ->
+                                other != null && clock.newestPosition().sharesSequenceWith(other.newestPosition()));
     }
 
     /** Returns the failure for a primary that has reported positions before, but not recently. */
-    private static Failure silentPrimaryFailure(
-            InstanceKey primary, Replica replica, Function<InstanceKey, @Nullable Failure> unasked) {
-        Failure reported = unasked.apply(primary);
+    private static Failure unresponsivePrimaryFailure(
+            InstanceKey primary,
+            MeasuredReplica replica,
+            Function<InstanceKey, @Nullable Failure> explainMissingPosition) {
+        Failure reported = explainMissingPosition.apply(primary);
         return reported == null
                 ? replica.failure(
                         FailureKind.TIMEOUT,
@@ -270,45 +279,58 @@ public final class LagByPosition {
     }
 
     private Reading estimateReplayTime(
-            InstanceKey primary, PositionClock clock, Position applied, Replica replica, @Nullable Failure silence) {
-        if (silence != null) {
-            return silence;
+            InstanceKey primary,
+            PositionHistory clock,
+            Position applied,
+            MeasuredReplica replica,
+            @Nullable Failure primaryFailure) {
+        if (primaryFailure != null) {
+            return primaryFailure;
         }
-        double bytes = applied.missingBytes(clock.newest());
+        double bytes = applied.missingBytes(clock.newestPosition());
         if (Double.isNaN(bytes)) {
-            String gap = applied.gap(clock.newest());
+            String gap = applied.describeGap(clock.newestPosition());
             return gap == null
                     ? replica.failure(FailureKind.PRIMARY_UNKNOWN, "its primary " + primary + " does not count bytes")
                     : new Failure(
-                            FailureKind.REPLICATION_BROKEN, new Note(gap, applied.gapCause()), replica.askedNanos());
+                            FailureKind.REPLICATION_BROKEN,
+                            new ReadingExplanation(gap, applied.gapCause()),
+                            replica.askedNanos());
         }
-        double seconds = backlogs.computeIfAbsent(replica.server(), first -> new Backlog())
-                .seconds(applied, bytes, replica.askedNanos());
-        Note note = replica.state().note();
+        double seconds = backlogs.computeIfAbsent(replica.server(), first -> new CatchUpEstimator())
+                .estimateCatchUpSeconds(applied, bytes, replica.askedNanos());
+        ReadingExplanation note = replica.state().note();
         return new Value(
                 seconds,
                 replica.askedNanos(),
                 false,
-                note == null && seconds > 0 ? Note.of("it has " + EventText.amount(bytes, "B") + " to replay") : note);
+                note == null && seconds > 0
+                        ? ReadingExplanation.of("it has " + EventText.formatWithUnit(bytes, "B") + " to replay")
+                        : note);
     }
 
     private static @Nullable Value computeLag(
-            PositionClock clock, Position applied, Replica replica, Present present, @Nullable Failure silence) {
-        long nowNanos = present.nowNanos();
-        OptionalLong completeUntil = clock.completeUntilNanos(applied);
-        double seconds = (nowNanos - completeUntil.orElse(clock.oldestNanos())) / NANOS;
-        if (completeUntil.isEmpty() && seconds <= present.threshold()) {
+            PositionHistory clock,
+            Position applied,
+            MeasuredReplica replica,
+            MeasurementContext context,
+            @Nullable Failure primaryFailure) {
+        long nowNanos = context.nowNanos();
+        OptionalLong completeUntil = clock.appliedUntilNanos(applied);
+        double seconds = (nowNanos - completeUntil.orElse(clock.oldestNanos())) / NANOS_PER_SECOND;
+        if (completeUntil.isEmpty() && seconds <= context.threshold()) {
             // The replica has not reached the oldest position that freno has of its primary, and that position is
             // younger than the threshold. The lag could be above or below the threshold, so return no reading yet.
             return null;
         }
-        Note note = silence == null ? replica.state().note() : silence.why();
-        String gap = note == null && seconds > present.threshold() ? clock.gap(applied) : null;
+        ReadingExplanation note = primaryFailure == null ? replica.state().note() : primaryFailure.why();
+        String gap = note == null && seconds > context.threshold() ? clock.describeGap(applied) : null;
         if (gap != null) {
-            note = new Note(gap, applied.gapCause());
+            note = new ReadingExplanation(gap, applied.gapCause());
         }
         if (completeUntil.isEmpty()) {
-            note = Note.all(Note.of("at least; freno has not known its primary for longer"), note);
+            note = ReadingExplanation.join(
+                    ReadingExplanation.of("at least; freno has not known its primary for longer"), note);
         }
         return new Value(Math.max(0, seconds), replica.askedNanos(), false, note);
     }

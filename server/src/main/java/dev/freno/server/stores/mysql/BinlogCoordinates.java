@@ -11,13 +11,15 @@ import dev.freno.core.position.Position;
  * @param offset the byte offset in the file
  */
 record BinlogCoordinates(String server, String file, long offset) implements Position {
-    private static final long NO_LOG = -1;
+    private static final long NO_SEQUENCE_NUMBER = -1;
 
     @Override
-    public boolean covers(Position other) {
+    public boolean contains(Position other) {
         return isComparableWith(other)
                 && other instanceof BinlogCoordinates log
-                && (number() == log.number() ? offset >= log.offset : number() > log.number());
+                && (fileSequenceNumber() == log.fileSequenceNumber()
+                        ? offset >= log.offset
+                        : fileSequenceNumber() > log.fileSequenceNumber());
     }
 
     /**
@@ -28,17 +30,17 @@ record BinlogCoordinates(String server, String file, long offset) implements Pos
     public boolean isComparableWith(Position other) {
         return other instanceof BinlogCoordinates log
                 && log.server.equals(server)
-                && number() != NO_LOG
-                && log.number() != NO_LOG
-                && name().equals(log.name());
+                && fileSequenceNumber() != NO_SEQUENCE_NUMBER
+                && log.fileSequenceNumber() != NO_SEQUENCE_NUMBER
+                && fileBaseName().equals(log.fileBaseName());
     }
 
-    private String name() {
+    private String fileBaseName() {
         return file.substring(0, file.lastIndexOf('.') + 1);
     }
 
-    private long number() {
+    private long fileSequenceNumber() {
         String digits = file.substring(file.lastIndexOf('.') + 1);
-        return digits.matches("\\d{1,18}") ? Long.parseLong(digits) : NO_LOG;
+        return digits.matches("\\d{1,18}") ? Long.parseLong(digits) : NO_SEQUENCE_NUMBER;
     }
 }

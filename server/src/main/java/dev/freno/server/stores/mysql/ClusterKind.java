@@ -17,7 +17,7 @@ enum ClusterKind {
             + " where variable_name in ('aurora_server_id', 'wsrep_on', 'group_replication_group_name')";
 
     /** Detects a server's clustering technology from its global variables. */
-    static ClusterKind ask(MySqlConnection connection) throws SQLException {
+    static ClusterKind detect(MySqlConnection connection) throws SQLException {
         Map<String, String> variables = connection.query(VARIABLES).valuesByName();
         if (variables.containsKey("aurora_server_id")) {
             return AURORA;

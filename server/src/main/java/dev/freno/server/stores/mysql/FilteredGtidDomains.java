@@ -1,7 +1,7 @@
 package dev.freno.server.stores.mysql;
 
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.stores.topology.ServerState.Source;
+import dev.freno.server.stores.topology.ServerStatus.SourceChannel;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -15,7 +15,7 @@ import java.util.Map;
  */
 final class FilteredGtidDomains {
     /** A relay's domain filters are ignored if its last probe is older than this, because they may have changed. */
-    private static final long OLD_NANOS = Duration.ofSeconds(10).toNanos();
+    private static final long STALE_NANOS = Duration.ofSeconds(10).toNanos();
 
     /**
      * The most servers that are remembered. Without a limit, the map would grow forever if hosts keep getting new
@@ -24,62 +24,64 @@ final class FilteredGtidDomains {
     private static final int MAX_REMEMBERED = 10_000;
 
     /** The replicas by {@code server_id} and then by address, because several servers can have the same id. */
-    private final Map<String, Map<InstanceKey, Server>> servers = new HashMap<>();
+    private final Map<String, Map<InstanceKey, RelayState>> servers = new HashMap<>();
 
     /**
      * A replication channel of a MariaDB replica.
      *
      * @param filtered the domains that the replica filters out on this channel
      */
-    record Channel(Source source, GtidDomains filtered) {}
+    record FilteredChannel(SourceChannel source, GtidDomains filtered) {}
 
     /**
      * The last probe result of a MariaDB replica that may be a relay for other replicas.
      *
-     * @param logged the position of the relay's binary log, which is what the relay's own replicas receive
+     * @param binlogPosition the position of the relay's binary log, which is what the relay's own replicas receive
      */
-    private record Server(GtidDomains unsent, MariaDbPosition logged, long atNanos) {}
+    private record RelayState(GtidDomains filteredOut, MariaDbPosition binlogPosition, long atNanos) {}
 
     /**
      * Records a replica's channels and positions, and returns the domains that the replica never receives.
      *
      * @param id the replica's {@code server_id}
-     * @param logged the position of the replica's binary log
+     * @param binlogPosition the position of the replica's binary log
      */
-    synchronized GtidDomains of(
+    synchronized GtidDomains recordReplica(
             InstanceKey replica,
             String id,
-            List<Channel> channels,
+            List<FilteredChannel> channels,
             MariaDbPosition applied,
-            MariaDbPosition logged,
+            MariaDbPosition binlogPosition,
             long nowNanos) {
-        GtidDomains unsent = channels.isEmpty() ? GtidDomains.NONE : GtidDomains.NONE.rest();
-        for (Channel channel : channels) {
-            unsent = unsent.and(channel.filtered.or(domainsFilteredBy(channel.source, applied, nowNanos)));
+        GtidDomains filteredOut = channels.isEmpty() ? GtidDomains.NONE : GtidDomains.NONE.complement();
+        for (FilteredChannel channel : channels) {
+            filteredOut =
+                    filteredOut.intersect(channel.filtered.union(domainsFilteredBy(channel.source, applied, nowNanos)));
         }
         if (servers.size() > MAX_REMEMBERED) {
             servers.clear();
         }
-        servers.computeIfAbsent(id, first -> new HashMap<>()).put(replica, new Server(unsent, logged, nowNanos));
-        return unsent;
+        servers.computeIfAbsent(id, first -> new HashMap<>())
+                .put(replica, new RelayState(filteredOut, binlogPosition, nowNanos));
+        return filteredOut;
     }
 
     /** Forgets a server that no longer has a replication channel. */
-    synchronized void forget(InstanceKey server, String id) {
+    synchronized void forgetServer(InstanceKey server, String id) {
         servers.getOrDefault(id, new HashMap<>()).remove(server);
     }
 
-    private GtidDomains domainsFilteredBy(Source source, MariaDbPosition applied, long nowNanos) {
-        Map<InstanceKey, Server> namesakes = servers.getOrDefault(source.id(), Map.of());
-        Server atItsAddress = namesakes.get(source.address());
-        if (atItsAddress != null) {
-            return domainsFilteredBy(atItsAddress, applied, nowNanos);
+    private GtidDomains domainsFilteredBy(SourceChannel source, MariaDbPosition applied, long nowNanos) {
+        Map<InstanceKey, RelayState> serversWithSameId = servers.getOrDefault(source.id(), Map.of());
+        RelayState serverAtAddress = serversWithSameId.get(source.address());
+        if (serverAtAddress != null) {
+            return domainsFilteredBy(serverAtAddress, applied, nowNanos);
         }
         // freno probes the relay at a different address than the replica uses, so find the relay by its server_id. If
         // several servers have that id, count only the domains that all of them filter out.
-        return namesakes.values().stream()
+        return serversWithSameId.values().stream()
                 .map(server -> domainsFilteredBy(server, applied, nowNanos))
-                .reduce(GtidDomains::and)
+                .reduce(GtidDomains::intersect)
                 .orElse(GtidDomains.NONE);
     }
 
@@ -87,9 +89,9 @@ final class FilteredGtidDomains {
      * Returns the domains that a relay filters out, except those in which its binary log still has older transactions
      * that the replica lacks.
      */
-    private static GtidDomains domainsFilteredBy(Server server, MariaDbPosition applied, long nowNanos) {
-        return nowNanos - server.atNanos > OLD_NANOS
+    private static GtidDomains domainsFilteredBy(RelayState server, MariaDbPosition applied, long nowNanos) {
+        return nowNanos - server.atNanos > STALE_NANOS
                 ? GtidDomains.NONE
-                : server.unsent.and(new GtidDomains(applied.domainsBehind(server.logged), true));
+                : server.filteredOut.intersect(new GtidDomains(applied.domainsBehind(server.binlogPosition), true));
     }
 }

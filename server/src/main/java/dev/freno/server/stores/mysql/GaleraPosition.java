@@ -7,22 +7,24 @@ import dev.freno.core.position.Position;
  * differently.
  *
  * @param cluster the node's {@code wsrep_cluster_state_uuid}
- * @param last the node's {@code wsrep_last_committed}
+ * @param lastCommitted the node's {@code wsrep_last_committed}
  */
-record GaleraPosition(String cluster, long last) implements Position {
+record GaleraPosition(String cluster, long lastCommitted) implements Position {
     @Override
-    public boolean covers(Position other) {
-        return other instanceof GaleraPosition sets && cluster.equals(sets.cluster) && last >= sets.last;
+    public boolean contains(Position other) {
+        return other instanceof GaleraPosition otherPosition
+                && cluster.equals(otherPosition.cluster)
+                && lastCommitted >= otherPosition.lastCommitted;
     }
 
     /** Positions are comparable only within one Galera cluster, because each cluster numbers its own write sets. */
     @Override
     public boolean isComparableWith(Position primary) {
-        return primary instanceof GaleraPosition sets && cluster.equals(sets.cluster);
+        return primary instanceof GaleraPosition otherPosition && cluster.equals(otherPosition.cluster);
     }
 
     @Override
-    public boolean isWithinCluster() {
+    public boolean isClusterInternal() {
         return true;
     }
 
@@ -31,7 +33,7 @@ record GaleraPosition(String cluster, long last) implements Position {
      * write sets that the other nodes already have.
      */
     @Override
-    public boolean needs(Position from, Position to) {
+    public boolean needsChangesBetween(Position from, Position to) {
         return false;
     }
 }

@@ -6,9 +6,9 @@ import java.util.Set;
 /**
  * A set of MariaDB replication domains ({@code gtid_domain_id}).
  *
- * @param isRest whether the set contains all domains except the named ones
+ * @param isComplement whether the set contains all domains except the named ones
  */
-record GtidDomains(Set<String> named, boolean isRest) {
+record GtidDomains(Set<String> named, boolean isComplement) {
     static final GtidDomains NONE = new GtidDomains(Set.of(), false);
 
     GtidDomains {
@@ -16,29 +16,29 @@ record GtidDomains(Set<String> named, boolean isRest) {
     }
 
     boolean contains(String domain) {
-        return named.contains(domain) != isRest;
+        return named.contains(domain) != isComplement;
     }
 
-    GtidDomains rest() {
-        return new GtidDomains(named, !isRest);
+    GtidDomains complement() {
+        return new GtidDomains(named, !isComplement);
     }
 
     /** Returns the intersection of two sets of domains. */
-    GtidDomains and(GtidDomains other) {
-        if (isRest && !other.isRest) {
-            return other.and(this);
+    GtidDomains intersect(GtidDomains other) {
+        if (isComplement && !other.isComplement) {
+            return other.intersect(this);
         }
         Set<String> both = new HashSet<>(named);
-        if (isRest) {
+        if (isComplement) {
             both.addAll(other.named);
         } else {
             both.removeIf(domain -> !other.contains(domain));
         }
-        return new GtidDomains(both, isRest);
+        return new GtidDomains(both, isComplement);
     }
 
     /** Returns the union of two sets of domains. */
-    GtidDomains or(GtidDomains other) {
-        return rest().and(other.rest()).rest();
+    GtidDomains union(GtidDomains other) {
+        return complement().intersect(other.complement()).complement();
     }
 }

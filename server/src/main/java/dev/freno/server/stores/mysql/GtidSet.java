@@ -38,24 +38,24 @@ public record GtidSet(
      *
      * @throws IllegalArgumentException if the text is not a GTID set
      */
-    public static GtidSet ofMySql(String text, boolean isByFile) {
+    public static GtidSet parse(String text, boolean isByFile) {
         Map<String, List<long[]>> found = new HashMap<>();
         for (String server : text.split(",", -1)) {
             String[] parts = server.strip().split(":", -1);
-            String counted = parts[0];
+            String origin = parts[0];
             for (String part : Arrays.asList(parts).subList(1, parts.length)) {
                 if (part.isEmpty() || Character.isDigit(part.charAt(0))) {
                     String[] ends = part.split("-", 2);
                     long first = Long.parseLong(ends[0]);
-                    found.computeIfAbsent(counted, key -> new ArrayList<>())
+                    found.computeIfAbsent(origin, key -> new ArrayList<>())
                             .add(new long[] {first, ends.length == 1 ? first : Long.parseLong(ends[1])});
                 } else {
-                    counted = parts[0] + ":" + part;
+                    origin = parts[0] + ":" + part;
                 }
             }
         }
         Map<String, long[]> ranges = new HashMap<>();
-        found.forEach((counted, list) -> ranges.put(counted, mergeIntervals(list)));
+        found.forEach((origin, list) -> ranges.put(origin, mergeIntervals(list)));
         return new GtidSet(Map.copyOf(ranges), isByFile);
     }
 
@@ -79,16 +79,16 @@ public record GtidSet(
         return ranges.isEmpty();
     }
 
-    GtidSet at(@Nullable BinlogCoordinates place) {
-        return new GtidSet(ranges, isByFile, place);
+    GtidSet withCoordinates(@Nullable BinlogCoordinates coordinates) {
+        return new GtidSet(ranges, isByFile, coordinates);
     }
 
     /** Returns the union of two GTID sets. */
     GtidSet union(GtidSet other) {
         Map<String, long[]> all = new HashMap<>(ranges);
-        other.ranges.forEach((counted, more) -> all.merge(counted, more, (mine, theirs) -> {
+        other.ranges.forEach((origin, more) -> all.merge(origin, more, (ownIntervals, otherIntervals) -> {
             List<long[]> both = new ArrayList<>();
-            for (long[] list : List.of(mine, theirs)) {
+            for (long[] list : List.of(ownIntervals, otherIntervals)) {
                 for (int i = 0; i < list.length; i += 2) {
                     both.add(new long[] {list[i], list[i + 1]});
                 }
@@ -100,32 +100,32 @@ public record GtidSet(
 
     GtidSet subtract(GtidSet other) {
         Map<String, long[]> rest = new HashMap<>();
-        ranges.forEach((counted, mine) -> {
-            long[] remaining = subtract(mine, other.ranges.getOrDefault(counted, new long[0]));
+        ranges.forEach((origin, ownIntervals) -> {
+            long[] remaining = subtract(ownIntervals, other.ranges.getOrDefault(origin, new long[0]));
             if (remaining.length > 0) {
-                rest.put(counted, remaining);
+                rest.put(origin, remaining);
             }
         });
         return new GtidSet(Map.copyOf(rest), isByFile);
     }
 
-    private static long[] subtract(long[] mine, long[] theirs) {
+    private static long[] subtract(long[] ownIntervals, long[] otherIntervals) {
         LongStream.Builder rest = LongStream.builder();
         int at = 0;
-        for (int i = 0; i < mine.length; i += 2) {
-            long first = mine[i];
-            while (at < theirs.length && theirs[at] <= mine[i + 1]) {
-                if (theirs[at] > first) {
-                    rest.add(first).add(theirs[at] - 1);
+        for (int i = 0; i < ownIntervals.length; i += 2) {
+            long first = ownIntervals[i];
+            while (at < otherIntervals.length && otherIntervals[at] <= ownIntervals[i + 1]) {
+                if (otherIntervals[at] > first) {
+                    rest.add(first).add(otherIntervals[at] - 1);
                 }
-                first = Math.max(first, theirs[at + 1] + 1);
-                if (theirs[at + 1] > mine[i + 1]) {
+                first = Math.max(first, otherIntervals[at + 1] + 1);
+                if (otherIntervals[at + 1] > ownIntervals[i + 1]) {
                     break; // the subtracted interval may also overlap the next one
                 }
                 at += 2;
             }
-            if (first <= mine[i + 1]) {
-                rest.add(first).add(mine[i + 1]);
+            if (first <= ownIntervals[i + 1]) {
+                rest.add(first).add(ownIntervals[i + 1]);
             }
         }
         return rest.build().toArray();
@@ -139,14 +139,14 @@ public record GtidSet(
     /** Returns the GTIDs that are missing between each server's first and last transaction in this set. */
     GtidSet gaps() {
         Map<String, long[]> gaps = new HashMap<>();
-        ranges.forEach((counted, mine) -> {
-            if (mine.length > 2) {
-                long[] missing = new long[mine.length - 2];
+        ranges.forEach((origin, ownIntervals) -> {
+            if (ownIntervals.length > 2) {
+                long[] missing = new long[ownIntervals.length - 2];
                 for (int i = 0; i < missing.length; i += 2) {
-                    missing[i] = mine[i + 1] + 1;
-                    missing[i + 1] = mine[i + 2] - 1;
+                    missing[i] = ownIntervals[i + 1] + 1;
+                    missing[i + 1] = ownIntervals[i + 2] - 1;
                 }
-                gaps.put(counted, missing);
+                gaps.put(origin, missing);
             }
         });
         return new GtidSet(Map.copyOf(gaps), isByFile);
@@ -156,35 +156,35 @@ public record GtidSet(
      * Returns an equal GTID set that shares unchanged intervals with an earlier one. That saves memory, because
      * thousands of sets are kept.
      */
-    GtidSet after(GtidSet earlier) {
+    GtidSet sharingMemoryWith(GtidSet earlier) {
         Map<String, long[]> shared = new HashMap<>(earlier.ranges);
         shared.keySet().retainAll(ranges.keySet());
-        ranges.forEach((counted, latest) ->
-                shared.merge(counted, latest, (before, now) -> Arrays.equals(before, now) ? before : now));
+        ranges.forEach((origin, latest) ->
+                shared.merge(origin, latest, (before, now) -> Arrays.equals(before, now) ? before : now));
         return new GtidSet(Map.copyOf(shared), isByFile);
     }
 
     @Override
-    public boolean covers(Position other) {
+    public boolean contains(Position other) {
         if (other instanceof GtidSet set && hasComparableGtids(set)) {
             return set.ranges.entrySet().stream()
-                    .allMatch(counted -> covers(ranges.get(counted.getKey()), counted.getValue()));
+                    .allMatch(origin -> covers(ranges.get(origin.getKey()), origin.getValue()));
         }
-        BinlogCoordinates otherLog = logOf(other);
-        return log != null && otherLog != null && log.covers(otherLog);
+        BinlogCoordinates otherLog = coordinatesOf(other);
+        return log != null && otherLog != null && log.contains(otherLog);
     }
 
     /** Returns the GTIDs that originated on a server, with or without a tag. */
     @Override
-    public GtidSet writtenBy(String server) {
+    public GtidSet transactionsWrittenBy(String server) {
         Map<String, long[]> own = new HashMap<>(ranges);
-        own.keySet().removeIf(counted -> !counted.startsWith(server));
+        own.keySet().removeIf(origin -> !origin.startsWith(server));
         return new GtidSet(Map.copyOf(own), isByFile);
     }
 
     @Override
-    public boolean hasAnyOf(String server) {
-        return !writtenBy(server).isEmpty();
+    public boolean hasTransactionsOf(String server) {
+        return !transactionsWrittenBy(server).isEmpty();
     }
 
     @Override
@@ -198,19 +198,19 @@ public record GtidSet(
      * from any of the other server's upstream servers is proof enough.
      */
     @Override
-    public boolean continues(Position other, Set<String> origins) {
+    public boolean sharesHistoryWith(Position other, Set<String> origins) {
         return other instanceof GtidSet set
                 && !set.isEmpty()
-                && (covers(set) || origins.stream().anyMatch(this::hasAnyOf));
+                && (contains(set) || origins.stream().anyMatch(this::hasTransactionsOf));
     }
 
-    private static boolean covers(long @Nullable [] mine, long[] theirs) {
+    private static boolean covers(long @Nullable [] ownIntervals, long[] otherIntervals) {
         int at = 0;
-        for (int i = 0; i < theirs.length; i += 2) {
-            while (mine != null && at < mine.length && mine[at + 1] < theirs[i + 1]) {
+        for (int i = 0; i < otherIntervals.length; i += 2) {
+            while (ownIntervals != null && at < ownIntervals.length && ownIntervals[at + 1] < otherIntervals[i + 1]) {
                 at += 2;
             }
-            if (mine == null || at >= mine.length || mine[at] > theirs[i]) {
+            if (ownIntervals == null || at >= ownIntervals.length || ownIntervals[at] > otherIntervals[i]) {
                 return false;
             }
         }
@@ -219,13 +219,15 @@ public record GtidSet(
 
     @Override
     public boolean isComparableWith(Position primary) {
-        BinlogCoordinates otherLog = logOf(primary);
+        BinlogCoordinates otherLog = coordinatesOf(primary);
         return (primary instanceof GtidSet set && hasComparableGtids(set))
                 || (isByFile && log != null && otherLog != null && log.isComparableWith(otherLog));
     }
 
-    private static @Nullable BinlogCoordinates logOf(Position position) {
-        return position instanceof GtidSet set ? set.log : position instanceof BinlogCoordinates place ? place : null;
+    private static @Nullable BinlogCoordinates coordinatesOf(Position position) {
+        return position instanceof GtidSet set
+                ? set.log
+                : position instanceof BinlogCoordinates coordinates ? coordinates : null;
     }
 
     /**
@@ -235,21 +237,21 @@ public record GtidSet(
     private boolean hasComparableGtids(GtidSet other) {
         return !isByFile
                 || other.ranges.entrySet().stream()
-                        .allMatch(counted -> startsAtOrBefore(counted.getKey(), counted.getValue()[0]));
+                        .allMatch(origin -> startsAtOrBefore(origin.getKey(), origin.getValue()[0]));
     }
 
     @Override
-    public @Nullable String gap(Position other) {
+    public @Nullable String describeGap(Position other) {
         GtidSet missing = other instanceof GtidSet set ? set.intersect(gaps()) : NONE;
-        return missing.isEmpty() ? null : "it lacks " + missing.shown() + " and has later transactions";
+        return missing.isEmpty() ? null : "it lacks " + missing.toDisplayText() + " and has later transactions";
     }
 
     /** Formats the GTID set as MySQL does, truncated if it is long. */
-    String shown() {
+    String toDisplayText() {
         StringBuilder text = new StringBuilder();
-        for (String counted : new TreeSet<>(ranges.keySet())) {
-            text.append(text.isEmpty() ? "" : ",").append(counted);
-            long[] intervals = Objects.requireNonNull(ranges.get(counted));
+        for (String origin : new TreeSet<>(ranges.keySet())) {
+            text.append(text.isEmpty() ? "" : ",").append(origin);
+            long[] intervals = Objects.requireNonNull(ranges.get(origin));
             for (int i = 0; i < intervals.length && text.length() <= MAX_SHOWN; i += 2) {
                 text.append(':')
                         .append(intervals[i])
@@ -263,13 +265,13 @@ public record GtidSet(
     }
 
     private boolean startsAtOrBefore(String server, long first) {
-        long[] mine = ranges.get(server);
-        return mine != null && mine[0] <= first;
+        long[] ownIntervals = ranges.get(server);
+        return ownIntervals != null && ownIntervals[0] <= first;
     }
 
     @Override
     public boolean equals(Object other) {
-        return other == this || (other instanceof GtidSet set && covers(set) && set.covers(this));
+        return other == this || (other instanceof GtidSet set && contains(set) && set.contains(this));
     }
 
     @Override

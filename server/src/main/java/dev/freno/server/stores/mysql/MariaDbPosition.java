@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
  * The GTID position of a MariaDB server. MariaDB numbers transactions per replication domain. A local write on a
  * replica continues that numbering, so sequence numbers are compared only for the same {@code server_id}.
  *
- * @param last for each domain, the domain and server of its last transaction, such as {@code 0-1}
- * @param numbers the highest sequence number for each domain and server
+ * @param lastWriterByDomain for each domain, the domain and server of its last transaction, such as {@code 0-1}
+ * @param sequenceNumbers the highest sequence number for each domain and server
  * @param isByFile whether the server replicates by file and position, and so may lack the GTIDs of older transactions
- * @param unsent the domains that filters keep from reaching the server
+ * @param filteredDomains the domains that filters keep from reaching the server
  * @param writer the {@code server_id} of a primary that also replicates, whose last logged transaction may come from
  *     the very replica that it is compared with; empty for all other servers
  * @param isFiltered whether the replica filters out tables, and so does not log every transaction that it receives
@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
  *     replicas receive; null for all other servers
  */
 public record MariaDbPosition(
-        Map<String, String> last,
-        Map<String, Long> numbers,
+        Map<String, String> lastWriterByDomain,
+        Map<String, Long> sequenceNumbers,
         boolean isByFile,
-        GtidDomains unsent,
+        GtidDomains filteredDomains,
         String writer,
         boolean isFiltered,
         @Nullable MariaDbPosition binlog)
@@ -38,21 +38,21 @@ public record MariaDbPosition(
      * @param text the last GTID of each domain, separated by commas, then a semicolon and {@code gtid_binlog_state}
      * @throws IllegalArgumentException if the text has an invalid GTID
      */
-    public static MariaDbPosition of(String text, boolean isByFile) {
-        return of(text, isByFile, Math::max);
+    public static MariaDbPosition parse(String text, boolean isByFile) {
+        return parse(text, isByFile, Math::max);
     }
 
     /**
      * Parses the position of a multi-source replica with domain filters. Its {@code gtid_slave_pos} includes filtered
      * transactions that another source may still have to send, so the numbers in the binary log take precedence.
      */
-    static MariaDbPosition ofLog(String text, boolean isByFile) {
-        return of(text, isByFile, (noted, logged) -> logged);
+    static MariaDbPosition parsePreferringBinlog(String text, boolean isByFile) {
+        return parse(text, isByFile, (noted, logged) -> logged);
     }
 
-    private static MariaDbPosition of(String text, boolean isByFile, BinaryOperator<Long> merge) {
-        Map<String, String> last = new HashMap<>();
-        Map<String, Long> numbers = new HashMap<>();
+    private static MariaDbPosition parse(String text, boolean isByFile, BinaryOperator<Long> merge) {
+        Map<String, String> lastWriterByDomain = new HashMap<>();
+        Map<String, Long> sequenceNumbers = new HashMap<>();
         for (String gtid : text.replace(';', ',').split(",", -1)) {
             if (!gtid.isBlank()) {
                 String[] parts = gtid.strip().split("-", 3);
@@ -60,21 +60,29 @@ public record MariaDbPosition(
                     throw new IllegalArgumentException("'" + gtid + "' is no GTID");
                 }
                 String server = parts[0] + "-" + parts[1];
-                last.putIfAbsent(parts[0], server);
-                numbers.merge(server, Long.parseLong(parts[2]), merge);
+                lastWriterByDomain.putIfAbsent(parts[0], server);
+                sequenceNumbers.merge(server, Long.parseLong(parts[2]), merge);
             }
         }
-        return new MariaDbPosition(Map.copyOf(last), Map.copyOf(numbers), isByFile, GtidDomains.NONE, "", false, null);
+        return new MariaDbPosition(
+                Map.copyOf(lastWriterByDomain),
+                Map.copyOf(sequenceNumbers),
+                isByFile,
+                GtidDomains.NONE,
+                "",
+                false,
+                null);
     }
 
     /** Returns a copy of this position for a MariaDB replica that never receives the given GTID domains. */
-    MariaDbPosition lacking(GtidDomains domains) {
-        return new MariaDbPosition(last, numbers, isByFile, domains, writer, isFiltered, binlog);
+    MariaDbPosition withFilteredDomains(GtidDomains domains) {
+        return new MariaDbPosition(lastWriterByDomain, sequenceNumbers, isByFile, domains, writer, isFiltered, binlog);
     }
 
     /** Returns a copy of this position that records whether the replica filters out tables. */
-    MariaDbPosition filtered(boolean leavesOutTables) {
-        return new MariaDbPosition(last, numbers, isByFile, unsent, writer, leavesOutTables, binlog);
+    MariaDbPosition withTableFilter(boolean leavesOutTables) {
+        return new MariaDbPosition(
+                lastWriterByDomain, sequenceNumbers, isByFile, filteredDomains, writer, leavesOutTables, binlog);
     }
 
     /**
@@ -83,9 +91,16 @@ public record MariaDbPosition(
      *
      * @param binlogState the relay's {@code gtid_binlog_state}, in which the last transaction of each domain comes last
      */
-    public MariaDbPosition relaying(String binlogState) {
+    public MariaDbPosition withBinlogState(String binlogState) {
         String lastFirst = String.join(",", List.of(binlogState.split(",", -1)).reversed());
-        return new MariaDbPosition(last, numbers, isByFile, unsent, writer, isFiltered, of(lastFirst, isByFile));
+        return new MariaDbPosition(
+                lastWriterByDomain,
+                sequenceNumbers,
+                isByFile,
+                filteredDomains,
+                writer,
+                isFiltered,
+                parse(lastFirst, isByFile));
     }
 
     @Override
@@ -94,21 +109,23 @@ public record MariaDbPosition(
     }
 
     @Override
-    public Position withOmittedBy(Position relay) {
-        if (!(relay instanceof MariaDbPosition relayed) || relayed.binlog == null || !covers(relayed.binlog)) {
+    public Position withTransactionsOmittedBy(Position relay) {
+        if (!(relay instanceof MariaDbPosition relayed) || relayed.binlog == null || !contains(relayed.binlog)) {
             return this;
         }
-        Map<String, String> allLast = new HashMap<>(last);
-        relayed.last.forEach(allLast::putIfAbsent);
-        Map<String, Long> allNumbers = new HashMap<>(numbers);
-        relayed.numbers.forEach((counted, number) -> allNumbers.merge(counted, number, Math::max));
+        Map<String, String> allLast = new HashMap<>(lastWriterByDomain);
+        relayed.lastWriterByDomain.forEach(allLast::putIfAbsent);
+        Map<String, Long> allNumbers = new HashMap<>(sequenceNumbers);
+        relayed.sequenceNumbers.forEach(
+                (domainAndServer, number) -> allNumbers.merge(domainAndServer, number, Math::max));
         return new MariaDbPosition(
-                Map.copyOf(allLast), Map.copyOf(allNumbers), isByFile, unsent, writer, isFiltered, binlog);
+                Map.copyOf(allLast), Map.copyOf(allNumbers), isByFile, filteredDomains, writer, isFiltered, binlog);
     }
 
     /** Returns a copy of this position for a primary that also replicates, with that primary's {@code server_id}. */
-    MariaDbPosition by(String server) {
-        return new MariaDbPosition(last, numbers, isByFile, unsent, server, isFiltered, binlog);
+    MariaDbPosition withWriterId(String server) {
+        return new MariaDbPosition(
+                lastWriterByDomain, sequenceNumbers, isByFile, filteredDomains, server, isFiltered, binlog);
     }
 
     /**
@@ -116,7 +133,7 @@ public record MariaDbPosition(
      * domain also has all earlier transactions of that domain.
      */
     @Override
-    public boolean covers(Position other) {
+    public boolean contains(Position other) {
         if (!(other instanceof MariaDbPosition position)) {
             return false;
         }
@@ -126,14 +143,16 @@ public record MariaDbPosition(
     /** Returns the domains in which this position lacks transactions of the other position. */
     Set<String> domainsBehind(MariaDbPosition other) {
         Set<String> behind = new TreeSet<>();
-        other.last.forEach((domain, server) -> {
+        other.lastWriterByDomain.forEach((domain, server) -> {
             String writer = domain + "-" + other.writer;
-            boolean lacksLast = numbers.getOrDefault(server, -1L) < other.numbers.getOrDefault(server, Long.MAX_VALUE);
+            boolean lacksLast = sequenceNumbers.getOrDefault(server, -1L)
+                    < other.sequenceNumbers.getOrDefault(server, Long.MAX_VALUE);
             // Also compare the primary's own sequence number, but only if the replica reports one. Without
             // log_slave_updates, the replica may not.
-            boolean lacksWritten = (!isFiltered || writer.equals(last.get(domain)))
-                    && numbers.getOrDefault(writer, Long.MAX_VALUE) < other.numbers.getOrDefault(writer, -1L);
-            if ((lacksLast || lacksWritten) && !unsent.contains(domain)) {
+            boolean lacksWritten = (!isFiltered || writer.equals(lastWriterByDomain.get(domain)))
+                    && sequenceNumbers.getOrDefault(writer, Long.MAX_VALUE)
+                            < other.sequenceNumbers.getOrDefault(writer, -1L);
+            if ((lacksLast || lacksWritten) && !filteredDomains.contains(domain)) {
                 behind.add(domain);
             }
         });
@@ -141,40 +160,42 @@ public record MariaDbPosition(
     }
 
     @Override
-    public boolean needs(Position from, Position to) {
-        return from instanceof MariaDbPosition before ? !before.lacking(unsent).covers(to) : !from.equals(to);
+    public boolean needsChangesBetween(Position from, Position to) {
+        return from instanceof MariaDbPosition before
+                ? !before.withFilteredDomains(filteredDomains).contains(to)
+                : !from.equals(to);
     }
 
     @Override
-    public @Nullable String gap(Position other) {
+    public @Nullable String describeGap(Position other) {
         if (!(other instanceof MariaDbPosition position)) {
             return null;
         }
         Set<String> behind = domainsBehind(position);
-        boolean hasOthers = position.last.keySet().stream()
-                .anyMatch(domain -> !behind.contains(domain) && !unsent.contains(domain));
+        boolean hasOthers = position.lastWriterByDomain.keySet().stream()
+                .anyMatch(domain -> !behind.contains(domain) && !filteredDomains.contains(domain));
         return behind.isEmpty() || !hasOthers
                 ? null
                 : "in replication domain" + (behind.size() == 1 ? " " : "s ") + String.join(" and ", behind) + " only";
     }
 
     @Override
-    public MariaDbPosition writtenBy(String server) {
+    public MariaDbPosition transactionsWrittenBy(String server) {
         Map<String, String> ownLast = new HashMap<>();
         Map<String, Long> ownNumbers = new HashMap<>();
-        numbers.forEach((counted, number) -> {
-            if (counted.endsWith("-" + server)) {
-                ownLast.put(counted.substring(0, counted.indexOf('-')), counted);
-                ownNumbers.put(counted, number);
+        sequenceNumbers.forEach((domainAndServer, number) -> {
+            if (domainAndServer.endsWith("-" + server)) {
+                ownLast.put(domainAndServer.substring(0, domainAndServer.indexOf('-')), domainAndServer);
+                ownNumbers.put(domainAndServer, number);
             }
         });
         return new MariaDbPosition(
-                Map.copyOf(ownLast), Map.copyOf(ownNumbers), isByFile, unsent, writer, isFiltered, null);
+                Map.copyOf(ownLast), Map.copyOf(ownNumbers), isByFile, filteredDomains, writer, isFiltered, null);
     }
 
     @Override
-    public boolean hasAnyOf(String server) {
-        return !writtenBy(server).last.isEmpty();
+    public boolean hasTransactionsOf(String server) {
+        return !transactionsWrittenBy(server).lastWriterByDomain.isEmpty();
     }
 
     /**
@@ -184,10 +205,10 @@ public record MariaDbPosition(
     @Override
     public boolean isAheadOf(Position other, String server) {
         return other instanceof MariaDbPosition position
-                && last.values().stream()
-                        .anyMatch(counted -> counted.endsWith("-" + server)
-                                && position.numbers.getOrDefault(counted, Long.MAX_VALUE)
-                                        < numbers.getOrDefault(counted, -1L));
+                && lastWriterByDomain.values().stream()
+                        .anyMatch(domainAndServer -> domainAndServer.endsWith("-" + server)
+                                && position.sequenceNumbers.getOrDefault(domainAndServer, Long.MAX_VALUE)
+                                        < sequenceNumbers.getOrDefault(domainAndServer, -1L));
     }
 
     /**
@@ -195,16 +216,19 @@ public record MariaDbPosition(
      * {@code server_id}, so this position must contain all of the other one.
      */
     @Override
-    public boolean continues(Position other, Set<String> origins) {
-        return other instanceof MariaDbPosition position && !position.last.isEmpty() && covers(position);
+    public boolean sharesHistoryWith(Position other, Set<String> origins) {
+        return other instanceof MariaDbPosition position
+                && !position.lastWriterByDomain.isEmpty()
+                && contains(position);
     }
 
     @Override
     public boolean isComparableWith(Position primary) {
         return primary instanceof MariaDbPosition position
                 && (!isByFile
-                        || position.last.keySet().stream()
-                                .allMatch(domain -> last.containsKey(domain) || unsent.contains(domain)));
+                        || position.lastWriterByDomain.keySet().stream()
+                                .allMatch(domain ->
+                                        lastWriterByDomain.containsKey(domain) || filteredDomains.contains(domain)));
     }
 
     /**
@@ -212,13 +236,13 @@ public record MariaDbPosition(
      * {@code gtid_domain_id}. That is the case if each lacks transactions of the other in that domain.
      */
     @Override
-    public boolean isNumberedLike(Position other) {
+    public boolean sharesSequenceWith(Position other) {
         if (!(other instanceof MariaDbPosition position)) {
             return false;
         }
         Set<String> common = new TreeSet<>(domainsBehind(position));
         common.retainAll(position.domainsBehind(this));
-        common.retainAll(last.keySet());
+        common.retainAll(lastWriterByDomain.keySet());
         return !common.isEmpty();
     }
 }

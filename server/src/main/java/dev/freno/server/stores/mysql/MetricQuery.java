@@ -1,6 +1,6 @@
 package dev.freno.server.stores.mysql;
 
-import dev.freno.core.store.Measure;
+import dev.freno.core.store.QuantityKind;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -20,15 +20,15 @@ public sealed interface MetricQuery {
      * Returns whether the query yields an age, other seconds, or a plain number. For a custom SQL statement, that is a
      * guess.
      */
-    Measure measure();
+    QuantityKind valueKind();
 
     /** Returns whether this is a built-in query that measures load rather than replication lag. */
-    default boolean isLoad() {
-        return this instanceof Named && measure() == Measure.NUMBER;
+    default boolean measuresLoad() {
+        return this instanceof BuiltInQuery && valueKind() == QuantityKind.NUMBER;
     }
 
     /** A built-in metric query, which is configured by its name alone. */
-    enum Named implements MetricQuery {
+    enum BuiltInQuery implements MetricQuery {
         /** The lag in seconds, computed by comparing the replica's position with the primary's. */
         LAG("lag"),
         /**
@@ -56,7 +56,7 @@ public sealed interface MetricQuery {
 
         private final String text;
 
-        Named(String text) {
+        BuiltInQuery(String text) {
             this.text = text;
         }
 
@@ -66,15 +66,15 @@ public sealed interface MetricQuery {
         }
 
         @Override
-        public Measure measure() {
+        public QuantityKind valueKind() {
             return switch (this) {
-                case LAG, USUAL_LAG -> Measure.AGE;
-                case REPLICATION_LAG, COARSE_LAG, PERFORMANCE_SCHEMA_LAG -> Measure.SECONDS;
-                case THREADS_RUNNING, BUSY, HISTORY_LIST_LENGTH -> Measure.NUMBER;
+                case LAG, USUAL_LAG -> QuantityKind.AGE;
+                case REPLICATION_LAG, COARSE_LAG, PERFORMANCE_SCHEMA_LAG -> QuantityKind.SECONDS;
+                case THREADS_RUNNING, BUSY, HISTORY_LIST_LENGTH -> QuantityKind.NUMBER;
             };
         }
 
-        static Optional<MetricQuery> find(String word) {
+        static Optional<MetricQuery> tryParse(String word) {
             return Stream.<MetricQuery>of(values())
                     .filter(query -> query.text().equalsIgnoreCase(word))
                     .findFirst();
@@ -87,7 +87,8 @@ public sealed interface MetricQuery {
      * @param utc whether the timestamps are in UTC instead of the server's time zone
      * @param writer the {@code server_id} whose rows count; null for all rows
      */
-    record Heartbeat(TableName table, boolean utc, @Nullable Long writer) implements MetricQuery {
+    record HeartbeatQuery(
+            TableName table, boolean utc, @Nullable Long writer) implements MetricQuery {
         private static final String LOCAL_PREFIX = "heartbeat:";
         private static final String UTC_PREFIX = "heartbeat-utc:";
         private static final Pattern WRITER = Pattern.compile("(.*)@(\\d{1,10})");
@@ -98,11 +99,11 @@ public sealed interface MetricQuery {
         }
 
         @Override
-        public Measure measure() {
-            return Measure.AGE;
+        public QuantityKind valueKind() {
+            return QuantityKind.AGE;
         }
 
-        private static Optional<MetricQuery> find(String text) {
+        private static Optional<MetricQuery> tryParse(String text) {
             String lower = text.toLowerCase(Locale.ROOT);
             return Stream.of(LOCAL_PREFIX, UTC_PREFIX)
                     .filter(lower::startsWith)
@@ -111,7 +112,7 @@ public sealed interface MetricQuery {
                         String rest = text.substring(prefix.length());
                         Matcher chosen = WRITER.matcher(rest);
                         boolean isChosen = chosen.matches();
-                        return new Heartbeat(
+                        return new HeartbeatQuery(
                                 TableName.parse(isChosen ? chosen.group(1) : rest),
                                 prefix.equals(UTC_PREFIX),
                                 isChosen ? Long.valueOf(chosen.group(2)) : null);
@@ -124,21 +125,23 @@ public sealed interface MetricQuery {
      *
      * @param isAge whether {@code MetricIsAge} declares the number to be the age of the host's newest applied change
      */
-    record Select(String text, boolean isAge) implements MetricQuery {
+    record SelectQuery(String text, boolean isAge) implements MetricQuery {
         private static final Pattern COMPARES_TIMES =
                 Pattern.compile("timestamp|timediff|time_to_sec|seconds", Pattern.CASE_INSENSITIVE);
 
         /**
          * Creates a custom {@code SELECT} metric without {@code MetricIsAge}, so its value may jump between two probes.
          */
-        public Select(String text) {
+        public SelectQuery(String text) {
             this(text, false);
         }
 
         /** A statement that mentions timestamps or seconds is assumed to return a lag in seconds. */
         @Override
-        public Measure measure() {
-            return isAge ? Measure.AGE : COMPARES_TIMES.matcher(text).find() ? Measure.SECONDS : Measure.NUMBER;
+        public QuantityKind valueKind() {
+            return isAge
+                    ? QuantityKind.AGE
+                    : COMPARES_TIMES.matcher(text).find() ? QuantityKind.SECONDS : QuantityKind.NUMBER;
         }
     }
 
@@ -146,30 +149,30 @@ public sealed interface MetricQuery {
      * A custom {@code SHOW} statement that returns one row with a name and a number, like
      * {@code SHOW GLOBAL STATUS LIKE}.
      */
-    record Show(String text) implements MetricQuery {
+    record ShowQuery(String text) implements MetricQuery {
         @Override
-        public Measure measure() {
-            return Measure.NUMBER;
+        public QuantityKind valueKind() {
+            return QuantityKind.NUMBER;
         }
     }
 
     /**
      * Parses a configured {@code MetricQuery}: a built-in name, or a {@code SELECT}, {@code WITH} or {@code SHOW}
-     * statement, ignoring case. An empty text means {@link Named#USUAL_LAG}.
+     * statement, ignoring case. An empty text means {@link BuiltInQuery#USUAL_LAG}.
      *
      * @throws IllegalArgumentException if the text is none of these
      */
     static MetricQuery parse(String text) {
         String query = text.strip();
         if (query.isEmpty()) {
-            return Named.USUAL_LAG;
+            return BuiltInQuery.USUAL_LAG;
         }
         return switch (query.split("[\\s(*]", 2)[0].toLowerCase(Locale.ROOT)) {
-            case "select", "with" -> new Select(query);
-            case "show" -> new Show(query);
+            case "select", "with" -> new SelectQuery(query);
+            case "show" -> new ShowQuery(query);
             default ->
-                Named.find(query)
-                        .or(() -> Heartbeat.find(query))
+                BuiltInQuery.tryParse(query)
+                        .or(() -> HeartbeatQuery.tryParse(query))
                         .orElseThrow(
                                 () -> new IllegalArgumentException("'" + text + "' is not a metric query: it must be"
                                         + " empty, begin with select, with or show, or be one of lag, replication-lag,"
@@ -187,7 +190,7 @@ public sealed interface MetricQuery {
         private static final Pattern QUALIFIED = Pattern.compile(NAME + "\\." + NAME);
 
         public TableName {
-            var _ = parts(schema + "." + table);
+            var _ = matchQualifiedName(schema + "." + table);
         }
 
         /**
@@ -196,11 +199,11 @@ public sealed interface MetricQuery {
          * @throws IllegalArgumentException if the text has another form
          */
         static TableName parse(String text) {
-            Matcher parts = parts(text);
+            Matcher parts = matchQualifiedName(text);
             return new TableName(parts.group(1), parts.group(2));
         }
 
-        private static Matcher parts(String text) {
+        private static Matcher matchQualifiedName(String text) {
             Matcher parts = QUALIFIED.matcher(text);
             if (!parts.matches()) {
                 throw new IllegalArgumentException(
@@ -211,7 +214,7 @@ public sealed interface MetricQuery {
         }
 
         /** Returns the qualified name in backticks, for use in SQL. */
-        public String quoted() {
+        public String toQuotedSql() {
             return "`" + schema + "`.`" + table + "`";
         }
 

@@ -1,15 +1,15 @@
 package dev.freno.server.stores.mysql;
 
 import dev.freno.core.store.InstanceKey;
-import dev.freno.core.store.MetricSpec.Ask;
-import dev.freno.core.time.Moments;
+import dev.freno.core.store.MetricSpec.ProbeTarget;
+import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.Secret;
-import dev.freno.server.config.StoreKind.KindMetric;
-import dev.freno.server.config.Tls;
+import dev.freno.server.config.StoreKind.MetricDefaults;
+import dev.freno.server.config.TlsSettings;
 import dev.freno.server.net.MySqlConnection;
+import dev.freno.server.net.MySqlConnector;
 import dev.freno.server.net.MySqlFailure;
-import dev.freno.server.net.MySqlLogin;
-import dev.freno.server.net.ServerLogins;
+import dev.freno.server.net.ServerLoginProvider;
 import dev.freno.server.stores.probe.BusySessions;
 import dev.freno.server.stores.probe.ServerException;
 import dev.freno.server.stores.probe.ServerSession;
@@ -36,10 +36,10 @@ public record MySqlSettings(
         String user,
         Secret password,
         String collation,
-        Tls tls,
+        TlsSettings tls,
         @Nullable InstanceKey primary,
         List<MetricQuery> queries,
-        @Nullable ServerLogins logins)
+        @Nullable ServerLoginProvider logins)
         implements ServerSettings {
     /** The size limit of a query result, which is enough for the status of at least 170 replication channels. */
     static final int MAX_ANSWER_BYTES = 512 << 10;
@@ -51,7 +51,7 @@ public record MySqlSettings(
     private static final int MAX_REMEMBERED = 10_000;
 
     private static final String SCHEMA = "information_schema";
-    private static final String COARSE = "is below " + MySqlKind.LEAST_PROVEN
+    private static final String LOW_THRESHOLD_WARNING = "is below " + MySqlStoreKind.MIN_POSITION_THRESHOLD_SECONDS
             + ", so freno uses Seconds_Behind_Source, which has whole seconds and is 0 on a slow or dead link. Set it"
             + " to 1 to measure the true lag. To keep it, write \"MetricQuery\": \"replication-lag\","
             + " \"Ask\": \"replicas\"";
@@ -64,14 +64,14 @@ public record MySqlSettings(
             String user,
             Secret password,
             String collation,
-            Tls tls,
+            TlsSettings tls,
             @Nullable InstanceKey primary,
             List<MetricQuery> queries) {
         this(user, password, collation, tls, primary, queries, null);
     }
 
     @Override
-    public MySqlSettings withLogins(ServerLogins replacement) {
+    public MySqlSettings withLogins(ServerLoginProvider replacement) {
         return new MySqlSettings(user, password, collation, tls, primary, queries, replacement);
     }
 
@@ -81,34 +81,36 @@ public record MySqlSettings(
     }
 
     @Override
-    public KindMetric metric(int place) {
-        MetricQuery query = queries.get(place);
-        if (query == MetricQuery.Named.BUSY) {
+    public MetricDefaults metricDefaults(int metricIndex) {
+        MetricQuery query = queries.get(metricIndex);
+        if (query == MetricQuery.BuiltInQuery.BUSY) {
             return BusySessions.METRIC;
         }
-        return new KindMetric(
-                query.measure(),
+        return new MetricDefaults(
+                query.valueKind(),
                 // Replication lag is read only on replicas, because the store may also list the primary.
-                lag(place) == Lag.OF_THE_SERVER && query != MetricQuery.Named.COARSE_LAG ? Ask.ALL : Ask.REPLICAS,
+                lagMethod(metricIndex) == LagMethod.OF_THE_SERVER && query != MetricQuery.BuiltInQuery.COARSE_LAG
+                        ? ProbeTarget.ALL
+                        : ProbeTarget.REPLICAS,
                 Double.NaN,
                 Duration.ZERO,
-                KindMetric.Counts.ALWAYS,
-                query == MetricQuery.Named.COARSE_LAG ? COARSE : null);
+                MetricDefaults.RefusalPolicy.ALWAYS,
+                query == MetricQuery.BuiltInQuery.COARSE_LAG ? LOW_THRESHOLD_WARNING : null);
     }
 
     @Override
-    public Lag lag(int metric) {
+    public LagMethod lagMethod(int metric) {
         return switch (queries.get(metric)) {
-            case MetricQuery.Named.LAG -> Lag.BY_POSITION;
-            case MetricQuery.Named.USUAL_LAG -> Lag.BY_POSITION_IF_POSSIBLE;
-            default -> Lag.OF_THE_SERVER;
+            case MetricQuery.BuiltInQuery.LAG -> LagMethod.BY_POSITION;
+            case MetricQuery.BuiltInQuery.USUAL_LAG -> LagMethod.BY_POSITION_IF_POSSIBLE;
+            default -> LagMethod.OF_THE_SERVER;
         };
     }
 
     @Override
-    public Connector connector(Duration deadline, Moments moments) {
-        MySqlLogin login = new MySqlLogin(
-                new MySqlLogin.Account(user, password, SCHEMA, collation, tls),
+    public Connector newConnector(Duration deadline, TimeSource moments) {
+        MySqlConnector login = new MySqlConnector(
+                new MySqlConnector.Account(user, password, SCHEMA, collation, tls),
                 logins,
                 deadline,
                 MAX_ANSWER_BYTES,
@@ -128,45 +130,45 @@ public record MySqlSettings(
      * Connects to the servers of one MySQL store, and holds the state that their sessions share.
      *
      * @param heartbeats the readers of each heartbeat table by server, kept across connections and reloads
-     * @param patienceNanos for each server, how long to keep its next connection if that lacks privileges
+     * @param reconnectDelayNanos for each server, how long to keep its next connection if that lacks privileges
      */
     record StoreConnector(
-            MySqlLogin login,
+            MySqlConnector login,
             List<MetricQuery> queries,
-            Map<MetricQuery.Heartbeat, Map<InstanceKey, HeartbeatWatch>> heartbeats,
+            Map<MetricQuery.HeartbeatQuery, Map<InstanceKey, HeartbeatLagReader>> heartbeats,
             PermanentGtidGaps gaps,
-            FilteredGtidDomains unsent,
-            Map<InstanceKey, AtomicLong> patienceNanos,
+            FilteredGtidDomains filteredDomains,
+            Map<InstanceKey, AtomicLong> reconnectDelayNanos,
             boolean isPrimaryConfigured,
-            Moments moments)
+            TimeSource moments)
             implements Connector {
         @Override
         public ServerSession connect(InstanceKey server) throws ServerException {
             MySqlFailure failure;
             try {
                 MySqlConnection connection = login.connect(server);
-                GaleraNode.disableSyncWait(connection);
-                Map<MetricQuery.Heartbeat, HeartbeatWatch> serverHeartbeats = new HashMap<>();
+                GaleraNodeReader.disableSyncWait(connection);
+                Map<MetricQuery.HeartbeatQuery, HeartbeatLagReader> serverHeartbeats = new HashMap<>();
                 for (MetricQuery query : queries) {
-                    if (query instanceof MetricQuery.Heartbeat heartbeat) {
+                    if (query instanceof MetricQuery.HeartbeatQuery heartbeat) {
                         serverHeartbeats.put(
                                 heartbeat,
-                                watch(
+                                heartbeatReaderFor(
                                         heartbeat,
                                         server,
                                         heartbeats.computeIfAbsent(heartbeat, first -> new ConcurrentHashMap<>())));
                     }
                 }
-                if (patienceNanos.size() > MAX_REMEMBERED) {
-                    patienceNanos.clear();
+                if (reconnectDelayNanos.size() > MAX_REMEMBERED) {
+                    reconnectDelayNanos.clear();
                 }
-                AtomicLong patience =
-                        patienceNanos.computeIfAbsent(server, first -> new AtomicLong(MySqlServer.PATIENCE.toNanos()));
-                return new MySqlServer(
+                AtomicLong reconnectDelay = reconnectDelayNanos.computeIfAbsent(
+                        server, first -> new AtomicLong(MySqlSession.DENIED_RECONNECT_DELAY.toNanos()));
+                return new MySqlSession(
                         server,
                         connection,
                         queries,
-                        new MySqlServer.Shared(serverHeartbeats, gaps, unsent, patience),
+                        new MySqlSession.SharedState(serverHeartbeats, gaps, filteredDomains, reconnectDelay),
                         isPrimaryConfigured,
                         moments);
             } catch (IOException unreachable) {
@@ -174,7 +176,7 @@ public record MySqlSettings(
             } catch (SQLException refused) {
                 failure = MySqlFailure.of(refused);
             }
-            throw new ServerException(failure.kind(), failure.why(), failure.retry());
+            throw new ServerException(failure.classifyError(), failure.why(), failure.retry());
         }
 
         @Override
@@ -185,11 +187,11 @@ public record MySqlSettings(
         }
     }
 
-    static HeartbeatWatch watch(
-            MetricQuery.Heartbeat heartbeat, InstanceKey server, Map<InstanceKey, HeartbeatWatch> existing) {
+    static HeartbeatLagReader heartbeatReaderFor(
+            MetricQuery.HeartbeatQuery heartbeat, InstanceKey server, Map<InstanceKey, HeartbeatLagReader> existing) {
         if (existing.size() > MAX_REMEMBERED) {
             existing.clear();
         }
-        return existing.computeIfAbsent(server, first -> new HeartbeatWatch(heartbeat, existing.values()));
+        return existing.computeIfAbsent(server, first -> new HeartbeatLagReader(heartbeat, existing.values()));
     }
 }

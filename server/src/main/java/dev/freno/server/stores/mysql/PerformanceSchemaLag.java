@@ -5,8 +5,8 @@ import dev.freno.core.reading.Reading;
 import dev.freno.core.reading.Reading.Failure;
 import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.MySqlFailure;
-import dev.freno.server.net.Table;
-import dev.freno.server.stores.probe.AnswerReader;
+import dev.freno.server.net.QueryResult;
+import dev.freno.server.stores.probe.QueryResultReader;
 import java.sql.SQLException;
 import java.util.stream.DoubleStream;
 import org.jspecify.annotations.Nullable;
@@ -64,10 +64,10 @@ final class PerformanceSchemaLag {
     private static final double NOT_KNOWN = Double.NaN;
     private static final int ONLY_THE_LAST = 1;
 
-    private final Table channels;
+    private final QueryResult channels;
     private final @Nullable Object[] channel;
 
-    private PerformanceSchemaLag(Table channels, @Nullable Object[] channel) {
+    private PerformanceSchemaLag(QueryResult channels, @Nullable Object[] channel) {
         this.channels = channels;
         this.channel = channel;
     }
@@ -76,9 +76,9 @@ final class PerformanceSchemaLag {
      * Reads a replica's lag from the performance schema. Returns a failure if the server lacks the replication tables,
      * whatever version it reports.
      */
-    static Reading ask(MySqlConnection connection, long atNanos) throws SQLException {
+    static Reading queryLag(MySqlConnection connection, long atNanos) throws SQLException {
         try {
-            return lag(connection.query(SQL), atNanos);
+            return computeLag(connection.query(SQL), atNanos);
         } catch (SQLException refused) {
             if (!MySqlFailure.isUnsupportedStatement(refused)) {
                 throw refused;
@@ -92,46 +92,48 @@ final class PerformanceSchemaLag {
     }
 
     /** Returns the lag in seconds of the worst replication channel, or a failure. */
-    static Reading lag(Table channels, long atNanos) {
-        return ReplicationStatus.worst(
+    static Reading computeLag(QueryResult channels, long atNanos) {
+        return ReplicationStatus.worstChannelLag(
                 channels,
                 "the performance schema shows no replication channel",
-                channel -> new PerformanceSchemaLag(channels, channel).lag(atNanos),
+                channel -> new PerformanceSchemaLag(channels, channel).computeLag(atNanos),
                 atNanos);
     }
 
-    private Reading lag(long atNanos) {
-        String receiver = text("receiver");
-        String applier = text("applier");
+    private Reading computeLag(long atNanos) {
+        String receiver = textColumn("receiver");
+        String applier = textColumn("applier");
         if (!receiver.equals("ON") || !applier.equals("ON")) {
             return new Failure(
                     FailureKind.REPLICATION_BROKEN,
-                    ReplicationStatus.broken(text("channel"), receiver, applier, text("error")),
+                    ReplicationStatus.describeBrokenChannel(
+                            textColumn("channel"), receiver, applier, textColumn("error")),
                     atNanos);
         }
         double seconds =
                 DoubleStream.concat(queueingAge(), unappliedAge()).max().orElse(0);
         return Double.isNaN(seconds)
-                ? AnswerReader.unusable("a transaction is on its way, and its commit time is not known", atNanos)
-                : Reading.measured(seconds, atNanos);
+                ? QueryResultReader.parseFailure(
+                        "a transaction is on its way, and its commit time is not known", atNanos)
+                : Reading.ofMeasurement(seconds, atNanos);
     }
 
     private DoubleStream queueingAge() {
-        return number("queueing") > 0 ? DoubleStream.of(age("queueing_age")) : DoubleStream.empty();
+        return numberColumn("queueing") > 0 ? DoubleStream.of(ageInSeconds("queueing_age")) : DoubleStream.empty();
     }
 
     private DoubleStream unappliedAge() {
-        if (number("applying") > 0) {
-            return DoubleStream.of(oldest(age("scheduling_age"), age("applying_age")));
+        if (numberColumn("applying") > 0) {
+            return DoubleStream.of(greaterKnownAge(ageInSeconds("scheduling_age"), ageInSeconds("applying_age")));
         }
-        double remaining = number("remaining_delay");
+        double remaining = numberColumn("remaining_delay");
         if (!Double.isNaN(remaining)) {
             return DoubleStream.of(delayedTransactionAge(remaining));
         }
-        double missing = number("missing");
+        double missing = numberColumn("missing");
         return missing == 0
                 ? DoubleStream.empty()
-                : DoubleStream.of(age(missing == ONLY_THE_LAST ? "queued_age" : "applied_age"));
+                : DoubleStream.of(ageInSeconds(missing == ONLY_THE_LAST ? "queued_age" : "applied_age"));
     }
 
     /**
@@ -139,29 +141,29 @@ final class PerformanceSchemaLag {
      * in whole seconds, so the bound allows for rounding, and is capped at the age of the last applied transaction.
      */
     private double delayedTransactionAge(double remaining) {
-        double atMost = number("desired_delay") - remaining + 1 + age("fraction");
-        double applied = age("applied_age");
+        double atMost = numberColumn("desired_delay") - remaining + 1 + ageInSeconds("fraction");
+        double applied = ageInSeconds("applied_age");
         return Double.isNaN(applied) ? atMost : Math.min(atMost, applied);
     }
 
-    private static double oldest(double age, double other) {
+    private static double greaterKnownAge(double age, double other) {
         return DoubleStream.of(age, other)
                 .filter(known -> !Double.isNaN(known))
                 .max()
                 .orElse(NOT_KNOWN);
     }
 
-    private double age(String column) {
-        return number(column) / MICROS;
+    private double ageInSeconds(String column) {
+        return numberColumn(column) / MICROS;
     }
 
-    private double number(String column) {
-        Object cell = channel[channels.column(column)];
+    private double numberColumn(String column) {
+        Object cell = channel[channels.columnIndex(column)];
         return cell == null ? NOT_KNOWN : Double.parseDouble(String.valueOf(cell));
     }
 
-    private String text(String column) {
-        Object cell = channel[channels.column(column)];
+    private String textColumn(String column) {
+        Object cell = channel[channels.columnIndex(column)];
         return cell == null ? "" : String.valueOf(cell);
     }
 }

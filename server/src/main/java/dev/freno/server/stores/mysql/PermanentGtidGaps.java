@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PermanentGtidGaps {
     /** A server's recorded state is ignored if its last probe is older than this. */
-    private static final long OLD_NANOS = Duration.ofSeconds(10).toNanos();
+    private static final long STALE_NANOS = Duration.ofSeconds(10).toNanos();
 
     /** The most servers that are remembered. Without a limit, the map would grow forever as servers are replaced. */
     private static final int MAX_REMEMBERED = 10_000;
@@ -31,7 +31,7 @@ final class PermanentGtidGaps {
     private static final long NEVER = Long.MIN_VALUE / 2;
 
     /** The state of each server, by {@code server_uuid}. */
-    private final Map<String, Server> servers = new HashMap<>();
+    private final Map<String, ServerGapState> servers = new HashMap<>();
 
     /**
      * A replication channel of a MySQL replica.
@@ -40,13 +40,14 @@ final class PermanentGtidGaps {
      * @param source the source's {@code server_uuid}
      * @param applied the source's binlog coordinates up to which everything is applied; null with auto-position
      */
-    record Channel(String name, String source, @Nullable BinlogCoordinates applied) {}
+    record ChannelPosition(
+            String name, String source, @Nullable BinlogCoordinates applied) {}
 
     /**
      * A server's executed GTID set, with binlog coordinates that were read after it and so include all of its
      * transactions.
      */
-    record LogEnd(GtidSet executed, BinlogCoordinates log) {}
+    record BinlogEnd(GtidSet executed, BinlogCoordinates log) {}
 
     /**
      * The progress of a replication channel that uses binlog file and position instead of GTID auto-positioning.
@@ -54,25 +55,26 @@ final class PermanentGtidGaps {
      * @param next the sample of the source's log end that the channel must reach next; null if there is no sample yet
      * @param passed the source's GTID set at the last sample that the channel has reached
      */
-    private record Progress(
-            BinlogCoordinates applied, @Nullable LogEnd next, GtidSet passed) {
-        static Progress after(@Nullable Progress before, BinlogCoordinates applied, @Nullable LogEnd latest) {
+    private record ChannelProgress(
+            BinlogCoordinates applied, @Nullable BinlogEnd next, GtidSet passed) {
+        static ChannelProgress advance(
+                @Nullable ChannelProgress before, BinlogCoordinates applied, @Nullable BinlogEnd latest) {
             // Start over if the replica was repositioned to an earlier binlog offset, because it may now receive the
             // transactions that it lacked.
-            Progress previous = before != null && applied.covers(before.applied)
+            ChannelProgress previous = before != null && applied.contains(before.applied)
                     ? before
-                    : new Progress(applied, latest, GtidSet.NONE);
-            LogEnd next = previous.next;
-            if (next == null || (latest != null && !latest.log.covers(next.log))) {
+                    : new ChannelProgress(applied, latest, GtidSet.NONE);
+            BinlogEnd next = previous.next;
+            if (next == null || (latest != null && !latest.log.contains(next.log))) {
                 next = latest;
             }
-            return next != null && applied.covers(next.log)
-                    ? new Progress(applied, latest, next.executed)
-                    : new Progress(applied, next, previous.passed);
+            return next != null && applied.contains(next.log)
+                    ? new ChannelProgress(applied, latest, next.executed)
+                    : new ChannelProgress(applied, next, previous.passed);
         }
     }
 
-    private static final class Server {
+    private static final class ServerGapState {
         /**
          * When this server's binlog coordinates were last needed to find the permanent GTID gaps of one of its
          * replicas.
@@ -80,70 +82,72 @@ final class PermanentGtidGaps {
         long neededNanos = NEVER;
 
         /** When a probe last updated the end of this server's binary log, or its permanent GTID gaps. */
-        long toldNanos = NEVER;
+        long updatedNanos = NEVER;
 
-        @Nullable LogEnd end;
+        @Nullable BinlogEnd end;
 
-        boolean followsNobody;
-        GtidSet lacking = GtidSet.NONE;
+        boolean hasNoSource;
+        GtidSet permanentGaps = GtidSet.NONE;
         /**
          * The progress of each replication channel that uses binlog file and position, keyed by channel name and
          * source.
          */
-        Map<String, Progress> channels = Map.of();
+        Map<String, ChannelProgress> channels = Map.of();
     }
 
     /**
      * Records a replica's executed GTID set and channels, and returns the transactions that the replica will never
      * receive.
      */
-    synchronized GtidSet of(String replica, GtidSet executed, List<Channel> channels, long nowNanos) {
-        Server state = server(replica);
+    synchronized GtidSet findPermanentGaps(
+            String replica, GtidSet executed, List<ChannelPosition> channels, long nowNanos) {
+        ServerGapState state = stateOfServer(replica);
         if (channels.size() == 1 && channels.getFirst().applied != null) {
-            return gapsOfSingleFileChannel(state, executed, channels.getFirst(), channels.getFirst().applied, nowNanos);
+            return gapsOfChannelWithoutAutoPosition(
+                    state, executed, channels.getFirst(), channels.getFirst().applied, nowNanos);
         }
-        Map<String, Progress> progress = new HashMap<>();
+        Map<String, ChannelProgress> progress = new HashMap<>();
         GtidSet gaps = executed.gaps();
         GtidSet sent = GtidSet.NONE;
-        for (Channel channel : gaps.isEmpty() ? List.<Channel>of() : channels) {
-            Server source = server(channel.source);
+        for (ChannelPosition channel : gaps.isEmpty() ? List.<ChannelPosition>of() : channels) {
+            ServerGapState source = stateOfServer(channel.source);
             if (channel.applied != null || channels.size() > 1) {
                 source.neededNanos = nowNanos;
             }
-            boolean isPresent = nowNanos - source.toldNanos < OLD_NANOS;
-            GtidSet never = isPresent ? source.lacking : GtidSet.NONE;
+            boolean isFresh = nowNanos - source.updatedNanos < STALE_NANOS;
+            GtidSet neverSent = isFresh ? source.permanentGaps : GtidSet.NONE;
             if (channel.applied != null) {
                 String key = channel.name + "/" + channel.source;
-                Progress latest = Progress.after(state.channels.get(key), channel.applied, source.end);
+                ChannelProgress latest = ChannelProgress.advance(state.channels.get(key), channel.applied, source.end);
                 progress.put(key, latest);
-                never = never.union(latest.passed);
+                neverSent = neverSent.union(latest.passed);
             }
-            sent = sent.union(never);
-            GtidSet unfilled = gaps.intersect(never);
-            gaps = isPresent && source.followsNobody && source.end != null
+            sent = sent.union(neverSent);
+            GtidSet unfilled = gaps.intersect(neverSent);
+            gaps = isFresh && source.hasNoSource && source.end != null
                     ? unfilled.union(gaps.subtract(source.end.executed))
                     : unfilled;
         }
         state.channels = progress;
-        state.lacking = gaps.intersect(sent);
-        state.toldNanos = nowNanos;
-        return state.lacking;
+        state.permanentGaps = gaps.intersect(sent);
+        state.updatedNanos = nowNanos;
+        return state.permanentGaps;
     }
 
     /**
      * Returns the permanent gaps of a replica with one channel by file and position: the GTIDs that it lacks although
      * it has passed them in the source's log, as after loading a dump.
      */
-    private GtidSet gapsOfSingleFileChannel(
-            Server state, GtidSet executed, Channel channel, BinlogCoordinates applied, long nowNanos) {
-        Server source = server(channel.source);
+    private GtidSet gapsOfChannelWithoutAutoPosition(
+            ServerGapState state, GtidSet executed, ChannelPosition channel, BinlogCoordinates applied, long nowNanos) {
+        ServerGapState source = stateOfServer(channel.source);
         source.neededNanos = nowNanos;
         String key = channel.name + "/" + channel.source;
-        Progress latest = Progress.after(state.channels.get(key), applied, source.end);
+        ChannelProgress latest = ChannelProgress.advance(state.channels.get(key), applied, source.end);
         state.channels = Map.of(key, latest);
-        state.lacking = latest.passed.subtract(executed);
-        state.toldNanos = nowNanos;
-        return state.lacking;
+        state.permanentGaps = latest.passed.subtract(executed);
+        state.updatedNanos = nowNanos;
+        return state.permanentGaps;
     }
 
     /**
@@ -151,22 +155,22 @@ final class PermanentGtidGaps {
      * replicates by binlog file and position.
      */
     synchronized boolean needsBinlogCoordinates(String server, long nowNanos) {
-        Server previous = servers.get(server);
-        return previous != null && nowNanos - previous.neededNanos < OLD_NANOS;
+        ServerGapState previous = servers.get(server);
+        return previous != null && nowNanos - previous.neededNanos < STALE_NANOS;
     }
 
     /** Records a server's executed GTID set and the end of its binary log. */
-    synchronized void recordLogEnd(String server, LogEnd end, boolean followsNobody, long nowNanos) {
-        Server state = server(server);
+    synchronized void recordBinlogEnd(String server, BinlogEnd end, boolean hasNoSource, long nowNanos) {
+        ServerGapState state = stateOfServer(server);
         state.end = end;
-        state.followsNobody = followsNobody;
-        state.toldNanos = nowNanos;
+        state.hasNoSource = hasNoSource;
+        state.updatedNanos = nowNanos;
     }
 
-    private Server server(String id) {
+    private ServerGapState stateOfServer(String id) {
         if (servers.size() > MAX_REMEMBERED) {
             servers.clear();
         }
-        return servers.computeIfAbsent(id, first -> new Server());
+        return servers.computeIfAbsent(id, first -> new ServerGapState());
     }
 }

@@ -16,11 +16,13 @@ final class PositionCache {
      * @param isByFile whether the server replicates by file and position
      * @param parser converts the text and {@code isByFile} into a position
      */
-    Position parse(String latestText, boolean isByFile, BiFunction<String, Boolean, Position> parser) {
+    Position parseCached(String latestText, boolean isByFile, BiFunction<String, Boolean, Position> parser) {
         Position cached = position;
         if (cached == null || !latestText.equals(text) || isByFile != this.isByFile) {
             Position latest = parser.apply(latestText, isByFile);
-            cached = latest instanceof GtidSet set && cached instanceof GtidSet before ? set.after(before) : latest;
+            cached = latest instanceof GtidSet set && cached instanceof GtidSet before
+                    ? set.sharingMemoryWith(before)
+                    : latest;
             position = cached;
             text = latestText;
             this.isByFile = isByFile;

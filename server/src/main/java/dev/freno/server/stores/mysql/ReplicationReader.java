@@ -2,14 +2,14 @@ package dev.freno.server.stores.mysql;
 
 import dev.freno.core.position.Position;
 import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Note;
+import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.MySqlFailure;
 import dev.freno.server.stores.probe.SqlSession.Query;
-import dev.freno.server.stores.topology.LatestWrite;
-import dev.freno.server.stores.topology.ServerState;
+import dev.freno.server.stores.topology.ServerStatus;
+import dev.freno.server.stores.topology.WritePosition;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads the replication sources and the position of a MySQL or MariaDB server. One instance per connection. */
 final class ReplicationReader {
     /** How often the full replication status is read. In between, only the position is read. */
-    private static final Duration WHOLE = Duration.ofSeconds(1);
+    private static final Duration FULL_STATUS_INTERVAL = Duration.ofSeconds(1);
 
     private static final String GTID_MODE = "select @@global.gtid_mode";
     private static final String EXECUTED = "select @@global.gtid_executed";
@@ -35,9 +35,9 @@ final class ReplicationReader {
     private final MySqlConnection connection;
     private final ServerDialect dialect;
     private final PermanentGtidGaps gaps;
-    private final FilteredGtidDomains unsent;
+    private final FilteredGtidDomains filteredDomains;
     private final boolean isPrimaryConfigured;
-    private final Moments moments;
+    private final TimeSource moments;
     private final PositionCache positions = new PositionCache();
     private @Nullable ClusterKind cluster;
     private long clusterNanos;
@@ -46,18 +46,18 @@ final class ReplicationReader {
      * The source addresses in the last replication status, which exclude the other members of a Galera cluster or
      * group.
      */
-    private Set<InstanceKey> followed = Set.of();
+    private Set<InstanceKey> lastSources = Set.of();
 
-    private @Nullable ServerState state;
-    private long wholeNanos;
+    private @Nullable ServerStatus state;
+    private long fullStatusNanos;
     /** The query that reads only the server's position; null if each probe must read the full replication status. */
-    private @Nullable Query<Position> positionAlone;
+    private @Nullable Query<Position> positionOnlyQuery;
 
     /**
      * Creates the reader for one connection.
      *
      * @param gaps the permanent GTID gaps of all servers of the store
-     * @param unsent the filtered GTID domains of all servers of the store
+     * @param filteredDomains the filtered GTID domains of all servers of the store
      * @param isPrimaryConfigured whether {@code Primary} is configured, so that the replication status is optional
      */
     ReplicationReader(
@@ -65,14 +65,14 @@ final class ReplicationReader {
             MySqlConnection connection,
             ServerDialect dialect,
             PermanentGtidGaps gaps,
-            FilteredGtidDomains unsent,
+            FilteredGtidDomains filteredDomains,
             boolean isPrimaryConfigured,
-            Moments moments) {
+            TimeSource moments) {
         this.address = address;
         this.connection = connection;
         this.dialect = dialect;
         this.gaps = gaps;
-        this.unsent = unsent;
+        this.filteredDomains = filteredDomains;
         this.isPrimaryConfigured = isPrimaryConfigured;
         this.moments = moments;
     }
@@ -81,11 +81,11 @@ final class ReplicationReader {
      * Returns whether the server uses Galera, Group Replication or Aurora. A running server can join a replication
      * group, so a server that uses none of them is queried again each second.
      */
-    ClusterKind cluster() throws SQLException {
+    ClusterKind clusterKind() throws SQLException {
         long now = moments.now().nanos();
         ClusterKind cached = cluster;
-        if (cached == null || (cached == ClusterKind.NONE && now - clusterNanos >= WHOLE.toNanos())) {
-            cached = ClusterKind.ask(connection);
+        if (cached == null || (cached == ClusterKind.NONE && now - clusterNanos >= FULL_STATUS_INTERVAL.toNanos())) {
+            cached = ClusterKind.detect(connection);
             cluster = cached;
             clusterNanos = now;
         }
@@ -96,21 +96,23 @@ final class ReplicationReader {
      * Returns the server's replication state. The full status is large, so it is read once a second, and only the
      * position in between. A local write triggers a full read at once, because the server may have been promoted.
      */
-    ServerState state() throws SQLException {
+    ServerStatus readStatus() throws SQLException {
         long now = moments.now().nanos();
-        ServerState cached = state;
-        Query<Position> positionQuery = positionAlone;
-        if (cached != null && positionQuery != null && now - wholeNanos < WHOLE.toNanos()) {
-            Position latest = positionQuery.ask();
+        ServerStatus cached = state;
+        Query<Position> positionQuery = positionOnlyQuery;
+        if (cached != null && positionQuery != null && now - fullStatusNanos < FULL_STATUS_INTERVAL.toNanos()) {
+            Position latest = positionQuery.run();
             Position before = cached.applied();
-            if (before != null && latest.writtenBy(dialect.id()).equals(before.writtenBy(dialect.id()))) {
-                return cached.at(latest);
+            if (before != null
+                    && latest.transactionsWrittenBy(dialect.serverId())
+                            .equals(before.transactionsWrittenBy(dialect.serverId()))) {
+                return cached.withAppliedPosition(latest);
             }
         }
-        positionAlone = null;
-        ServerState latest = readFullState();
+        positionOnlyQuery = null;
+        ServerStatus latest = readFullStatus();
         state = latest;
-        wholeNanos = now;
+        fullStatusNanos = now;
         return latest;
     }
 
@@ -118,53 +120,54 @@ final class ReplicationReader {
      * Returns whether the last replication status that freno read had these replication sources. If not, the next probe
      * reads the full status.
      */
-    boolean hasReported(List<ServerState.Source> sources) {
-        if (state == null || followed.equals(addresses(sources))) {
+    boolean hasReportedSources(List<ServerStatus.SourceChannel> sources) {
+        if (state == null || lastSources.equals(sourceAddresses(sources))) {
             return true;
         }
         state = null;
         return false;
     }
 
-    private static Set<InstanceKey> addresses(List<ServerState.Source> sources) {
-        return sources.stream().map(ServerState.Source::address).collect(Collectors.toUnmodifiableSet());
+    private static Set<InstanceKey> sourceAddresses(List<ServerStatus.SourceChannel> sources) {
+        return sources.stream().map(ServerStatus.SourceChannel::address).collect(Collectors.toUnmodifiableSet());
     }
 
-    private ServerState readFullState() throws SQLException {
+    private ServerStatus readFullStatus() throws SQLException {
         dialect.readId();
-        String id = dialect.id();
+        String id = dialect.serverId();
         ReplicationStatus status;
         try {
-            status = dialect.status();
+            status = dialect.readReplicationStatus();
         } catch (SQLException refused) {
             // freno's account may not run SHOW REPLICA STATUS. If Primary is configured, the GTID position is enough,
             // and reading that needs no privilege.
-            Position applied = isPrimaryConfigured && MySqlFailure.of(refused).kind() == FailureKind.AUTH
+            Position applied = isPrimaryConfigured && MySqlFailure.of(refused).classifyError() == FailureKind.AUTH
                     ? readGtidPosition()
                     : null;
             if (applied == null) {
                 throw refused;
             }
-            return new ServerState(id, List.of(), applied, false, null);
+            return new ServerStatus(id, List.of(), applied, false, null);
         }
-        followed = addresses(status.sources());
+        lastSources = sourceAddresses(status.sources());
         if (!status.isEmpty()) {
-            ServerState replica = dialect.isMariaDb() ? mariaDbReplica(id, status) : mySqlReplica(id, status);
+            ServerStatus replica =
+                    dialect.isMariaDb() ? readMariaDbReplicaStatus(id, status) : readMySqlReplicaStatus(id, status);
             // Use the cached cluster kind if there is one, because a running server cannot become a Galera node.
-            if ((cluster == null ? cluster() : cluster) != ClusterKind.GALERA) {
+            if ((cluster == null ? clusterKind() : cluster) != ClusterKind.GALERA) {
                 return replica;
             }
-            positionAlone = null;
-            return GaleraNode.state(connection, replica);
+            positionOnlyQuery = null;
+            return GaleraNodeReader.readStatus(connection, replica);
         }
-        unsent.forget(address, id);
-        return switch (cluster()) {
-            case GALERA -> GaleraNode.state(connection, id);
-            case GROUP -> GroupMember.state(connection, id, positions);
-            case AURORA -> new ServerState(id, List.of(), null, true, null);
+        filteredDomains.forgetServer(address, id);
+        return switch (clusterKind()) {
+            case GALERA -> GaleraNodeReader.readStatus(connection, id);
+            case GROUP -> GroupReplicationReader.readStatus(connection, id, positions);
+            case AURORA -> new ServerStatus(id, List.of(), null, true, null);
             case NONE -> {
-                reportLogEnd(id, true);
-                yield new ServerState(id, List.of(), null, false, null);
+                recordBinlogEndIfNeeded(id, true);
+                yield new ServerStatus(id, List.of(), null, false, null);
             }
         };
     }
@@ -176,99 +179,117 @@ final class ReplicationReader {
             return null;
         }
         String sql = isMariaDb ? MARIADB_APPLIED : EXECUTED;
-        BiFunction<String, Boolean, Position> parser = isMariaDb ? MariaDbPosition::of : GtidSet::ofMySql;
+        BiFunction<String, Boolean, Position> parser = isMariaDb ? MariaDbPosition::parse : GtidSet::parse;
         Query<Position> positionQuery =
-                () -> positions.parse(connection.query(sql).firstText(0), false, parser);
-        positionAlone = positionQuery;
-        return positionQuery.ask();
+                () -> positions.parseCached(connection.query(sql).firstRowText(0), false, parser);
+        positionOnlyQuery = positionQuery;
+        return positionQuery.run();
     }
 
     private boolean hasGtids() throws SQLException {
-        return connection.query(GTID_MODE).firstText(0).startsWith("ON");
+        return connection.query(GTID_MODE).firstRowText(0).startsWith("ON");
     }
 
-    private ServerState mariaDbReplica(String id, ReplicationStatus status) throws SQLException {
-        boolean isByFile = status.text("Using_Gtid").equalsIgnoreCase("No");
-        boolean choosesDomains = status.filtersDomainsPerChannel();
-        if (choosesDomains && !status.isRunning()) {
+    private ServerStatus readMariaDbReplicaStatus(String id, ReplicationStatus status) throws SQLException {
+        boolean isByFile = status.columnText("Using_Gtid").equalsIgnoreCase("No");
+        boolean filtersDomains = status.filtersDomainsPerChannel();
+        if (filtersDomains && !status.areAllChannelsRunning()) {
             // While a channel is stopped, gtid_slave_pos is unreliable on this replica: a running channel that filters
             // out a domain still records that domain's GTIDs as applied.
-            return new ServerState(
-                    id, status.sources(), null, false, status.note(), FailureKind.REPLICATION_BROKEN, null, null, null);
+            return new ServerStatus(
+                    id,
+                    status.sources(),
+                    null,
+                    false,
+                    status.delayNote(),
+                    FailureKind.REPLICATION_BROKEN,
+                    null,
+                    null,
+                    null);
         }
         // Read gtid_slave_pos from the server variable, because the column Gtid_Slave_Pos of the replication status
         // also includes the replica's own writes.
-        String sql = choosesDomains ? MARIADB_LOGGED : MARIADB_APPLIED;
-        String text = connection.query(sql).firstText(0);
+        String sql = filtersDomains ? MARIADB_LOGGED : MARIADB_APPLIED;
+        String text = connection.query(sql).firstRowText(0);
         if (text.isEmpty()) {
-            return new ServerState(id, status.sources(), null, false, status.note());
+            return new ServerStatus(id, status.sources(), null, false, status.delayNote());
         }
-        BiFunction<String, Boolean, Position> parser = choosesDomains ? MariaDbPosition::ofLog : MariaDbPosition::of;
-        MariaDbPosition applied = (MariaDbPosition) positions.parse(text, isByFile, parser);
-        GtidDomains lacking = unsent.of(
+        BiFunction<String, Boolean, Position> parser =
+                filtersDomains ? MariaDbPosition::parsePreferringBinlog : MariaDbPosition::parse;
+        MariaDbPosition applied = (MariaDbPosition) positions.parseCached(text, isByFile, parser);
+        GtidDomains lacking = filteredDomains.recordReplica(
                 address,
                 id,
-                status.filtered(),
+                status.filteredDomains(),
                 applied,
-                MariaDbPosition.of(text.substring(text.indexOf(';') + 1), isByFile),
+                MariaDbPosition.parse(text.substring(text.indexOf(';') + 1), isByFile),
                 moments.now().nanos());
-        boolean isFiltered = !status.filters().isEmpty();
+        boolean isFiltered = !status.describeFilters().isEmpty();
         boolean isFilteredRelay = isFiltered
-                && !ServerDialect.isOff(connection.query(LOGS_REPLICATED).firstText(0));
+                && !ServerDialect.isOff(connection.query(LOGS_REPLICATED).firstRowText(0));
         Function<String, Position> toPosition = gtids -> {
-            MariaDbPosition position = ((MariaDbPosition) positions.parse(gtids, isByFile, parser))
-                    .lacking(lacking)
-                    .filtered(isFiltered);
-            return isFilteredRelay ? position.relaying(gtids.substring(gtids.indexOf(';') + 1)) : position;
+            MariaDbPosition position = ((MariaDbPosition) positions.parseCached(gtids, isByFile, parser))
+                    .withFilteredDomains(lacking)
+                    .withTableFilter(isFiltered);
+            return isFilteredRelay ? position.withBinlogState(gtids.substring(gtids.indexOf(';') + 1)) : position;
         };
-        positionAlone = () -> toPosition.apply(connection.query(sql).firstText(0));
-        return new ServerState(id, status.sources(), toPosition.apply(text), false, status.note());
+        positionOnlyQuery = () -> toPosition.apply(connection.query(sql).firstRowText(0));
+        return new ServerStatus(id, status.sources(), toPosition.apply(text), false, status.delayNote());
     }
 
-    private ServerState mySqlReplica(String id, ReplicationStatus status) throws SQLException {
-        boolean isByFile = status.text("Auto_Position").equals("0");
-        List<PermanentGtidGaps.Channel> channels = status.progress();
-        BinlogCoordinates place = channels.size() == 1 ? channels.getFirst().applied() : null;
-        GtidSet executed =
-                ((GtidSet) positions.parse(status.text("Executed_Gtid_Set"), isByFile, GtidSet::ofMySql)).at(place);
-        reportLogEnd(id, false);
+    private ServerStatus readMySqlReplicaStatus(String id, ReplicationStatus status) throws SQLException {
+        boolean isByFile = status.columnText("Auto_Position").equals("0");
+        List<PermanentGtidGaps.ChannelPosition> channels = status.channelPositions();
+        BinlogCoordinates coordinates =
+                channels.size() == 1 ? channels.getFirst().applied() : null;
+        GtidSet executed = ((GtidSet)
+                        positions.parseCached(status.columnText("Executed_Gtid_Set"), isByFile, GtidSet::parse))
+                .withCoordinates(coordinates);
+        recordBinlogEndIfNeeded(id, false);
         // A replica by file and position may have loaded older data from a dump, without its GTIDs.
-        GtidSet lacking = (executed.gaps().isEmpty() && !isByFile) || cluster() != ClusterKind.NONE
+        GtidSet lacking = (executed.gaps().isEmpty() && !isByFile) || clusterKind() != ClusterKind.NONE
                 ? GtidSet.NONE
-                : gaps.of(id, executed, channels, moments.now().nanos());
-        if (lacking.isEmpty() && place == null) {
-            positionAlone = () -> positions.parse(connection.query(EXECUTED).firstText(0), isByFile, GtidSet::ofMySql);
-            return new ServerState(id, status.sources(), executed, false, status.note());
+                : gaps.findPermanentGaps(id, executed, channels, moments.now().nanos());
+        if (lacking.isEmpty() && coordinates == null) {
+            positionOnlyQuery =
+                    () -> positions.parseCached(connection.query(EXECUTED).firstRowText(0), isByFile, GtidSet::parse);
+            return new ServerStatus(id, status.sources(), executed, false, status.delayNote());
         }
         // This replica has permanent GTID gaps or replicates by file and position, so read the full replication status
         // in every probe. Only that status has the binlog coordinates, and shows at once if an operator repositions the
         // replica to fill a gap.
         GtidSet unfilled = lacking.intersect(executed.gaps());
-        Note note = unfilled.isEmpty() ? null : Note.of("it lacks " + unfilled.shown() + " for good");
-        return new ServerState(id, status.sources(), executed.union(lacking), false, Note.all(status.note(), note));
+        ReadingExplanation note =
+                unfilled.isEmpty() ? null : ReadingExplanation.of("it lacks " + unfilled.toDisplayText() + " for good");
+        return new ServerStatus(
+                id,
+                status.sources(),
+                executed.union(lacking),
+                false,
+                ReadingExplanation.join(status.delayNote(), note));
     }
 
     /** Records the end of a MySQL server's binary log, if a replica needs it to find permanent GTID gaps. */
-    private void reportLogEnd(String id, boolean followsNobody) throws SQLException {
+    private void recordBinlogEndIfNeeded(String id, boolean hasNoSource) throws SQLException {
         long now = moments.now().nanos();
         if (dialect.isMariaDb() || !gaps.needsBinlogCoordinates(id, now)) {
             return;
         }
         // Read gtid_executed before the binlog coordinates, so that all transactions of the GTID set lie before the
         // coordinates.
-        GtidSet executed = GtidSet.ofMySql(connection.query(EXECUTED).firstText(0), false);
-        BinlogCoordinates log = logEnd();
+        GtidSet executed = GtidSet.parse(connection.query(EXECUTED).firstRowText(0), false);
+        BinlogCoordinates log = readBinlogEnd();
         if (log != null) {
-            gaps.recordLogEnd(id, new PermanentGtidGaps.LogEnd(executed, log), followsNobody, now);
+            gaps.recordBinlogEnd(id, new PermanentGtidGaps.BinlogEnd(executed, log), hasNoSource, now);
         }
     }
 
     /**
      * Reads the end of the binary log; null if there is no log or the query is denied. All GTID gaps then count as lag.
      */
-    private @Nullable BinlogCoordinates logEnd() throws SQLException {
+    private @Nullable BinlogCoordinates readBinlogEnd() throws SQLException {
         try {
-            return dialect.logEnd();
+            return dialect.readBinlogEnd();
         } catch (SQLException refused) {
             if (connection.isClosed()) {
                 throw refused;
@@ -278,11 +299,11 @@ final class ReplicationReader {
     }
 
     /** Reads a primary's write position and its {@code read_only} setting. */
-    LatestWrite latestWrite() throws SQLException {
-        if (cluster() == ClusterKind.GALERA) {
-            Position galera = GaleraNode.position(connection);
-            String readOnly = connection.query("select @@global.read_only").firstText(0);
-            return new LatestWrite(galera, galera == null || !ServerDialect.isOff(readOnly));
+    WritePosition readWritePosition() throws SQLException {
+        if (clusterKind() == ClusterKind.GALERA) {
+            Position galera = GaleraNodeReader.readPosition(connection);
+            String readOnly = connection.query("select @@global.read_only").firstRowText(0);
+            return new WritePosition(galera, galera == null || !ServerDialect.isOff(readOnly));
         }
         boolean isMariaDb = dialect.isMariaDb();
         @Nullable Object[] variables = connection
@@ -295,19 +316,20 @@ final class ReplicationReader {
         boolean isReadOnly = !ServerDialect.isOff(variables[0]);
         String gtids = String.valueOf(variables[2]);
         if (ServerDialect.isOff(variables[1])) {
-            return new LatestWrite(null, isReadOnly);
+            return new WritePosition(null, isReadOnly);
         }
         if (isMariaDb) {
-            MariaDbPosition logged = (MariaDbPosition) positions.parse(gtids, false, MariaDbPosition::of);
-            return new LatestWrite(followed.isEmpty() ? logged : logged.by(dialect.id()), isReadOnly);
+            MariaDbPosition logged = (MariaDbPosition) positions.parseCached(gtids, false, MariaDbPosition::parse);
+            return new WritePosition(
+                    lastSources.isEmpty() ? logged : logged.withWriterId(dialect.serverId()), isReadOnly);
         }
         dialect.readId();
         if (!String.valueOf(variables[3]).startsWith("ON")) {
-            return new LatestWrite(dialect.logEnd(), isReadOnly);
+            return new WritePosition(dialect.readBinlogEnd(), isReadOnly);
         }
-        GtidSet executed = (GtidSet) positions.parse(gtids, false, GtidSet::ofMySql);
+        GtidSet executed = (GtidSet) positions.parseCached(gtids, false, GtidSet::parse);
         boolean isFollowedByFile =
-                gaps.needsBinlogCoordinates(dialect.id(), moments.now().nanos());
-        return new LatestWrite(isFollowedByFile ? executed.at(logEnd()) : executed, isReadOnly);
+                gaps.needsBinlogCoordinates(dialect.serverId(), moments.now().nanos());
+        return new WritePosition(isFollowedByFile ? executed.withCoordinates(readBinlogEnd()) : executed, isReadOnly);
     }
 }

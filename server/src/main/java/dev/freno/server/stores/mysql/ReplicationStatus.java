@@ -1,18 +1,18 @@
 package dev.freno.server.stores.mysql;
 
-import dev.freno.core.reading.Cause;
 import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Note;
+import dev.freno.core.reading.KnownProblem;
 import dev.freno.core.reading.Reading;
 import dev.freno.core.reading.Reading.Failure;
 import dev.freno.core.reading.Reading.Value;
+import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.config.GroupSettings;
 import dev.freno.server.net.MySqlFailure;
+import dev.freno.server.net.QueryResult;
 import dev.freno.server.net.ServerVersion;
-import dev.freno.server.net.Table;
-import dev.freno.server.stores.probe.AnswerReader;
-import dev.freno.server.stores.topology.ServerState.Source;
+import dev.freno.server.stores.probe.QueryResultReader;
+import dev.freno.server.stores.topology.ServerStatus.SourceChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param host the server's host name if it runs on another machine than freno, otherwise null. It replaces loopback
  *     addresses of sources
  */
-record ReplicationStatus(Table table, @Nullable String host) {
+record ReplicationStatus(QueryResult table, @Nullable String host) {
     private static final String REPLICA = "SHOW REPLICA STATUS";
     private static final String SLAVE = "SHOW SLAVE STATUS";
     private static final String ALL_REPLICAS = "SHOW ALL REPLICAS STATUS";
@@ -40,10 +40,10 @@ record ReplicationStatus(Table table, @Nullable String host) {
      * The procedure that returns the replication status on RDS, where accounts cannot get the privilege that MariaDB
      * 10.5 requires.
      */
-    static final String OF_RDS = "CALL mysql.rds_replica_status";
+    static final String RDS_STATUS_CALL = "CALL mysql.rds_replica_status";
 
     /** The name prefix of the internal channels of Group Replication. */
-    private static final String OF_GROUP = "group_replication_";
+    private static final String GROUP_CHANNEL_PREFIX = "group_replication_";
 
     /**
      * Matches the state of an applier that is blocked by a lock. MySQL does not show its parallel workers in this
@@ -59,12 +59,12 @@ record ReplicationStatus(Table table, @Nullable String host) {
     /**
      * The error with which a source reports that it cannot send its binary log, for example because the log was purged.
      */
-    private static final String LOG_ERROR = "fatal error 1236";
+    private static final String BINLOG_READ_ERROR = "fatal error 1236";
 
     private static final int MAX_SHOWN = 120;
 
     /** Creates the status of a server that runs on the same machine as freno. */
-    ReplicationStatus(Table table) {
+    ReplicationStatus(QueryResult table) {
         this(table, null);
     }
 
@@ -72,7 +72,7 @@ record ReplicationStatus(Table table, @Nullable String host) {
      * Returns the statements for the replication status, in the order to try. MySQL renamed {@code SHOW SLAVE STATUS}
      * in 8.0.22 and dropped it in 8.4; MariaDB needs {@code ALL} to show every channel.
      */
-    static List<String> statements(ServerVersion version, boolean mariaDb) {
+    static List<String> statusStatements(ServerVersion version, boolean mariaDb) {
         if (mariaDb) {
             // A proxy in front of MariaDB may report a MySQL version in the handshake, so trust the version number only
             // if it is MariaDB's.
@@ -88,23 +88,24 @@ record ReplicationStatus(Table table, @Nullable String host) {
      *
      * @param otherwise the result if the columns do not identify the server
      */
-    static boolean isOfMariaDb(Table answer, boolean otherwise) {
-        return answer.column("Using_Gtid") >= 0 || (otherwise && answer.column("Auto_Position") < 0);
+    static boolean hasMariaDbColumns(QueryResult answer, boolean otherwise) {
+        return answer.columnIndex("Using_Gtid") >= 0 || (otherwise && answer.columnIndex("Auto_Position") < 0);
     }
 
     /**
      * Creates the status from a query result. Drops the internal channels of Group Replication, and drops channels that
      * were never used if another channel is in use.
      */
-    static ReplicationStatus of(Table answer, @Nullable String host) {
+    static ReplicationStatus of(QueryResult answer, @Nullable String host) {
         List<@Nullable Object[]> all = answer.rows().stream()
-                .filter(row -> !new Channel(answer, row).name().startsWith(OF_GROUP))
+                .filter(row -> !new ChannelRow(answer, row).channelName().startsWith(GROUP_CHANNEL_PREFIX))
                 .toList();
-        List<@Nullable Object[]> used =
-                all.stream().filter(row -> new Channel(answer, row).isUsed()).toList();
+        List<@Nullable Object[]> used = all.stream()
+                .filter(row -> new ChannelRow(answer, row).wasStarted())
+                .toList();
         List<@Nullable Object[]> rows = used.isEmpty() ? all : used;
         return new ReplicationStatus(
-                new Table(
+                new QueryResult(
                         answer.columns(),
                         rows,
                         answer.rowCount() - answer.rows().size() + rows.size()),
@@ -115,33 +116,33 @@ record ReplicationStatus(Table table, @Nullable String host) {
         return table.rowCount() == 0;
     }
 
-    private Stream<Channel> channels() {
-        return table.rows().stream().map(row -> new Channel(table, row));
+    private Stream<ChannelRow> channels() {
+        return table.rows().stream().map(row -> new ChannelRow(table, row));
     }
 
     /** Returns whether the receiver (I/O) thread of any channel is running. */
-    boolean receives() {
-        return channels().anyMatch(channel -> channel.receiver().equalsIgnoreCase("Yes"));
+    boolean isReceiverRunning() {
+        return channels().anyMatch(channel -> channel.receiverState().equalsIgnoreCase("Yes"));
     }
 
     /** Returns the replication source of each channel. */
-    List<Source> sources() {
-        List<Source> sources = new ArrayList<>();
+    List<SourceChannel> sources() {
+        List<SourceChannel> sources = new ArrayList<>();
         channels().forEach(channel -> {
             // Failover tools detach a replica by prefixing the source's host name with slashes. Remove the slashes,
             // because the replica still lags behind that source.
-            String named = channel.text("Source_Host", "Master_Host").replaceFirst("^/+", "");
+            String named = channel.columnText("Source_Host", "Master_Host").replaceFirst("^/+", "");
             String address = host != null && GroupSettings.isLoopback(named) ? host : named;
-            String port = channel.text("Source_Port", "Master_Port");
-            String uuid = channel.text("Source_UUID", "Master_UUID");
-            String number = channel.text("Source_Server_Id", "Master_Server_Id");
+            String port = channel.columnText("Source_Port", "Master_Port");
+            String uuid = channel.columnText("Source_UUID", "Master_UUID");
+            String number = channel.columnText("Source_Server_Id", "Master_Server_Id");
             String id = uuid.isEmpty() ? (number.equals("0") ? "" : number) : uuid;
             try {
-                sources.add(new Source(
+                sources.add(new SourceChannel(
                         new InstanceKey(address, Integer.parseInt(port)),
-                        channel.hasAnswered() ? id : "",
-                        channel.isUsed(),
-                        channel.receiver().equalsIgnoreCase("Yes")));
+                        channel.hasConnected() ? id : "",
+                        channel.wasStarted(),
+                        channel.receiverState().equalsIgnoreCase("Yes")));
             } catch (IllegalArgumentException noHost) {
                 // Skip a channel that has no valid source address, such as the internal channels of Group Replication.
             }
@@ -153,15 +154,15 @@ record ReplicationStatus(Table table, @Nullable String host) {
      * Returns each MySQL channel with its source and, if it replicates by file and position, its applied binlog
      * coordinates.
      */
-    List<PermanentGtidGaps.Channel> progress() {
+    List<PermanentGtidGaps.ChannelPosition> channelPositions() {
         return channels()
                 .map(channel -> {
-                    String source = channel.text("Source_UUID", "Master_UUID");
-                    String file = channel.text("Relay_Source_Log_File", "Relay_Master_Log_File");
-                    String offset = channel.text("Exec_Source_Log_Pos", "Exec_Master_Log_Pos");
-                    boolean isByFile = channel.text("Auto_Position").equals("0") && !file.isEmpty();
-                    return new PermanentGtidGaps.Channel(
-                            channel.name(),
+                    String source = channel.columnText("Source_UUID", "Master_UUID");
+                    String file = channel.columnText("Relay_Source_Log_File", "Relay_Master_Log_File");
+                    String offset = channel.columnText("Exec_Source_Log_Pos", "Exec_Master_Log_Pos");
+                    boolean isByFile = channel.columnText("Auto_Position").equals("0") && !file.isEmpty();
+                    return new PermanentGtidGaps.ChannelPosition(
+                            channel.channelName(),
                             source,
                             isByFile ? new BinlogCoordinates(source, file, Long.parseLong(offset)) : null);
                 })
@@ -169,30 +170,30 @@ record ReplicationStatus(Table table, @Nullable String host) {
     }
 
     /** Returns each MariaDB channel with the GTID domains that it filters out. */
-    List<FilteredGtidDomains.Channel> filtered() {
-        List<Source> sources = sources();
-        List<GtidDomains> filtered = channels().map(Channel::filtered).toList();
+    List<FilteredGtidDomains.FilteredChannel> filteredDomains() {
+        List<SourceChannel> sources = sources();
+        List<GtidDomains> filtered = channels().map(ChannelRow::filteredDomains).toList();
         return sources.size() < filtered.size()
                 ? List.of()
                 : IntStream.range(0, filtered.size())
-                        .mapToObj(i -> new FilteredGtidDomains.Channel(sources.get(i), filtered.get(i)))
+                        .mapToObj(i -> new FilteredGtidDomains.FilteredChannel(sources.get(i), filtered.get(i)))
                         .toList();
     }
 
     /** Returns whether the server has several channels, and at least one of them filters GTID domains. */
     boolean filtersDomainsPerChannel() {
         return table.rowCount() > 1
-                && channels().anyMatch(channel -> !channel.filtered().equals(GtidDomains.NONE));
+                && channels().anyMatch(channel -> !channel.filteredDomains().equals(GtidDomains.NONE));
     }
 
-    boolean isRunning() {
-        return channels().allMatch(Channel::areThreadsRunning);
+    boolean areAllChannelsRunning() {
+        return channels().allMatch(ChannelRow::areThreadsRunning);
     }
 
     /** Returns a column's first non-empty value among the channels; empty if there is none. */
-    String text(String... names) {
+    String columnText(String... names) {
         return channels()
-                .map(channel -> channel.text(names))
+                .map(channel -> channel.columnText(names))
                 .filter(text -> !text.isEmpty())
                 .findFirst()
                 .orElse("");
@@ -201,28 +202,32 @@ record ReplicationStatus(Table table, @Nullable String host) {
     /**
      * Returns what delays replication, such as a stopped thread, {@code SQL_Delay} or a lock wait; null for nothing.
      */
-    @Nullable Note note() {
-        return Note.all(channels().map(Channel::note).toArray(Note[]::new));
+    @Nullable ReadingExplanation delayNote() {
+        return ReadingExplanation.join(channels().map(ChannelRow::delayNote).toArray(ReadingExplanation[]::new));
     }
 
     /** Returns the non-empty {@code Replicate_*} filter options as text; empty if there are none. */
-    String filters() {
+    String describeFilters() {
         List<String> filters = new ArrayList<>();
         for (String column : table.columns()) {
-            String value = column.startsWith("Replicate_") ? text(column) : "";
+            String value = column.startsWith("Replicate_") ? columnText(column) : "";
             if (!value.isEmpty()) {
-                filters.add(column.toLowerCase(Locale.ROOT) + " " + shortened(value));
+                filters.add(column.toLowerCase(Locale.ROOT) + " " + truncate(value));
             }
         }
         return String.join(", ", filters);
     }
 
     /** Returns the highest {@code Seconds_Behind_Source} of all channels, or a failure. */
-    Reading lag(long atNanos) {
-        if (!isEmpty() && table.column("Seconds_Behind_Source", "Seconds_Behind_Master") < 0) {
-            return AnswerReader.unusable("the replication status has no column of seconds behind", atNanos);
+    Reading secondsBehindSource(long atNanos) {
+        if (!isEmpty() && table.columnIndex("Seconds_Behind_Source", "Seconds_Behind_Master") < 0) {
+            return QueryResultReader.parseFailure("the replication status has no column of seconds behind", atNanos);
         }
-        return worst(table, "the replication status is empty", row -> new Channel(table, row).lag(atNanos), atNanos);
+        return worstChannelLag(
+                table,
+                "the replication status is empty",
+                row -> new ChannelRow(table, row).secondsBehindSource(atNanos),
+                atNanos);
     }
 
     /**
@@ -232,12 +237,13 @@ record ReplicationStatus(Table table, @Nullable String host) {
      * @param none the failure message for a server without channels
      * @param lag reads the lag from one row
      */
-    static Reading worst(Table channels, String none, Function<@Nullable Object[], Reading> lag, long atNanos) {
+    static Reading worstChannelLag(
+            QueryResult channels, String none, Function<@Nullable Object[], Reading> lag, long atNanos) {
         if (channels.rowCount() == 0) {
             return new Failure(FailureKind.NOT_A_REPLICA, none, atNanos);
         }
         if (channels.rowCount() > channels.rows().size()) {
-            return AnswerReader.unusable(channels.rowCount() + " replication channels", atNanos);
+            return QueryResultReader.parseFailure(channels.rowCount() + " replication channels", atNanos);
         }
         Value worst = new Value(0, atNanos);
         for (@Nullable Object[] channel : channels.rows()) {
@@ -252,75 +258,75 @@ record ReplicationStatus(Table table, @Nullable String host) {
     }
 
     /** Describes a broken channel: the states of its receiver and applier, and its last error. */
-    static Note broken(String channel, String receiver, String applier, String lastError) {
-        String shown = shortened(MySqlFailure.withoutAccounts(lastError));
-        return new Note(
+    static ReadingExplanation describeBrokenChannel(String channel, String receiver, String applier, String lastError) {
+        String shown = truncate(MySqlFailure.redactAccountNames(lastError));
+        return new ReadingExplanation(
                 (channel.isEmpty() ? "" : "channel '" + channel + "': ") + "receiver running: " + receiver
                         + ", applier running: " + applier + (shown.isEmpty() ? "" : ", last error: " + shown),
-                cause(lastError));
+                causeOfError(lastError));
     }
 
-    private static Cause cause(String error) {
+    private static KnownProblem causeOfError(String error) {
         return SAME_ID.matcher(error).find()
-                ? Cause.SAME_ID
-                : error.contains(LOG_ERROR) ? Cause.LOG_GONE : Cause.APPLIER_STOPPED;
+                ? KnownProblem.SAME_ID
+                : error.contains(BINLOG_READ_ERROR) ? KnownProblem.LOG_GONE : KnownProblem.APPLIER_STOPPED;
     }
 
-    private static String shortened(String text) {
+    private static String truncate(String text) {
         return text.length() <= MAX_SHOWN ? text : text.substring(0, MAX_SHOWN) + "…";
     }
 
-    private static final class Channel {
-        private final Table table;
+    private static final class ChannelRow {
+        private final QueryResult table;
         private final @Nullable Object[] row;
 
-        Channel(Table table, @Nullable Object[] row) {
+        ChannelRow(QueryResult table, @Nullable Object[] row) {
             this.table = table;
             this.row = row;
         }
 
-        String text(String... names) {
-            int column = table.column(names);
+        String columnText(String... names) {
+            int column = table.columnIndex(names);
             Object cell = column < 0 ? null : row[column];
             return cell == null ? "" : String.valueOf(cell);
         }
 
-        String receiver() {
-            return text("Replica_IO_Running", "Slave_IO_Running");
+        String receiverState() {
+            return columnText("Replica_IO_Running", "Slave_IO_Running");
         }
 
         /** Returns whether the channel has ever been started. Only then do missing transactions count as lag. */
-        boolean isUsed() {
-            return hasAnswered()
-                    || applier().equalsIgnoreCase("Yes")
-                    || !text("Last_IO_Error").isEmpty();
+        boolean wasStarted() {
+            return hasConnected()
+                    || applierState().equalsIgnoreCase("Yes")
+                    || !columnText("Last_IO_Error").isEmpty();
         }
 
         /**
          * Returns whether the replication channel has connected to its source or is connecting. Until then, the source
          * id in the status may be that of a previous source.
          */
-        private boolean hasAnswered() {
-            return !receiver().equalsIgnoreCase("No")
-                    || !text("Source_Log_File", "Master_Log_File").isEmpty();
+        private boolean hasConnected() {
+            return !receiverState().equalsIgnoreCase("No")
+                    || !columnText("Source_Log_File", "Master_Log_File").isEmpty();
         }
 
-        private String applier() {
-            return text("Replica_SQL_Running", "Slave_SQL_Running");
+        private String applierState() {
+            return columnText("Replica_SQL_Running", "Slave_SQL_Running");
         }
 
-        private String name() {
-            return text("Connection_name", "Channel_Name");
+        private String channelName() {
+            return columnText("Connection_name", "Channel_Name");
         }
 
         /**
          * Returns the GTID domains that this channel filters out. MariaDB applies domain filters only when it uses
          * GTIDs.
          */
-        GtidDomains filtered() {
-            String only = text("Replicate_Do_Domain_Ids");
-            String without = text("Replicate_Ignore_Domain_Ids");
-            return text("Using_Gtid").equalsIgnoreCase("No") || (only.isEmpty() && without.isEmpty())
+        GtidDomains filteredDomains() {
+            String only = columnText("Replicate_Do_Domain_Ids");
+            String without = columnText("Replicate_Ignore_Domain_Ids");
+            return columnText("Using_Gtid").equalsIgnoreCase("No") || (only.isEmpty() && without.isEmpty())
                     ? GtidDomains.NONE
                     : new GtidDomains(
                             Set.copyOf(List.of((only.isEmpty() ? without : only).split("\\D+"))), !only.isEmpty());
@@ -330,35 +336,39 @@ record ReplicationStatus(Table table, @Nullable String host) {
          * Returns whether the receiver and the applier are both running. A receiver in the state "Connecting" is not.
          */
         private boolean areThreadsRunning() {
-            return (receiver().isEmpty() || receiver().equalsIgnoreCase("Yes"))
-                    && (applier().isEmpty() || applier().equalsIgnoreCase("Yes"));
+            return (receiverState().isEmpty() || receiverState().equalsIgnoreCase("Yes"))
+                    && (applierState().isEmpty() || applierState().equalsIgnoreCase("Yes"));
         }
 
-        private Note broken() {
-            String error = text("Last_SQL_Error", "Last_Error");
-            return ReplicationStatus.broken(
-                    name(), receiver(), applier(), error.isEmpty() ? text("Last_IO_Error") : error);
+        private ReadingExplanation describeBrokenChannel() {
+            String error = columnText("Last_SQL_Error", "Last_Error");
+            return ReplicationStatus.describeBrokenChannel(
+                    channelName(),
+                    receiverState(),
+                    applierState(),
+                    error.isEmpty() ? columnText("Last_IO_Error") : error);
         }
 
-        @Nullable Note note() {
-            String delay = text("SQL_Delay");
+        @Nullable ReadingExplanation delayNote() {
+            String delay = columnText("SQL_Delay");
             if (!areThreadsRunning()) {
-                return broken();
+                return describeBrokenChannel();
             }
             if (!delay.isEmpty() && !delay.equals("0")) {
-                return new Note("delayed by " + delay + " s on purpose", Cause.DELAYED);
+                return new ReadingExplanation("delayed by " + delay + " s on purpose", KnownProblem.DELAYED);
             }
-            String state = text("Replica_SQL_Running_State", "Slave_SQL_Running_State");
+            String state = columnText("Replica_SQL_Running_State", "Slave_SQL_Running_State");
             return WAITS_FOR_LOCK.matcher(state).matches()
-                    ? new Note("its applier is " + state.toLowerCase(Locale.ROOT), Cause.APPLIER_WAITS)
+                    ? new ReadingExplanation(
+                            "its applier is " + state.toLowerCase(Locale.ROOT), KnownProblem.APPLIER_WAITS)
                     : null;
         }
 
-        Reading lag(long atNanos) {
-            String behind = text("Seconds_Behind_Source", "Seconds_Behind_Master");
+        Reading secondsBehindSource(long atNanos) {
+            String behind = columnText("Seconds_Behind_Source", "Seconds_Behind_Master");
             return behind.isEmpty() || !areThreadsRunning()
-                    ? new Failure(FailureKind.REPLICATION_BROKEN, broken(), atNanos)
-                    : AnswerReader.number(behind, atNanos);
+                    ? new Failure(FailureKind.REPLICATION_BROKEN, describeBrokenChannel(), atNanos)
+                    : QueryResultReader.readNumber(behind, atNanos);
         }
     }
 }

@@ -4,7 +4,7 @@ import dev.freno.core.reading.FailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.MySqlFailure;
-import dev.freno.server.net.Table;
+import dev.freno.server.net.QueryResult;
 import dev.freno.server.stores.probe.SqlSession.Query;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -36,22 +36,22 @@ final class ServerDialect {
     private boolean isMariaDb;
     private String id = "";
     private String machine = "";
-    private List<String> statusForms;
-    private int statusForm;
+    private List<String> statusStatements;
+    private int statusStatementIndex;
     /**
      * The statements to try for the binlog status. MySQL renamed {@code SHOW MASTER STATUS} in 8.2.0, and dropped it in
      * 8.4.
      */
-    private List<String> logForms = List.of("show binary log status", "show master status");
+    private List<String> binlogStatusStatements = List.of("show binary log status", "show master status");
 
     ServerDialect(InstanceKey server, MySqlConnection connection) {
         this.connection = connection;
-        this.host = isOfThisMachine(connection.address()) ? null : server.host();
+        this.host = isLocalAddress(connection.address()) ? null : server.host();
         this.isMariaDb = connection.version().mariaDb();
-        this.statusForms = ReplicationStatus.statements(connection.version(), isMariaDb);
+        this.statusStatements = ReplicationStatus.statusStatements(connection.version(), isMariaDb);
     }
 
-    private static boolean isOfThisMachine(InetAddress address) {
+    private static boolean isLocalAddress(InetAddress address) {
         try {
             return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
         } catch (SocketException unknown) {
@@ -68,9 +68,9 @@ final class ServerDialect {
      * Runs a query, and retries it with MariaDB's statements instead of MySQL's, or the reverse, if the server does not
      * recognise it. The dialect that works is kept for later queries.
      */
-    <T> T ask(Query<T> query) throws SQLException {
+    <T> T runInEitherDialect(Query<T> query) throws SQLException {
         try {
-            return query.ask();
+            return query.run();
         } catch (SQLException refused) {
             if (!MySqlFailure.isUnsupportedStatement(refused)) {
                 throw refused;
@@ -79,7 +79,7 @@ final class ServerDialect {
             switchDialect(!isMariaDb);
             id = "";
             try {
-                return query.ask();
+                return query.run();
             } catch (SQLException secondError) {
                 switchDialect(!isMariaDb);
                 id = previousId;
@@ -90,12 +90,12 @@ final class ServerDialect {
 
     private void switchDialect(boolean mariaDb) {
         isMariaDb = mariaDb;
-        statusForms = ReplicationStatus.statements(connection.version(), mariaDb);
-        statusForm = 0;
+        statusStatements = ReplicationStatus.statusStatements(connection.version(), mariaDb);
+        statusStatementIndex = 0;
     }
 
     /** Returns MariaDB's {@code server_id} or MySQL's {@code server_uuid}; empty until {@link #readId} has read it. */
-    String id() {
+    String serverId() {
         return id;
     }
 
@@ -103,36 +103,39 @@ final class ServerDialect {
      * Returns the server's {@code @@hostname:@@port}, which distinguishes servers with the same {@code server_id} or a
      * cloned {@code server_uuid}. Empty until {@link #readId} has been called.
      */
-    String machine() {
+    String hostAndPort() {
         return machine;
     }
 
     void readId() throws SQLException {
         if (id.isEmpty()) {
-            Table identity = connection.query(isMariaDb ? MARIADB_ID : MYSQL_ID);
-            machine = identity.firstText(1);
-            id = identity.firstText(0);
+            QueryResult identity = connection.query(isMariaDb ? MARIADB_ID : MYSQL_ID);
+            machine = identity.firstRowText(1);
+            id = identity.firstRowText(0);
         }
     }
 
     /** Reads the replication status, trying each form of the statement, and remembers the form that works. */
-    ReplicationStatus status() throws SQLException {
+    ReplicationStatus readReplicationStatus() throws SQLException {
         while (true) {
-            String form = statusForm < statusForms.size() ? statusForms.get(statusForm) : ReplicationStatus.OF_RDS;
+            String statement = statusStatementIndex < statusStatements.size()
+                    ? statusStatements.get(statusStatementIndex)
+                    : ReplicationStatus.RDS_STATUS_CALL;
             try {
-                Table answer = connection.query(form);
-                if (ReplicationStatus.isOfMariaDb(answer, isMariaDb) == isMariaDb) {
+                QueryResult answer = connection.query(statement);
+                if (ReplicationStatus.hasMariaDbColumns(answer, isMariaDb) == isMariaDb) {
                     return ReplicationStatus.of(answer, host);
                 }
                 switchDialect(!isMariaDb);
             } catch (SQLException refused) {
                 boolean mayBeRds = isMariaDb
-                        && MySqlFailure.of(refused).kind() == FailureKind.AUTH
-                        && statusForm < statusForms.size();
+                        && MySqlFailure.of(refused).classifyError() == FailureKind.AUTH
+                        && statusStatementIndex < statusStatements.size();
                 if (mayBeRds && isRds()) {
-                    statusForm = statusForms.size();
-                } else if (MySqlFailure.isUnsupportedStatement(refused) && statusForm < statusForms.size() - 1) {
-                    statusForm++;
+                    statusStatementIndex = statusStatements.size();
+                } else if (MySqlFailure.isUnsupportedStatement(refused)
+                        && statusStatementIndex < statusStatements.size() - 1) {
+                    statusStatementIndex++;
                 } else {
                     throw refused;
                 }
@@ -142,27 +145,27 @@ final class ServerDialect {
 
     private boolean isRds() {
         try {
-            return connection.query(ReplicationStatus.OF_RDS) != null;
+            return connection.query(ReplicationStatus.RDS_STATUS_CALL) != null;
         } catch (SQLException noSuchRoutine) {
             return false;
         }
     }
 
     /** Reads the current binlog file and offset of a MySQL server; null if the server has no binary log. */
-    @Nullable BinlogCoordinates logEnd() throws SQLException {
-        Table log;
+    @Nullable BinlogCoordinates readBinlogEnd() throws SQLException {
+        QueryResult log;
         try {
-            log = connection.query(logForms.getFirst());
+            log = connection.query(binlogStatusStatements.getFirst());
         } catch (SQLException refused) {
             if (!MySqlFailure.isUnsupportedStatement(refused)) {
                 throw refused;
             }
-            logForms = logForms.reversed();
-            log = connection.query(logForms.getFirst());
+            binlogStatusStatements = binlogStatusStatements.reversed();
+            log = connection.query(binlogStatusStatements.getFirst());
         }
         return log.rowCount() == 0
                 ? null
-                : new BinlogCoordinates(id, log.firstText(0), Long.parseLong(log.firstText(1)));
+                : new BinlogCoordinates(id, log.firstRowText(0), Long.parseLong(log.firstRowText(1)));
     }
 
     /** Returns whether a server variable's value is {@code 0} or {@code OFF}. */

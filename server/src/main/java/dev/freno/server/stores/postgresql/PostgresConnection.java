@@ -1,8 +1,8 @@
 package dev.freno.server.stores.postgresql;
 
-import dev.freno.server.net.BoundedSocket;
+import dev.freno.server.net.LimitedDatabaseSocket;
+import dev.freno.server.net.QueryResult;
 import dev.freno.server.net.SqlConnection;
-import dev.freno.server.net.Table;
 import java.net.InetAddress;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -22,21 +22,21 @@ final class PostgresConnection extends SqlConnection {
     private static final long PAUSE_NANOS = Duration.ofMillis(10).toNanos();
 
     /** The SQL state of a query that a standby cancelled because of a recovery conflict. */
-    private static final String CONFLICT = "40001";
+    private static final String RECOVERY_CONFLICT = "40001";
 
     /**
      * For how long a query is retried after recovery conflicts. The limit keeps one query from delaying the other
      * probes.
      */
-    private static final long CONFLICT_NANOS = Duration.ofMillis(200).toNanos();
+    private static final long CONFLICT_RETRY_NANOS = Duration.ofMillis(200).toNanos();
 
     private final Map<String, PreparedStatement> statements = new HashMap<>();
     private final long pid;
 
-    PostgresConnection(Connection driver, BoundedSocket socket, InetAddress address) throws SQLException {
+    PostgresConnection(Connection driver, LimitedDatabaseSocket socket, InetAddress address) throws SQLException {
         super(driver, socket, address);
-        this.pid = Long.parseLong(
-                String.valueOf(ask("select pg_backend_pid()", 1).rows().getFirst()[0]));
+        this.pid = Long.parseLong(String.valueOf(
+                executeWithoutBackoff("select pg_backend_pid()", 1).rows().getFirst()[0]));
     }
 
     /**
@@ -44,34 +44,34 @@ final class PostgresConnection extends SqlConnection {
      * about to remove; that is no fault of the standby, and a retry usually succeeds.
      */
     @Override
-    protected Table ask(String sql, int maxRows) throws SQLException {
+    protected QueryResult executeWithoutBackoff(String sql, int maxRows) throws SQLException {
         long beganNanos = nowNanos();
         for (int i = 1; i < ATTEMPTS; i++) {
             try {
-                return askOnce(sql, maxRows);
+                return queryOnce(sql, maxRows);
             } catch (SQLException error) {
-                boolean isInTheWay = CONFLICT.equals(error.getSQLState()) && !isClosed();
-                if (!isInTheWay || nowNanos() - beganNanos > CONFLICT_NANOS) {
+                boolean isRecoveryConflict = RECOVERY_CONFLICT.equals(error.getSQLState()) && !isClosed();
+                if (!isRecoveryConflict || nowNanos() - beganNanos > CONFLICT_RETRY_NANOS) {
                     throw error;
                 }
             }
         }
-        return askOnce(sql, maxRows);
+        return queryOnce(sql, maxRows);
     }
 
-    private Table askOnce(String sql, int maxRows) throws SQLException {
+    private QueryResult queryOnce(String sql, int maxRows) throws SQLException {
         if (sql.indexOf('?') >= 0) {
             // Send the query as a plain statement. A question mark in it is a PostgreSQL operator, which a
             // PreparedStatement would mistake for a parameter.
-            return super.ask(sql, maxRows);
+            return super.executeWithoutBackoff(sql, maxRows);
         }
         PreparedStatement statement = statements.get(sql);
         if (statement == null) {
-            statement = driver().prepareStatement(sql);
+            statement = jdbcConnection().prepareStatement(sql);
             statements.put(sql, statement);
         }
         try (ResultSet answer = statement.executeQuery()) {
-            return read(answer, maxRows);
+            return readResultSet(answer, maxRows);
         }
     }
 
@@ -80,12 +80,12 @@ final class PostgresConnection extends SqlConnection {
      * lead to another server by now.
      */
     @Override
-    public boolean end(SqlConnection earlier) throws SQLException {
-        long left = earlier instanceof PostgresConnection other ? other.pid : 0;
+    public boolean killEarlierSession(SqlConnection earlier) throws SQLException {
+        long earlierPid = earlier instanceof PostgresConnection other ? other.pid : 0;
         String terminate = "select pg_terminate_backend(pid) from pg_stat_activity"
-                + " where usename = session_user and application_name = 'freno' and pid = " + left;
+                + " where usename = session_user and application_name = 'freno' and pid = " + earlierPid;
         for (int i = 0; i < ATTEMPTS; i++) {
-            if (super.ask(terminate, 1).rowCount() == 0) {
+            if (super.executeWithoutBackoff(terminate, 1).rowCount() == 0) {
                 return true;
             }
             LockSupport.parkNanos(PAUSE_NANOS);

@@ -1,19 +1,19 @@
 package dev.freno.server.stores.postgresql;
 
-import dev.freno.core.reading.Cause;
 import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Note;
+import dev.freno.core.reading.KnownProblem;
+import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.core.time.Moments;
-import dev.freno.server.config.Tls;
-import dev.freno.server.net.BoundedSocket;
+import dev.freno.core.time.TimeSource;
+import dev.freno.server.config.TlsSettings;
 import dev.freno.server.net.DriverSockets;
-import dev.freno.server.net.HostNames;
+import dev.freno.server.net.HostNameResolver;
+import dev.freno.server.net.LimitedDatabaseSocket;
 import dev.freno.server.net.MySqlFailure;
 import dev.freno.server.net.PostgresTls;
-import dev.freno.server.net.Retry;
+import dev.freno.server.net.ReconnectPolicy;
 import dev.freno.server.net.ServerLogin;
-import dev.freno.server.net.ServerLogins;
+import dev.freno.server.net.ServerLoginProvider;
 import dev.freno.server.net.SqlConnection;
 import dev.freno.server.stores.probe.ServerException;
 import java.io.IOException;
@@ -51,23 +51,23 @@ final class PostgresLogin {
     private static final Pattern ACCOUNT = Pattern.compile("(user|role) \"[^\"]*\"");
 
     private final PostgresSettings settings;
-    private final Duration limit;
-    private final Moments moments;
+    private final Duration timeout;
+    private final TimeSource moments;
     private final Driver driver;
 
-    PostgresLogin(PostgresSettings settings, Duration limit, Moments moments) {
+    PostgresLogin(PostgresSettings settings, Duration timeout, TimeSource moments) {
         try {
             this.driver = DriverManager.getDriver("jdbc:postgresql:");
         } catch (SQLException missing) {
             throw new IllegalStateException(missing);
         }
         this.settings = settings;
-        this.limit = limit;
+        this.timeout = timeout;
         this.moments = moments;
     }
 
     SqlConnection connect(InstanceKey server) throws ServerException {
-        ServerLogins logins = settings.logins();
+        ServerLoginProvider logins = settings.logins();
         if (logins == null) {
             return connect(server, null, settings.tls().mode(), true);
         }
@@ -75,26 +75,27 @@ final class PostgresLogin {
             ServerLogin login = logins.loginFor(server);
             return connect(server, login, login.tls(), true);
         } catch (IOException unusableFile) {
-            throw new ServerException(FailureKind.AUTH, String.valueOf(unusableFile.getMessage()), Retry.LATER);
+            throw new ServerException(
+                    FailureKind.AUTH, String.valueOf(unusableFile.getMessage()), ReconnectPolicy.LATER);
         }
     }
 
     /** @param login the login to use; null for the configured user, password and TLS settings */
     private SqlConnection connect(
-            InstanceKey server, @Nullable ServerLogin login, Tls.Mode tls, boolean limitsStatements)
+            InstanceKey server, @Nullable ServerLogin login, TlsSettings.Mode tls, boolean limitsStatements)
             throws ServerException {
-        BoundedSocket socket = new AnswerSocket(moments, limit, tls != Tls.Mode.DISABLED);
+        LimitedDatabaseSocket socket = new ProtocolCheckingSocket(moments, timeout, tls != TlsSettings.Mode.DISABLED);
         try {
             socket.connect(
                     login == null
-                            ? new InetSocketAddress(HostNames.find(server.host()), server.port())
-                            : login.resolve(server),
-                    Math.toIntExact(limit.toMillis()));
+                            ? new InetSocketAddress(HostNameResolver.resolve(server.host()), server.port())
+                            : login.resolveAddress(server),
+                    Math.toIntExact(timeout.toMillis()));
             // Close with a TCP reset, so that neither side keeps an abandoned connection in a closing state.
             socket.setSoLinger(true, 0);
             String url = "jdbc:postgresql://" + server + "/"
                     + URLEncoder.encode(settings.database(), StandardCharsets.UTF_8);
-            Properties options = options(limitsStatements);
+            Properties options = driverOptions(limitsStatements);
             ScopedValue.Carrier forDriver = ScopedValue.where(DriverSockets.NEXT, socket);
             if (login == null) {
                 addConfiguredLogin(options);
@@ -102,21 +103,21 @@ final class PostgresLogin {
                 addLogin(options, login, tls);
                 forDriver = forDriver.where(ServerLogin.CURRENT, login);
             }
-            Connection made = forDriver.call(() -> driver.connect(url, options));
-            socket.loggedIn();
-            return new PostgresConnection(made, socket, socket.getInetAddress());
+            Connection connection = forDriver.call(() -> driver.connect(url, options));
+            socket.markLoggedIn();
+            return new PostgresConnection(connection, socket, socket.getInetAddress());
         } catch (IOException unreachable) {
-            close(socket);
+            closeQuietly(socket);
             throw ServerException.unreachable(unreachable);
         } catch (SQLException refused) {
-            close(socket);
+            closeQuietly(socket);
             if (limitsStatements && POOLER_STATES.contains(String.valueOf(refused.getSQLState()))) {
                 return connect(server, login, tls, false);
             }
             if (login != null && login.isTlsOptional() && isRefusedWithTls(refused, tls)) {
-                return connect(server, login, Tls.Mode.DISABLED, limitsStatements);
+                return connect(server, login, TlsSettings.Mode.DISABLED, limitsStatements);
             }
-            throw failure(refused);
+            throw toServerException(refused);
         }
     }
 
@@ -124,35 +125,35 @@ final class PostgresLogin {
      * Returns whether a refused login should be retried without TLS, as libpq does with {@code sslmode=prefer}. A
      * {@code hostnossl} line in {@code pg_hba.conf} may allow that login.
      */
-    private static boolean isRefusedWithTls(SQLException refused, Tls.Mode tls) {
-        return tls != Tls.Mode.DISABLED && "28000".equals(refused.getSQLState());
+    private static boolean isRefusedWithTls(SQLException refused, TlsSettings.Mode tls) {
+        return tls != TlsSettings.Mode.DISABLED && "28000".equals(refused.getSQLState());
     }
 
     /**
      * A socket that checks the first byte from the server, to detect that the port belongs to a program other than
      * PostgreSQL.
      */
-    private static final class AnswerSocket extends BoundedSocket {
-        private final String first;
-        private boolean isKnown;
+    private static final class ProtocolCheckingSocket extends LimitedDatabaseSocket {
+        private final String expectedFirstBytes;
+        private boolean hasCheckedFirstByte;
 
         /** @param isEncrypted whether the server's first byte is the reply to an SSLRequest */
-        AnswerSocket(Moments moments, Duration limit, boolean isEncrypted) {
-            super(moments, limit, MAX_ANSWER_BYTES);
-            this.first = isEncrypted ? "SNE" : "RENv";
+        ProtocolCheckingSocket(TimeSource moments, Duration timeout, boolean isEncrypted) {
+            super(moments, timeout, MAX_ANSWER_BYTES);
+            this.expectedFirstBytes = isEncrypted ? "SNE" : "RENv";
         }
 
         @Override
         protected boolean isTooLarge(byte[] bytes, int offset, int count) throws IOException {
-            if (!isKnown && count > 0 && first.indexOf(bytes[offset]) < 0) {
+            if (!hasCheckedFirstByte && count > 0 && expectedFirstBytes.indexOf(bytes[offset]) < 0) {
                 throw new ConnectException("no PostgreSQL server answers there, but another program");
             }
-            isKnown |= count > 0;
+            hasCheckedFirstByte |= count > 0;
             return false;
         }
     }
 
-    private static void close(BoundedSocket socket) {
+    private static void closeQuietly(LimitedDatabaseSocket socket) {
         try {
             socket.close();
         } catch (IOException alreadyOver) {
@@ -160,7 +161,7 @@ final class PostgresLogin {
         }
     }
 
-    private Properties options(boolean limitsStatements) {
+    private Properties driverOptions(boolean limitsStatements) {
         Properties options = new Properties();
         options.setProperty("ApplicationName", "freno");
         options.setProperty("socketFactory", DriverSockets.class.getName());
@@ -168,7 +169,8 @@ final class PostgresLogin {
         // would retry timed-out reads forever.
         options.setProperty("socketTimeout", "1");
         if (limitsStatements) {
-            options.setProperty("options", "-c statement_timeout=" + BoundedSocket.statementMillis(limit));
+            options.setProperty(
+                    "options", "-c statement_timeout=" + LimitedDatabaseSocket.statementTimeoutMillis(timeout));
         }
         options.setProperty("gssEncMode", "disable");
         // The simple query protocol works through PgBouncer, where prepared statements may land on another connection.
@@ -184,7 +186,7 @@ final class PostgresLogin {
      * including those with a cleartext password such as LDAP, because the command's own connection has already used
      * this login.
      */
-    private static void addLogin(Properties options, ServerLogin login, Tls.Mode tls) {
+    private static void addLogin(Properties options, ServerLogin login, TlsSettings.Mode tls) {
         options.setProperty("user", login.user());
         options.setProperty("password", login.password().reveal());
         options.setProperty("sslfactory", PostgresTls.class.getName());
@@ -201,8 +203,8 @@ final class PostgresLogin {
     private void addConfiguredLogin(Properties options) {
         options.setProperty("user", settings.user());
         options.setProperty("password", settings.password().reveal());
-        Tls tls = settings.tls();
-        if (tls.mode() != Tls.Mode.VERIFY_FULL) {
+        TlsSettings tls = settings.tls();
+        if (tls.mode() != TlsSettings.Mode.VERIFY_FULL) {
             options.setProperty("requireAuth", "!password");
         }
         switch (tls.mode()) {
@@ -212,7 +214,7 @@ final class PostgresLogin {
                 options.setProperty("sslfactory", "org.postgresql.ssl.NonValidatingFactory");
             }
             case VERIFY_CA, VERIFY_FULL -> {
-                options.setProperty("sslmode", tls.mode() == Tls.Mode.VERIFY_CA ? "verify-ca" : "verify-full");
+                options.setProperty("sslmode", tls.mode() == TlsSettings.Mode.VERIFY_CA ? "verify-ca" : "verify-full");
                 if (tls.ca() == null) {
                     options.setProperty("sslfactory", "org.postgresql.ssl.DefaultJavaSSLFactory");
                 } else {
@@ -226,45 +228,53 @@ final class PostgresLogin {
      * Classifies a driver error as a failure, with a cause and a retry delay. Account names are removed from the
      * message.
      */
-    static ServerException failure(SQLException error) {
+    static ServerException toServerException(SQLException error) {
         String text = ACCOUNT.matcher(
                         String.valueOf(error.getMessage()).lines().findFirst().orElse(""))
                 .replaceAll("$1 …");
         String detail = text.length() <= MAX_DETAIL ? text : text.substring(0, MAX_DETAIL) + "…";
-        if (SqlConnection.cause(error, SSLException.class) != null) {
+        if (SqlConnection.findCause(error, SSLException.class) != null) {
             return new ServerException(
-                    FailureKind.AUTH, new Note("TLS failed: " + detail, Cause.BAD_CERTIFICATE), Retry.LATER);
+                    FailureKind.AUTH,
+                    new ReadingExplanation("TLS failed: " + detail, KnownProblem.BAD_CERTIFICATE),
+                    ReconnectPolicy.LATER);
         }
-        ConnectException stranger = SqlConnection.cause(error, ConnectException.class);
-        if (stranger != null) {
-            return new ServerException(FailureKind.CONNECT, String.valueOf(stranger.getMessage()), Retry.SLOWLY);
+        ConnectException wrongProtocol = SqlConnection.findCause(error, ConnectException.class);
+        if (wrongProtocol != null) {
+            return new ServerException(
+                    FailureKind.CONNECT, String.valueOf(wrongProtocol.getMessage()), ReconnectPolicy.SLOWLY);
         }
-        SocketTimeoutException late = SqlConnection.cause(error, SocketTimeoutException.class);
-        if (late != null) {
-            return new ServerException(FailureKind.TIMEOUT, String.valueOf(late.getMessage()), Retry.SOON);
+        SocketTimeoutException timedOut = SqlConnection.findCause(error, SocketTimeoutException.class);
+        if (timedOut != null) {
+            return new ServerException(
+                    FailureKind.TIMEOUT, String.valueOf(timedOut.getMessage()), ReconnectPolicy.SOON);
         }
         String state = String.valueOf(error.getSQLState());
         return switch (state) {
             // These SQL states mean: wrong password, login not authorised, no such database, insufficient privilege.
             case "28P01", "28000", "3D000", "42501" ->
-                new ServerException(FailureKind.AUTH, new Note(detail, cause(state, detail)), Retry.LATER);
+                new ServerException(
+                        FailureKind.AUTH,
+                        new ReadingExplanation(detail, loginFailureCause(state, detail)),
+                        ReconnectPolicy.LATER);
             // The query was cancelled, usually by the statement_timeout that freno set at login.
-            case "57014" -> new ServerException(FailureKind.TIMEOUT, MySqlFailure.STOPPED, Retry.SOON);
+            case "57014" -> new ServerException(FailureKind.TIMEOUT, MySqlFailure.STOPPED, ReconnectPolicy.SOON);
             case "53300" ->
                 new ServerException(
                         FailureKind.AUTH,
-                        new Note("it has no connection left for freno: " + detail, Cause.NO_CONNECTION_LEFT),
-                        Retry.SLOWLY);
+                        new ReadingExplanation(
+                                "it has no connection left for freno: " + detail, KnownProblem.NO_CONNECTION_LEFT),
+                        ReconnectPolicy.SLOWLY);
             // The server is starting up or shutting down, and accepts no connections. Recovery can last for hours, and
             // the server logs each attempt, so retry slowly.
-            case "57P03" -> new ServerException(FailureKind.QUERY, detail, Retry.SLOWLY);
+            case "57P03" -> new ServerException(FailureKind.QUERY, detail, ReconnectPolicy.SLOWLY);
             default ->
                 detail.contains("requireAuth")
                         ? new ServerException(
                                 FailureKind.LOGIN_METHOD,
                                 "the server asks for the password in clear, which it gets only with TLS of the mode verify-full",
-                                Retry.LATER)
-                        : new ServerException(FailureKind.QUERY, detail, Retry.SOON);
+                                ReconnectPolicy.LATER)
+                        : new ServerException(FailureKind.QUERY, detail, ReconnectPolicy.SOON);
         };
     }
 
@@ -272,16 +282,16 @@ final class PostgresLogin {
      * Returns why a login was refused. The message text is needed, because all refusals by {@code pg_hba.conf} have the
      * same SQL state.
      */
-    private static Cause cause(String state, String detail) {
+    private static KnownProblem loginFailureCause(String state, String detail) {
         return switch (state) {
-            case "3D000" -> Cause.NO_SUCH_DATABASE;
-            case "42501" -> Cause.RIGHT_MISSING;
+            case "3D000" -> KnownProblem.NO_SUCH_DATABASE;
+            case "42501" -> KnownProblem.RIGHT_MISSING;
             default ->
                 !detail.contains("pg_hba.conf")
-                        ? Cause.WRONG_PASSWORD
+                        ? KnownProblem.WRONG_PASSWORD
                         : detail.endsWith("no encryption") || detail.endsWith("SSL off")
-                                ? Cause.NOT_LET_IN_PLAIN
-                                : Cause.NOT_LET_IN;
+                                ? KnownProblem.NOT_LET_IN_PLAIN
+                                : KnownProblem.NOT_LET_IN;
         };
     }
 }

@@ -1,10 +1,10 @@
 package dev.freno.server.stores.postgresql;
 
 import dev.freno.core.store.InstanceKey;
-import dev.freno.core.store.Measure;
-import dev.freno.core.store.MetricSpec.Ask;
-import dev.freno.server.config.StoreKind.KindMetric;
-import dev.freno.server.config.StoreKind.KindMetric.Counts;
+import dev.freno.core.store.MetricSpec.ProbeTarget;
+import dev.freno.core.store.QuantityKind;
+import dev.freno.server.config.StoreKind.MetricDefaults;
+import dev.freno.server.config.StoreKind.MetricDefaults.RefusalPolicy;
 import dev.freno.server.stores.probe.BusySessions;
 import java.time.Duration;
 import java.util.List;
@@ -15,10 +15,10 @@ import java.util.stream.Stream;
 /** The query for one metric of a PostgreSQL store. */
 sealed interface PostgresQuery {
     /** Returns the metric's definition. Some default thresholds are derived from the given lag threshold. */
-    KindMetric metric(double lag);
+    MetricDefaults metricDefinition(double lag);
 
     /** Returns the query to run on the given server, which is usually this query itself. */
-    default PostgresQuery on(InstanceKey server) {
+    default PostgresQuery forServer(InstanceKey server) {
         return this;
     }
 
@@ -29,56 +29,56 @@ sealed interface PostgresQuery {
      */
     record StandbysOfOnlyHost(InstanceKey host) implements PostgresQuery {
         @Override
-        public KindMetric metric(double lag) {
-            return Named.STANDBYS.metric(lag);
+        public MetricDefaults metricDefinition(double lag) {
+            return BuiltInMetric.STANDBYS.metricDefinition(lag);
         }
 
         @Override
-        public PostgresQuery on(InstanceKey server) {
-            return server.equals(host) ? Named.STANDBYS : this;
+        public PostgresQuery forServer(InstanceKey server) {
+            return server.equals(host) ? BuiltInMetric.STANDBYS : this;
         }
     }
 
     /** The built-in metrics of a PostgreSQL store, with their default thresholds. */
-    enum Named implements PostgresQuery {
+    enum BuiltInMetric implements PostgresQuery {
         /** The lag in seconds, computed from the WAL positions of standby and primary; 0 for the primary itself. */
-        LAG(Measure.AGE, Ask.ALL, 1, Duration.ZERO, Counts.ALWAYS),
+        LAG(QuantityKind.AGE, ProbeTarget.ALL, 1, Duration.ZERO, RefusalPolicy.ALWAYS),
         /**
          * The estimated seconds that a standby needs to replay its backlog, which rises before the lag does under heavy
          * writes. The default threshold is half the lag threshold.
          */
-        UNREPLAYED(Measure.SECONDS, Ask.ALL, 0.5, Duration.ofMillis(500), Counts.ALWAYS),
+        UNREPLAYED(QuantityKind.SECONDS, ProbeTarget.ALL, 0.5, Duration.ofMillis(500), RefusalPolicy.ALWAYS),
         /** The WAL that each replication slot retains, as a share of the slot's limit. */
-        SLOTS(Measure.SHARE, Ask.FOLLOWERS, 0.5, Duration.ofMillis(500), Counts.ALWAYS),
+        SLOTS(QuantityKind.SHARE, ProbeTarget.FOLLOWERS, 0.5, Duration.ofMillis(500), RefusalPolicy.ALWAYS),
         /** The bytes of WAL that are waiting to be archived. */
-        ARCHIVER(Measure.BYTES, Ask.FOLLOWERS, 1e9, Duration.ofSeconds(5), Counts.ALWAYS),
+        ARCHIVER(QuantityKind.BYTES, ProbeTarget.FOLLOWERS, 1e9, Duration.ofSeconds(5), RefusalPolicy.ALWAYS),
         /**
          * The seconds for which the oldest snapshot has held back vacuum. By default this metric never refuses checks,
          * because the holder is seldom the job, and may need its snapshot for hours.
          */
-        SNAPSHOT(Measure.SECONDS, Ask.FOLLOWERS, 600, Duration.ofSeconds(10), Counts.NEVER),
+        SNAPSHOT(QuantityKind.SECONDS, ProbeTarget.FOLLOWERS, 600, Duration.ofSeconds(10), RefusalPolicy.NEVER),
         /**
          * Each standby's lag in seconds from {@code pg_stat_replication}, for standbys that freno cannot log in to. The
          * default threshold is the lag threshold.
          */
-        STANDBYS(Measure.AGE, Ask.FOLLOWERS, 1, Duration.ZERO, Counts.ALWAYS),
+        STANDBYS(QuantityKind.AGE, ProbeTarget.FOLLOWERS, 1, Duration.ZERO, RefusalPolicy.ALWAYS),
         /**
          * Like {@link #STANDBYS}, but a disconnected standby blocks jobs until it reconnects or an operator skips it.
          */
-        STANDBYS_UNTIL_SKIPPED(Measure.AGE, Ask.FOLLOWERS, 1, Duration.ZERO, Counts.ALWAYS),
+        STANDBYS_UNTIL_SKIPPED(QuantityKind.AGE, ProbeTarget.FOLLOWERS, 1, Duration.ZERO, RefusalPolicy.ALWAYS),
         /** The average number of executing sessions on the primary: see {@link BusySessions}. */
         BUSY(BusySessions.METRIC);
 
         /** The default metrics of a PostgreSQL store, in order. */
-        static final List<Named> USUAL = List.of(LAG, UNREPLAYED, SLOTS, ARCHIVER, SNAPSHOT);
+        static final List<BuiltInMetric> DEFAULT_METRICS = List.of(LAG, UNREPLAYED, SLOTS, ARCHIVER, SNAPSHOT);
 
         final double threshold;
-        private final Measure measure;
-        private final Ask ask;
+        private final QuantityKind measure;
+        private final ProbeTarget ask;
         private final Duration pause;
-        private final Counts counts;
+        private final RefusalPolicy counts;
 
-        Named(Measure measure, Ask ask, double threshold, Duration pause, Counts counts) {
+        BuiltInMetric(QuantityKind measure, ProbeTarget ask, double threshold, Duration pause, RefusalPolicy counts) {
             this.measure = measure;
             this.ask = ask;
             this.threshold = threshold;
@@ -86,14 +86,14 @@ sealed interface PostgresQuery {
             this.counts = counts;
         }
 
-        Named(KindMetric metric) {
-            this(metric.measure(), metric.ask(), metric.threshold(), metric.pause(), metric.counts());
+        BuiltInMetric(MetricDefaults metric) {
+            this(metric.measure(), metric.ask(), metric.threshold(), metric.minProbeInterval(), metric.refusalPolicy());
         }
 
         @Override
-        public KindMetric metric(double lag) {
+        public MetricDefaults metricDefinition(double lag) {
             double own = this == UNREPLAYED || isStandbyLag() ? lag * threshold : threshold;
-            return new KindMetric(measure, ask, own, pause, counts, null);
+            return new MetricDefaults(measure, ask, own, pause, counts, null);
         }
 
         boolean isStandbyLag() {
@@ -101,7 +101,7 @@ sealed interface PostgresQuery {
         }
 
         /** Returns the metric's name in the configuration and in reports, such as {@code standbys-until-skipped}. */
-        String word() {
+        String configName() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
     }
@@ -111,10 +111,10 @@ sealed interface PostgresQuery {
      *
      * @param isAge whether {@code MetricIsAge} declares the number to be the age of the host's newest applied change
      */
-    record Select(String text, boolean isAge) implements PostgresQuery {
+    record CustomSelect(String text, boolean isAge) implements PostgresQuery {
         @Override
-        public KindMetric metric(double lag) {
-            return KindMetric.of(isAge ? Measure.AGE : Measure.NUMBER, Ask.ALL);
+        public MetricDefaults metricDefinition(double lag) {
+            return MetricDefaults.of(isAge ? QuantityKind.AGE : QuantityKind.NUMBER, ProbeTarget.ALL);
         }
     }
 
@@ -126,13 +126,15 @@ sealed interface PostgresQuery {
     static PostgresQuery parse(String text, boolean isAge) {
         String query = text.strip();
         if (query.matches("(?is)(select|with)\\b.*")) {
-            return new Select(query, isAge);
+            return new CustomSelect(query, isAge);
         }
-        return Stream.of(Named.values())
-                .filter(named -> named.word().equalsIgnoreCase(query))
+        return Stream.of(BuiltInMetric.values())
+                .filter(named -> named.configName().equalsIgnoreCase(query))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(
                         "'" + text + "' is not a metric query: it must begin with select or with, or be one of "
-                                + Stream.of(Named.values()).map(Named::word).collect(Collectors.joining(", "))));
+                                + Stream.of(BuiltInMetric.values())
+                                        .map(BuiltInMetric::configName)
+                                        .collect(Collectors.joining(", "))));
     }
 }

@@ -1,12 +1,12 @@
 package dev.freno.server.stores.postgresql;
 
 import dev.freno.core.store.InstanceKey;
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.Secret;
-import dev.freno.server.config.StoreKind.KindMetric;
-import dev.freno.server.config.Tls;
-import dev.freno.server.net.ServerLogins;
-import dev.freno.server.stores.postgresql.PostgresQuery.Named;
+import dev.freno.server.config.StoreKind.MetricDefaults;
+import dev.freno.server.config.TlsSettings;
+import dev.freno.server.net.ServerLoginProvider;
+import dev.freno.server.stores.postgresql.PostgresQuery.BuiltInMetric;
 import dev.freno.server.stores.probe.ServerException;
 import dev.freno.server.stores.probe.ServerSession;
 import dev.freno.server.stores.probe.ServerSettings;
@@ -29,11 +29,11 @@ record PostgresSettings(
         String user,
         Secret password,
         String database,
-        Tls tls,
+        TlsSettings tls,
         double slotBytes,
         double lag,
         List<PostgresQuery> queries,
-        @Nullable ServerLogins logins)
+        @Nullable ServerLoginProvider logins)
         implements ServerSettings {
     PostgresSettings {
         queries = List.copyOf(queries);
@@ -43,7 +43,7 @@ record PostgresSettings(
             String user,
             Secret password,
             String database,
-            Tls tls,
+            TlsSettings tls,
             double slotBytes,
             double lag,
             List<PostgresQuery> queries) {
@@ -51,7 +51,7 @@ record PostgresSettings(
     }
 
     @Override
-    public PostgresSettings withLogins(ServerLogins replacement) {
+    public PostgresSettings withLogins(ServerLoginProvider replacement) {
         return new PostgresSettings(user, password, database, tls, slotBytes, lag, queries, replacement);
     }
 
@@ -61,21 +61,21 @@ record PostgresSettings(
     }
 
     @Override
-    public KindMetric metric(int place) {
-        return queries.get(place).metric(lag);
+    public MetricDefaults metricDefaults(int metricIndex) {
+        return queries.get(metricIndex).metricDefinition(lag);
     }
 
     @Override
-    public Lag lag(int metric) {
+    public LagMethod lagMethod(int metric) {
         return switch (queries.get(metric)) {
-            case Named.LAG -> Lag.BY_POSITION_IF_POSSIBLE;
-            case Named.UNREPLAYED -> Lag.TO_COME;
-            default -> Lag.OF_THE_SERVER;
+            case BuiltInMetric.LAG -> LagMethod.BY_POSITION_IF_POSSIBLE;
+            case BuiltInMetric.UNREPLAYED -> LagMethod.TO_COME;
+            default -> LagMethod.OF_THE_SERVER;
         };
     }
 
     @Override
-    public Connector connector(Duration deadline, Moments moments) {
+    public Connector newConnector(Duration deadline, TimeSource moments) {
         return new StoreConnector(
                 new PostgresLogin(this, deadline, moments), queries, slotBytes, new ConcurrentHashMap<>(), moments);
     }
@@ -83,34 +83,34 @@ record PostgresSettings(
     /**
      * Connects to the servers of one PostgreSQL store.
      *
-     * @param followers the state of each cluster's slots and standbys, by system identifier. It is kept across
+     * @param consumersOfCluster the state of each cluster's slots and standbys, by system identifier. It is kept across
      *     connections, failovers and reloads
      */
     record StoreConnector(
             PostgresLogin login,
             List<PostgresQuery> queries,
             double slotBytes,
-            ConcurrentMap<String, WalConsumers> followers,
-            Moments moments)
+            ConcurrentMap<String, WalConsumers> consumersOfCluster,
+            TimeSource moments)
             implements Connector {
-        WalConsumers followers(String cluster) {
-            return followers.computeIfAbsent(cluster, first -> new WalConsumers(slotBytes, moments));
+        WalConsumers consumersOfCluster(String cluster) {
+            return consumersOfCluster.computeIfAbsent(cluster, first -> new WalConsumers(slotBytes, moments));
         }
 
         @Override
         public ServerSession connect(InstanceKey server) throws ServerException {
-            return new PostgresServer(
+            return new PostgresSession(
                     login.connect(server),
-                    queries.stream().map(query -> query.on(server)).toList(),
-                    this::followers,
+                    queries.stream().map(query -> query.forServer(server)).toList(),
+                    this::consumersOfCluster,
                     moments);
         }
 
         @Override
         public void inheritFrom(Connector before) {
             if (before instanceof StoreConnector previous) {
-                previous.followers.forEach(
-                        (cluster, state) -> followers(cluster).inheritFrom(state));
+                previous.consumersOfCluster.forEach(
+                        (cluster, state) -> consumersOfCluster(cluster).inheritFrom(state));
             }
         }
     }

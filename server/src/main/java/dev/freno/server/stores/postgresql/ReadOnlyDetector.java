@@ -1,7 +1,7 @@
 package dev.freno.server.stores.postgresql;
 
-import dev.freno.core.reading.Note;
-import dev.freno.core.time.Moments;
+import dev.freno.core.reading.ReadingExplanation;
+import dev.freno.core.time.TimeSource;
 import dev.freno.server.net.SqlConnection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -21,7 +21,7 @@ final class ReadOnlyDetector {
      * The time between two reads of the read-only setting. The query is costly, because it scans all of
      * {@code pg_settings}.
      */
-    private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(1);
 
     /**
      * Reads {@code default_transaction_read_only} for the database (unless that is {@code postgres}, freno's default),
@@ -50,7 +50,7 @@ final class ReadOnlyDetector {
     /**
      * The names of the levels at which read-only can be set, most specific first, in the order of the query's columns.
      */
-    private static final List<String> PLACES = List.of("its database", "all roles", "the server");
+    private static final List<String> SETTING_LEVELS = List.of("its database", "all roles", "the server");
 
     private static final String SETTING = "default_transaction_read_only";
 
@@ -60,7 +60,7 @@ final class ReadOnlyDetector {
             """;
 
     private final SqlConnection connection;
-    private final Moments moments;
+    private final TimeSource moments;
     /** When the read-only setting was last read; 0 for never. */
     private long readNanos;
     /**
@@ -69,52 +69,53 @@ final class ReadOnlyDetector {
      */
     private boolean isPooled;
 
-    private State state = new State(false, null);
+    private ReadOnlyState state = new ReadOnlyState(false, null);
 
     /**
      * Whether the primary is read-only for jobs.
      *
      * @param note a clause that gives the reason or a caveat; null for none
      */
-    record State(boolean isReadOnly, @Nullable String note) {
-        @Nullable Note why() {
-            return note == null ? null : Note.of(note);
+    record ReadOnlyState(boolean isReadOnly, @Nullable String note) {
+        @Nullable ReadingExplanation toNote() {
+            return note == null ? null : ReadingExplanation.of(note);
         }
     }
 
-    ReadOnlyDetector(SqlConnection connection, Moments moments) {
+    ReadOnlyDetector(SqlConnection connection, TimeSource moments) {
         this.connection = connection;
         this.moments = moments;
     }
 
-    State state() throws SQLException {
+    ReadOnlyState currentState() throws SQLException {
         long now = moments.now().nanos();
-        if (readNanos == 0 || now - readNanos > PAUSE.toNanos()) {
-            state = read(connection.query(SETTINGS).rows().getFirst());
+        if (readNanos == 0 || now - readNanos > REFRESH_INTERVAL.toNanos()) {
+            state = parseSettings(connection.query(SETTINGS).rows().getFirst());
             readNanos = now;
         }
         return state;
     }
 
-    private State read(@Nullable Object[] row) throws SQLException {
+    private ReadOnlyState parseSettings(@Nullable Object[] row) throws SQLException {
         String others = row[4] == null ? null : "read-only databases: " + row[4];
-        for (int place = 0; place < PLACES.size(); place++) {
-            if (row[place] != null) {
-                boolean isReadOnly = "t".equals(row[place]);
-                return new State(isReadOnly, isReadOnly ? SETTING + " is on for " + PLACES.get(place) : others);
+        for (int level = 0; level < SETTING_LEVELS.size(); level++) {
+            if (row[level] != null) {
+                boolean isReadOnly = "t".equals(row[level]);
+                return new ReadOnlyState(
+                        isReadOnly, isReadOnly ? SETTING + " is on for " + SETTING_LEVELS.get(level) : others);
             }
         }
         if ("t".equals(row[5])) {
             boolean isReadOnly = "t".equals(connection.query(IN_FILES).rows().getFirst()[0]);
-            return new State(isReadOnly, isReadOnly ? SETTING + " is on for the server" : others);
+            return new ReadOnlyState(isReadOnly, isReadOnly ? SETTING + " is on for the server" : others);
         }
-        boolean isPast = "f".equals(row[3]);
-        if (isPast && readNanos != 0 && !isPooled) {
+        boolean hasOutdatedSetting = "f".equals(row[3]);
+        if (hasOutdatedSetting && readNanos != 0 && !isPooled) {
             connection.close();
             throw new SQLException("its settings have changed since the connection was opened");
         }
-        isPooled |= isPast;
+        isPooled |= hasOutdatedSetting;
         String hidden = "its " + SETTING + " is hidden by that of freno's account or database";
-        return new State(false, others == null ? hidden : others + "; " + hidden);
+        return new ReadOnlyState(false, others == null ? hidden : others + "; " + hidden);
     }
 }

@@ -1,8 +1,8 @@
 package dev.freno.server.stores.postgresql;
 
-import dev.freno.core.reading.Cause;
-import dev.freno.core.reading.Note;
-import dev.freno.core.time.Moments;
+import dev.freno.core.reading.KnownProblem;
+import dev.freno.core.reading.ReadingExplanation;
+import dev.freno.core.time.TimeSource;
 import dev.freno.server.events.EventText;
 import dev.freno.server.net.SqlConnection;
 import java.sql.SQLException;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * per connection.
  */
 final class ReplayDelayFinder {
-    private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(1);
 
     /**
      * Reads the startup process's wait event, and the session that probably blocks it: the lock holder, or else the one
@@ -40,13 +40,13 @@ final class ReplayDelayFinder {
             """;
 
     private final SqlConnection connection;
-    private final Moments moments;
+    private final TimeSource moments;
     /** When the cause of the replay delay was last queried; 0 for never. */
-    private long lookedNanos;
+    private long queriedNanos;
 
-    private @Nullable Note holdUp;
+    private @Nullable ReadingExplanation delayCause;
 
-    ReplayDelayFinder(SqlConnection connection, Moments moments) {
+    ReplayDelayFinder(SqlConnection connection, TimeSource moments) {
         this.connection = connection;
         this.moments = moments;
     }
@@ -56,21 +56,22 @@ final class ReplayDelayFinder {
      *
      * @param isConnected whether the standby has a running WAL receiver
      */
-    @Nullable Note findDelayCause(boolean isConnected) throws SQLException {
+    @Nullable ReadingExplanation findDelayCause(boolean isConnected) throws SQLException {
         long now = moments.now().nanos();
-        if (lookedNanos == 0 || now - lookedNanos > PAUSE.toNanos()) {
-            Note wait = readStartupWait();
-            holdUp = wait != null || isConnected
+        if (queriedNanos == 0 || now - queriedNanos > REFRESH_INTERVAL.toNanos()) {
+            ReadingExplanation wait = readStartupWait();
+            delayCause = wait != null || isConnected
                     ? wait
                     : "t".equals(connection.query(FROM_ARCHIVE).rows().getFirst()[0])
-                            ? Note.of("it gets its log from the archive, and so a whole segment late")
-                            : new Note("it receives nothing from its primary", Cause.NOT_RECEIVING);
-            lookedNanos = now;
+                            ? ReadingExplanation.of("it gets its log from the archive, and so a whole segment late")
+                            : new ReadingExplanation(
+                                    "it receives nothing from its primary", KnownProblem.NOT_RECEIVING);
+            queriedNanos = now;
         }
-        return holdUp;
+        return delayCause;
     }
 
-    private @Nullable Note readStartupWait() throws SQLException {
+    private @Nullable ReadingExplanation readStartupWait() throws SQLException {
         List<@Nullable Object[]> rows = connection.query(WAIT).rows();
         if (rows.isEmpty()) {
             return null;
@@ -78,17 +79,18 @@ final class ReplayDelayFinder {
         @Nullable Object[] row = rows.getFirst();
         String event = String.valueOf(row[1]);
         if (event.equals("RecoveryApplyDelay")) {
-            return new Note("delayed on purpose, by recovery_min_apply_delay", Cause.DELAYED);
+            return new ReadingExplanation("delayed on purpose, by recovery_min_apply_delay", KnownProblem.DELAYED);
         }
         boolean isConflict = event.startsWith("RecoveryConflict")
                 || List.of("Lock", "BufferPin").contains(String.valueOf(row[0]));
         if (!isConflict) {
             return null;
         }
-        String who = row[2] == null
+        String blocker = row[2] == null
                 ? ""
                 : ": pid " + row[2] + " of " + row[3] + ", for "
-                        + EventText.time(Duration.ofSeconds((long) Double.parseDouble(String.valueOf(row[4]))));
-        return new Note("its replay waits for a query there" + who, Cause.REPLAY_WAITS);
+                        + EventText.formatDuration(
+                                Duration.ofSeconds((long) Double.parseDouble(String.valueOf(row[4]))));
+        return new ReadingExplanation("its replay waits for a query there" + blocker, KnownProblem.REPLAY_WAITS);
     }
 }

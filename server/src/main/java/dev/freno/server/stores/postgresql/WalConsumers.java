@@ -1,16 +1,16 @@
 package dev.freno.server.stores.postgresql;
 
-import dev.freno.core.reading.Cause;
 import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Note;
+import dev.freno.core.reading.KnownProblem;
 import dev.freno.core.reading.Reading.Failure;
 import dev.freno.core.reading.Reading.Value;
+import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import dev.freno.server.events.EventText;
+import dev.freno.server.net.QueryResult;
 import dev.freno.server.net.SqlConnection;
-import dev.freno.server.net.Table;
-import dev.freno.server.stores.probe.ServerSession.Follower;
+import dev.freno.server.stores.probe.ServerSession.ConsumerReading;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,17 +30,17 @@ final class WalConsumers {
      * A replication slot whose consumer has confirmed nothing for this long counts as abandoned, and stops blocking
      * jobs. Restarting a consumer takes only seconds, so throttling for longer would not help.
      */
-    static final Duration PATIENCE = Duration.ofMinutes(10);
+    static final Duration ABANDONED_AFTER = Duration.ofMinutes(10);
 
     /** A replication slot's consumer is reported as stalled after it has confirmed no WAL for this long. */
-    private static final Duration USUAL = Duration.ofMinutes(1);
+    private static final Duration STALLED_AFTER = Duration.ofMinutes(1);
 
     /** The most unconfirmed WAL, in bytes, at which a slot's consumer still counts as keeping up. */
-    private static final double FEW_BYTES = 16e6;
+    private static final double KEEPING_UP_BYTES = 16e6;
     /** The most unconfirmed WAL at which a consumer counts as keeping up, as a share of what its slot may retain. */
-    private static final double SMALL_SHARE = 0.1;
+    private static final double KEEPING_UP_SHARE = 0.1;
 
-    private static final double NANOS = 1e9;
+    private static final double NANOS_PER_SECOND = 1e9;
     private static final int SECONDS_PER_HOUR = 3600;
 
     /**
@@ -136,11 +136,11 @@ final class WalConsumers {
             ) holders order by xids desc, since desc nulls last limit 1
             """;
 
-    private final double usualRoom;
-    private final RestartPoints restartPoints = new RestartPoints();
-    private final Standbys standbys;
-    private final Moments moments;
-    private final Map<String, Progress> progress = new HashMap<>();
+    private final double defaultSlotLimitBytes;
+    private final SlotRestartPoints restartPoints = new SlotRestartPoints();
+    private final StandbyLagReader standbys;
+    private final TimeSource moments;
+    private final Map<String, SlotProgress> progress = new HashMap<>();
     /**
      * The estimated WAL position up to which segments are archived, if freno may not list the directory; NaN if
      * unknown.
@@ -154,18 +154,18 @@ final class WalConsumers {
      * The last time that a replication slot's consumer confirmed WAL.
      *
      * @param confirmed the LSN that the consumer has confirmed, as text
-     * @param kept the bytes of WAL that the slot retained at that time
+     * @param retainedBytes the bytes of WAL that the slot retained at that time
      */
-    private record Progress(String confirmed, long atNanos, double kept) {}
+    private record SlotProgress(String confirmed, long atNanos, double retainedBytes) {}
 
-    /** @param usualRoom the bytes of WAL that a slot may retain if {@code max_slot_wal_keep_size} sets no limit */
-    WalConsumers(double usualRoom, Moments moments) {
-        this.usualRoom = usualRoom;
-        this.standbys = new Standbys(moments);
+    /** @param defaultSlotLimitBytes the bytes of WAL that a slot may retain if {@code max_slot_wal_keep_size} sets no limit */
+    WalConsumers(double defaultSlotLimitBytes, TimeSource moments) {
+        this.defaultSlotLimitBytes = defaultSlotLimitBytes;
+        this.standbys = new StandbyLagReader(moments);
         this.moments = moments;
     }
 
-    Standbys standbys() {
+    StandbyLagReader standbyLagReader() {
         return standbys;
     }
 
@@ -187,87 +187,98 @@ final class WalConsumers {
      * Reads each replication slot's retained WAL as a share of its limit. Above 1, the next checkpoint can invalidate
      * the slot.
      */
-    Map<InstanceKey, Follower> slots(SqlConnection primary, long askedNanos) throws SQLException {
-        Table result = primary.query(SLOTS, Integer.MAX_VALUE);
+    Map<InstanceKey, ConsumerReading> readSlots(SqlConnection primary, long askedNanos) throws SQLException {
+        QueryResult result = primary.query(SLOTS, Integer.MAX_VALUE);
         // Only active logical slots need restart points. A slot is logical if it has a confirmed_flush_lsn.
         if (result.rows().stream().anyMatch(slot -> "t".equals(slot[1]) && slot[5] != null)) {
-            restartPoints.write(primary, result.rows().stream().anyMatch(WalConsumers::retainsConfirmedWal));
+            restartPoints.logRestartPointIfDue(
+                    primary, result.rows().stream().anyMatch(WalConsumers::retainsConfirmedWal));
         }
-        return slots(result, askedNanos);
+        return readSlots(result, askedNanos);
     }
 
     /** Returns whether a slot retains much WAL although its connected consumer has confirmed nearly all of it. */
     private static boolean retainsConfirmedWal(@Nullable Object[] slot) {
-        double unread = number(slot[5]);
-        return "t".equals(slot[1]) && unread <= FEW_BYTES && number(slot[3]) - unread > FEW_BYTES;
+        double unconfirmedBytes = parseNumber(slot[5]);
+        return "t".equals(slot[1])
+                && unconfirmedBytes <= KEEPING_UP_BYTES
+                && parseNumber(slot[3]) - unconfirmedBytes > KEEPING_UP_BYTES;
     }
 
-    synchronized Map<InstanceKey, Follower> slots(Table result, long askedNanos) {
-        Map<InstanceKey, Follower> slots = new HashMap<>();
+    synchronized Map<InstanceKey, ConsumerReading> readSlots(QueryResult result, long askedNanos) {
+        Map<InstanceKey, ConsumerReading> slots = new HashMap<>();
         for (@Nullable Object[] slot : result.rows()) {
-            slots.put(consumerKey("slot." + slot[0]), slot(slot, askedNanos));
+            slots.put(consumerKey("slot." + slot[0]), toSlotReading(slot, askedNanos));
         }
         progress.keySet().removeIf(name -> !slots.containsKey(consumerKey("slot." + name)));
         return slots;
     }
 
-    private Follower slot(@Nullable Object[] slot, long askedNanos) {
+    private ConsumerReading toSlotReading(@Nullable Object[] slot, long askedNanos) {
         String name = String.valueOf(slot[0]);
         String status = String.valueOf(slot[2]);
         if (status.equals("lost") || status.equals("unused")) {
             boolean isLost = status.equals("lost");
             String note = isLost ? "is lost: its consumer has to begin anew" : "was never used";
-            return new Follower(new Value(0, askedNanos, false, new Note(note, Cause.SLOT_UNREAD)), isLost);
+            return new ConsumerReading(
+                    new Value(0, askedNanos, false, new ReadingExplanation(note, KnownProblem.SLOT_UNREAD)), isLost);
         }
-        double kept = Math.max(0, number(slot[3]));
-        double room = number(slot[4]);
-        double share = kept / (Double.isNaN(room) ? usualRoom : Math.max(1, kept + room));
-        String left = Double.isNaN(room)
-                ? "keeps " + size(kept)
-                : room > 0 ? "can take " + size(room) + " more" : "is lost at the next checkpoint";
+        double retainedBytes = Math.max(0, parseNumber(slot[3]));
+        double safeWalBytes = parseNumber(slot[4]);
+        double share = retainedBytes
+                / (Double.isNaN(safeWalBytes) ? defaultSlotLimitBytes : Math.max(1, retainedBytes + safeWalBytes));
+        String left = Double.isNaN(safeWalBytes)
+                ? "keeps " + formatBytes(retainedBytes)
+                : safeWalBytes > 0
+                        ? "can take " + formatBytes(safeWalBytes) + " more"
+                        : "is lost at the next checkpoint";
         boolean isConnected = "t".equals(slot[1]);
-        double unread = Double.isNaN(number(slot[5])) ? kept : number(slot[5]);
-        double limit = Double.isNaN(room) ? usualRoom : kept + room;
-        boolean keepsUp = isConnected && unread <= Math.min(FEW_BYTES, SMALL_SHARE * limit);
+        double unconfirmedBytes = Double.isNaN(parseNumber(slot[5])) ? retainedBytes : parseNumber(slot[5]);
+        double limit = Double.isNaN(safeWalBytes) ? defaultSlotLimitBytes : retainedBytes + safeWalBytes;
+        boolean keepsUp = isConnected && unconfirmedBytes <= Math.min(KEEPING_UP_BYTES, KEEPING_UP_SHARE * limit);
         String confirmed = String.valueOf(slot[7]);
-        Progress last = progress.compute(
+        SlotProgress last = progress.compute(
                 name,
                 (same, before) -> before == null || keepsUp || !before.confirmed.equals(confirmed)
-                        ? new Progress(confirmed, askedNanos, kept)
+                        ? new SlotProgress(confirmed, askedNanos, retainedBytes)
                         : before);
-        double seen = (askedNanos - last.atNanos) / NANOS;
+        double observedSeconds = (askedNanos - last.atNanos) / NANOS_PER_SECOND;
         // A disconnected consumer confirms nothing, so the slot's inactive time counts as time without progress.
-        double away = isConnected ? 0 : number(slot[6]);
-        double seconds = Double.isNaN(away) ? seen : Math.max(seen, away);
-        boolean isAbandoned = seconds >= PATIENCE.toSeconds();
+        double inactiveSeconds = isConnected ? 0 : parseNumber(slot[6]);
+        double seconds = Double.isNaN(inactiveSeconds) ? observedSeconds : Math.max(observedSeconds, inactiveSeconds);
+        boolean isAbandoned = seconds >= ABANDONED_AFTER.toSeconds();
         String note = left + "; its consumer is " + (isConnected ? "connected" : "not connected");
-        if (isConnected && seconds < USUAL.toSeconds()) {
+        if (isConnected && seconds < STALLED_AFTER.toSeconds()) {
             note += !keepsUp
                     ? " but slow"
-                    : kept - unread > FEW_BYTES
+                    : retainedBytes - unconfirmedBytes > KEEPING_UP_BYTES
                             ? " and has read nearly all: an open transaction may keep the rest"
                             : "";
         } else {
-            double growth = seen < 1 ? 0 : (kept - last.kept) / seen;
-            note += (isConnected ? " and" : ",") + " has confirmed nothing for " + time(seconds)
+            double growth = observedSeconds < 1 ? 0 : (retainedBytes - last.retainedBytes) / observedSeconds;
+            note += (isConnected ? " and" : ",") + " has confirmed nothing for " + formatDuration(seconds)
                     + (!isAbandoned
-                            ? ", and can hold jobs until " + minuteIn(PATIENCE.toSeconds() - seconds)
+                            ? ", and can hold jobs until " + formatMinuteAfter(ABANDONED_AFTER.toSeconds() - seconds)
                             : growth < 1
                                     ? ""
-                                    : ", and the slot keeps " + size(growth * SECONDS_PER_HOUR) + " more each hour"
-                                            + (room > 0 ? ": there is room for " + time(room / growth) : ""))
+                                    : ", and the slot keeps " + formatBytes(growth * SECONDS_PER_HOUR)
+                                            + " more each hour"
+                                            + (safeWalBytes > 0
+                                                    ? ": there is room for " + formatDuration(safeWalBytes / growth)
+                                                    : ""))
                     + (isConnected && slot[5] != null ? "; it may need a heartbeat table" : "");
         }
-        Cause cause = isConnected ? null : Cause.SLOT_UNREAD;
-        return new Follower(new Value(share, askedNanos, false, new Note(note, cause)), isAbandoned);
+        KnownProblem cause = isConnected ? null : KnownProblem.SLOT_UNREAD;
+        return new ConsumerReading(
+                new Value(share, askedNanos, false, new ReadingExplanation(note, cause)), isAbandoned);
     }
 
     /** Formats the first full minute after the given number of seconds from now, in UTC. */
-    private String minuteIn(double seconds) {
-        return minuteIn(seconds, moments);
+    private String formatMinuteAfter(double seconds) {
+        return formatMinuteAfter(seconds, moments);
     }
 
-    static String minuteIn(double seconds, Moments moments) {
+    static String formatMinuteAfter(double seconds, TimeSource moments) {
         return Instant.ofEpochMilli(moments.now().epochMillis() + (long) (seconds * 1_000))
                         .plus(1, ChronoUnit.MINUTES)
                         .truncatedTo(ChronoUnit.MINUTES)
@@ -277,69 +288,75 @@ final class WalConsumers {
     }
 
     /** Reads the bytes of WAL that are waiting to be archived. */
-    Map<InstanceKey, Follower> archiver(SqlConnection primary, long askedNanos) throws SQLException {
+    Map<InstanceKey, ConsumerReading> readArchiveBacklog(SqlConnection primary, long askedNanos) throws SQLException {
         @Nullable Object[] result = primary.query(MAY_LIST).rows().getFirst();
         if ("t".equals(result[1])) {
             String note = "archive_mode is on, but there is no archive_command: the log fills the disk";
             return Map.of(
                     consumerKey("archiver"),
-                    new Follower(new Value(0, askedNanos, false, new Note(note, Cause.ARCHIVE_FAILS)), true));
+                    new ConsumerReading(
+                            new Value(0, askedNanos, false, new ReadingExplanation(note, KnownProblem.ARCHIVE_FAILS)),
+                            true));
         }
         boolean mayList = "t".equals(result[0]);
-        return archiver(primary.query(mayList ? ARCHIVER : ARCHIVER_BY_NAME), askedNanos);
+        return readArchiveBacklog(primary.query(mayList ? ARCHIVER : ARCHIVER_BY_NAME), askedNanos);
     }
 
-    synchronized Map<InstanceKey, Follower> archiver(Table result, long askedNanos) {
+    synchronized Map<InstanceKey, ConsumerReading> readArchiveBacklog(QueryResult result, long askedNanos) {
         if (result.rowCount() == 0) {
             return Map.of();
         }
         @Nullable Object[] archiver = result.rows().getFirst();
-        double waiting = number(archiver[0]);
+        double waiting = parseNumber(archiver[0]);
         boolean isFailing = "t".equals(archiver[1]);
         if (archiver.length > 2) {
             if (isFailing && Double.isNaN(waiting) && Double.isNaN(archived)) {
                 String why = "its command fails, and only a member of pg_monitor sees how much waits";
                 return Map.of(
                         consumerKey("archiver"),
-                        new Follower(new Failure(FailureKind.NO_DATA, why, askedNanos), false));
+                        new ConsumerReading(new Failure(FailureKind.NO_DATA, why, askedNanos), false));
             }
-            double written = number(archiver[2]);
+            double written = parseNumber(archiver[2]);
             // If pg_stat_archiver gives no estimate of the backlog, compute it from the last known archived position.
             double since = Double.isNaN(archived) ? 0 : written - archived;
             waiting = Math.max(0, Double.isNaN(waiting) ? since : waiting);
             archived = written - waiting;
         }
-        Note note = new Note(
-                "has " + size(waiting) + " to archive" + (isFailing ? "; its command fails" : ""),
-                isFailing ? Cause.ARCHIVE_FAILS : null);
-        return Map.of(consumerKey("archiver"), new Follower(new Value(waiting, askedNanos, false, note), false));
+        ReadingExplanation note = new ReadingExplanation(
+                "has " + formatBytes(waiting) + " to archive" + (isFailing ? "; its command fails" : ""),
+                isFailing ? KnownProblem.ARCHIVE_FAILS : null);
+        return Map.of(consumerKey("archiver"), new ConsumerReading(new Value(waiting, askedNanos, false, note), false));
     }
 
     /** Reads for how many seconds the oldest snapshot has held back vacuum, with a note that names its holder. */
-    Map<InstanceKey, Follower> snapshot(SqlConnection primary, long askedNanos) throws SQLException {
+    Map<InstanceKey, ConsumerReading> readOldestSnapshot(SqlConnection primary, long askedNanos) throws SQLException {
         boolean isAny = "t".equals(primary.query(ANY_SNAPSHOT).rows().getFirst()[0]);
-        return snapshot(isAny ? primary.query(SNAPSHOT) : Table.EMPTY, askedNanos);
+        return readOldestSnapshot(isAny ? primary.query(SNAPSHOT) : QueryResult.EMPTY, askedNanos);
     }
 
-    synchronized Map<InstanceKey, Follower> snapshot(Table result, long askedNanos) {
+    synchronized Map<InstanceKey, ConsumerReading> readOldestSnapshot(QueryResult result, long askedNanos) {
         if (result.rowCount() == 0) {
             holder = "";
             return Map.of();
         }
         @Nullable Object[] row = result.rows().getFirst();
-        String who = String.valueOf(row[0]);
+        String holderDescription = String.valueOf(row[0]);
         // Slots and standbys with hot_standby_feedback always hold an xmin, so measure how long the same xmin is held.
-        String latest = who + " " + row[2];
+        String latest = holderDescription + " " + row[2];
         if (!latest.equals(holder)) {
             holder = latest;
             holderSinceNanos = askedNanos;
         }
-        double since = number(row[1]);
-        double seconds = Math.max(0, Double.isNaN(since) ? (askedNanos - holderSinceNanos) / NANOS : since);
+        double since = parseNumber(row[1]);
+        double seconds = Math.max(0, Double.isNaN(since) ? (askedNanos - holderSinceNanos) / NANOS_PER_SECOND : since);
         return Map.of(
                 consumerKey("snapshot"),
-                new Follower(
-                        new Value(seconds, askedNanos, false, Note.of("keeps old rows from being cleaned: " + who)),
+                new ConsumerReading(
+                        new Value(
+                                seconds,
+                                askedNanos,
+                                false,
+                                ReadingExplanation.of("keeps old rows from being cleaned: " + holderDescription)),
                         false));
     }
 
@@ -347,15 +364,15 @@ final class WalConsumers {
         return new InstanceKey(name, InstanceKey.NO_PORT);
     }
 
-    private static double number(@Nullable Object cell) {
+    private static double parseNumber(@Nullable Object cell) {
         return cell == null ? Double.NaN : Double.parseDouble(cell.toString());
     }
 
-    static String time(double seconds) {
-        return EventText.time(Duration.ofSeconds((long) seconds));
+    static String formatDuration(double seconds) {
+        return EventText.formatDuration(Duration.ofSeconds((long) seconds));
     }
 
-    private static String size(double bytes) {
-        return EventText.amount(bytes, "B");
+    private static String formatBytes(double bytes) {
+        return EventText.formatWithUnit(bytes, "B");
     }
 }

@@ -1,7 +1,7 @@
 package dev.freno.server.stores.postgresql;
 
 import dev.freno.core.position.Position;
-import dev.freno.core.reading.Cause;
+import dev.freno.core.reading.KnownProblem;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record WalPosition(String cluster, long timeline, long lsn) implements Position {
     @Override
-    public boolean covers(Position other) {
+    public boolean contains(Position other) {
         return other instanceof WalPosition primary
                 && isComparableWith(primary)
                 && timeline >= primary.timeline
@@ -33,12 +33,12 @@ public record WalPosition(String cluster, long timeline, long lsn) implements Po
     }
 
     @Override
-    public Cause gapCause() {
-        return Cause.OLD_TIMELINE;
+    public KnownProblem gapCause() {
+        return KnownProblem.OLD_TIMELINE;
     }
 
     @Override
-    public @Nullable String gap(Position other) {
+    public @Nullable String describeGap(Position other) {
         return other instanceof WalPosition primary && timeline < primary.timeline
                 ? "it is still on timeline " + timeline + ", and its primary on " + primary.timeline
                 : null;

@@ -1,14 +1,14 @@
 package dev.freno.server.stores.postgresql;
 
-import dev.freno.core.reading.Cause;
-import dev.freno.core.reading.Note;
+import dev.freno.core.reading.KnownProblem;
+import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import dev.freno.server.net.SqlConnection;
-import dev.freno.server.stores.topology.LatestWrite;
-import dev.freno.server.stores.topology.ServerState;
-import dev.freno.server.stores.topology.ServerState.Source;
-import dev.freno.server.stores.topology.ServerState.Term;
+import dev.freno.server.stores.topology.ServerStatus;
+import dev.freno.server.stores.topology.ServerStatus.SourceChannel;
+import dev.freno.server.stores.topology.ServerStatus.Timeline;
+import dev.freno.server.stores.topology.WritePosition;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -35,7 +35,7 @@ final class WalStatusReader {
      * Reads a primary's rarely changing values: its timeline, {@code wal_writer_delay}, and the number of physical
      * standbys. That number is 0 if the account may not see other sessions.
      */
-    private static final String LEADER = """
+    private static final String PRIMARY_SETTINGS = """
             select ('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::int,
               extract(epoch from current_setting('wal_writer_delay')::interval) * 1000000000,
               (select count(*) from pg_stat_replication
@@ -43,7 +43,7 @@ final class WalStatusReader {
             where not pg_is_in_recovery()
             """;
 
-    private static final Duration LEADER_PAUSE = Duration.ofSeconds(10);
+    private static final Duration PRIMARY_SETTINGS_INTERVAL = Duration.ofSeconds(10);
 
     private static final String STANDBY = """
             select pg_last_wal_replay_lsn() - '0/0'::pg_lsn, greatest(received_tli, (select timeline_id from pg_control_checkpoint()),
@@ -60,36 +60,36 @@ final class WalStatusReader {
             "select wait_event = 'RecoveryWalStream' from pg_stat_activity where backend_type = 'startup'";
 
     private final SqlConnection connection;
-    private final Moments moments;
-    private final ReadOnlyDetector writes;
-    private final CommitsOnDisk commits = new CommitsOnDisk();
+    private final TimeSource moments;
+    private final ReadOnlyDetector readOnlyDetector;
+    private final WalFlushTracker commits = new WalFlushTracker();
     private final ReplayDelayFinder replay;
     private String cluster = "";
     private String id = "";
     /** The primary's cached timeline, {@code wal_writer_delay} and number of standbys; null on a standby. */
-    private @Nullable Object @Nullable [] leader;
+    private @Nullable Object @Nullable [] cachedPrimarySettings;
 
-    private long leaderNanos;
+    private long primarySettingsNanos;
 
     private boolean isStandby;
     private boolean isAurora;
     /** Whether the server is known not to be an Aurora instance. */
-    private boolean isUsual;
+    private boolean isKnownNotAurora;
 
-    WalStatusReader(SqlConnection connection, Moments moments) {
+    WalStatusReader(SqlConnection connection, TimeSource moments) {
         this.connection = connection;
         this.moments = moments;
-        this.writes = new ReadOnlyDetector(connection, moments);
+        this.readOnlyDetector = new ReadOnlyDetector(connection, moments);
         this.replay = new ReplayDelayFinder(connection, moments);
     }
 
     /** Returns the server's id, made of its system identifier and start time; empty before the first probe. */
-    String id() {
+    String serverId() {
         return id;
     }
 
     /** Returns the server's system identifier; empty before the first probe, and on Aurora. */
-    String cluster() {
+    String systemIdentifier() {
         return cluster;
     }
 
@@ -98,45 +98,45 @@ final class WalStatusReader {
         return isAurora;
     }
 
-    ServerState state() throws SQLException {
+    ServerStatus readStatus() throws SQLException {
         if (isAurora) {
-            return Aurora.state(connection, writes);
+            return AuroraStatusReader.readStatus(connection, readOnlyDetector);
         }
         try {
-            ServerState state = readStandardState();
-            isUsual = true;
+            ServerStatus state = readNonAuroraStatus();
+            isKnownNotAurora = true;
             return state;
         } catch (SQLException refusal) {
-            if (isUsual || !Aurora.mayBe(refusal)) {
+            if (isKnownNotAurora || !AuroraStatusReader.isAuroraError(refusal)) {
                 throw refusal;
             }
-            return tryAuroraState(refusal);
+            return tryReadAuroraStatus(refusal);
         }
     }
 
-    private ServerState tryAuroraState(SQLException refusal) throws SQLException {
+    private ServerStatus tryReadAuroraStatus(SQLException refusal) throws SQLException {
         try {
-            ServerState state = Aurora.state(connection, writes);
+            ServerStatus state = AuroraStatusReader.readStatus(connection, readOnlyDetector);
             isAurora = true;
             return state;
         } catch (SQLException other) {
-            isUsual = true;
+            isKnownNotAurora = true;
             throw refusal;
         }
     }
 
-    private ServerState readStandardState() throws SQLException {
+    private ServerStatus readNonAuroraStatus() throws SQLException {
         if (id.isEmpty()) {
             @Nullable Object[] named = connection.query(ID).rows().getFirst();
             cluster = String.valueOf(named[0]);
             id = cluster + " since " + named[1];
         }
-        ServerState state = queryByLastRole();
+        ServerStatus state = readStatusForLastRole();
         if (state == null) {
             // The query for the server's last known role returned no row, so the server has been promoted or demoted
             // since the last probe.
             isStandby = !isStandby;
-            state = queryByLastRole();
+            state = readStatusForLastRole();
         }
         if (state == null) {
             throw new SQLException("it is being promoted");
@@ -144,60 +144,69 @@ final class WalStatusReader {
         return state;
     }
 
-    private @Nullable ServerState queryByLastRole() throws SQLException {
-        return isStandby ? standby() : primary();
+    private @Nullable ServerStatus readStatusForLastRole() throws SQLException {
+        return isStandby ? readStandbyStatus() : readPrimaryStatus();
     }
 
-    private @Nullable ServerState primary() throws SQLException {
-        @Nullable Object[] primarySettings = leader;
-        if (primarySettings == null || moments.now().nanos() - leaderNanos > LEADER_PAUSE.toNanos()) {
-            primarySettings = row(LEADER);
-            leader = primarySettings;
-            leaderNanos = moments.now().nanos();
+    private @Nullable ServerStatus readPrimaryStatus() throws SQLException {
+        @Nullable Object[] primarySettings = cachedPrimarySettings;
+        if (primarySettings == null
+                || moments.now().nanos() - primarySettingsNanos > PRIMARY_SETTINGS_INTERVAL.toNanos()) {
+            primarySettings = queryFirstRow(PRIMARY_SETTINGS);
+            cachedPrimarySettings = primarySettings;
+            primarySettingsNanos = moments.now().nanos();
         }
         long askedNanos = moments.now().nanos();
-        @Nullable Object[] columns = primarySettings == null ? null : row(PRIMARY);
+        @Nullable Object[] columns = primarySettings == null ? null : queryFirstRow(PRIMARY);
         if (primarySettings == null || columns == null) {
-            leader = null;
+            cachedPrimarySettings = null;
             return null;
         }
-        WalPosition position = new WalPosition(cluster, number(primarySettings[0]), number(columns[0]));
-        long completeNanos = commits.completeUntilNanos(
+        WalPosition position = new WalPosition(cluster, parseLong(primarySettings[0]), parseLong(columns[0]));
+        long completeNanos = commits.commitsFlushedUntilNanos(
                 String.valueOf(columns[2]),
                 position.lsn(),
-                number(columns[1]),
+                parseLong(columns[1]),
                 (long) Double.parseDouble(String.valueOf(primarySettings[1])),
                 askedNanos);
-        ReadOnlyDetector.State jobs = writes.state();
-        LatestWrite written = new LatestWrite(position, jobs.isReadOnly(), askedNanos - completeNanos);
-        Term term = new Term(true, position.timeline(), cluster);
-        return new ServerState(id, List.of(), position, false, jobs.why(), null, term, written, null)
-                .feeding((int) number(primarySettings[2]));
+        ReadOnlyDetector.ReadOnlyState readOnlyState = readOnlyDetector.currentState();
+        WritePosition written = new WritePosition(position, readOnlyState.isReadOnly(), askedNanos - completeNanos);
+        Timeline term = new Timeline(true, position.timeline(), cluster);
+        return new ServerStatus(id, List.of(), position, false, readOnlyState.toNote(), null, term, written, null)
+                .withStandbyCount((int) parseLong(primarySettings[2]));
     }
 
-    private @Nullable Object @Nullable [] row(String sql) throws SQLException {
+    private @Nullable Object @Nullable [] queryFirstRow(String sql) throws SQLException {
         List<@Nullable Object[]> rows = connection.query(sql).rows();
         return rows.isEmpty() ? null : rows.getFirst();
     }
 
-    private @Nullable ServerState standby() throws SQLException {
-        @Nullable Object[] columns = row(STANDBY);
+    private @Nullable ServerStatus readStandbyStatus() throws SQLException {
+        @Nullable Object[] columns = queryFirstRow(STANDBY);
         if (columns == null) {
             return null;
         }
-        long timeline = number(columns[1]);
+        long timeline = parseLong(columns[1]);
         boolean isConnected = "t".equals(columns[4]);
-        Note note = "t".equals(columns[5])
-                ? new Note("its replay is paused", Cause.REPLAY_PAUSED)
+        ReadingExplanation note = "t".equals(columns[5])
+                ? new ReadingExplanation("its replay is paused", KnownProblem.REPLAY_PAUSED)
                 : isConnected && !"t".equals(columns[6]) ? null : replay.findDelayCause(isConnected);
         WalPosition position = columns[0] == null
                 ? null
                 : new WalPosition(
                         cluster,
                         timeline,
-                        columns[7] != null && isWaitingForWal() ? number(columns[7]) : number(columns[0]));
-        return new ServerState(
-                id, sources(columns), position, false, note, null, new Term(false, timeline, cluster), null, null);
+                        columns[7] != null && isWaitingForWal() ? parseLong(columns[7]) : parseLong(columns[0]));
+        return new ServerStatus(
+                id,
+                parseSources(columns),
+                position,
+                false,
+                note,
+                null,
+                new Timeline(false, timeline, cluster),
+                null,
+                null);
     }
 
     /**
@@ -210,19 +219,19 @@ final class WalStatusReader {
         return !startup.isEmpty() && "t".equals(startup.getFirst()[0]);
     }
 
-    private static List<Source> sources(@Nullable Object[] standby) {
+    private static List<SourceChannel> parseSources(@Nullable Object[] standby) {
         if (standby[2] == null || standby[3] == null) {
             return List.of();
         }
         try {
-            return List.of(new Source(
-                    new InstanceKey(String.valueOf(standby[2]), Math.toIntExact(number(standby[3]))), "", true));
+            return List.of(new SourceChannel(
+                    new InstanceKey(String.valueOf(standby[2]), Math.toIntExact(parseLong(standby[3]))), "", true));
         } catch (IllegalArgumentException socketFile) {
             return List.of();
         }
     }
 
-    private static long number(@Nullable Object cell) {
+    private static long parseLong(@Nullable Object cell) {
         return Long.parseLong(String.valueOf(cell));
     }
 }

@@ -1,11 +1,11 @@
 package dev.freno.server.stores.probe;
 
 import dev.freno.core.reading.Reading;
-import dev.freno.core.store.Measure;
-import dev.freno.core.store.MetricSpec.Ask;
-import dev.freno.server.config.StoreKind.KindMetric;
-import dev.freno.server.config.StoreKind.KindMetric.Counts;
-import dev.freno.server.net.Table;
+import dev.freno.core.store.MetricSpec.ProbeTarget;
+import dev.freno.core.store.QuantityKind;
+import dev.freno.server.config.StoreKind.MetricDefaults;
+import dev.freno.server.config.StoreKind.MetricDefaults.RefusalPolicy;
+import dev.freno.server.net.QueryResult;
 import java.time.Duration;
 
 /**
@@ -18,25 +18,25 @@ public final class BusySessions {
      * apart. The right limit depends on the server's CPU count, which is unknown, so the default threshold is only a
      * scale for display.
      */
-    public static final KindMetric METRIC =
-            new KindMetric(Measure.NUMBER, Ask.PRIMARY, 40, Duration.ofMillis(100), Counts.WITH_THRESHOLD, null);
+    public static final MetricDefaults METRIC = new MetricDefaults(
+            QuantityKind.NUMBER, ProbeTarget.PRIMARY, 40, Duration.ofMillis(100), RefusalPolicy.WITH_THRESHOLD, null);
 
     private static final double SPAN_NANOS = Duration.ofMillis(500).toNanos();
 
     private double mean;
     private long atNanos;
-    private boolean hasBegun;
+    private boolean hasSample;
 
     /** Adds a session count, given as a result with one number, and returns the new moving average. */
-    public Reading add(Table count, long askedNanos) {
-        Reading reading = AnswerReader.onlyNumber(count, askedNanos);
+    public Reading addSample(QueryResult count, long askedNanos) {
+        Reading reading = QueryResultReader.readSingleNumber(count, askedNanos);
         if (!(reading instanceof Reading.Value value)) {
             return reading;
         }
-        double weight = hasBegun ? 1 - Math.exp((atNanos - askedNanos) / SPAN_NANOS) : 1;
+        double weight = hasSample ? 1 - Math.exp((atNanos - askedNanos) / SPAN_NANOS) : 1;
         mean += weight * (value.value() - mean);
         atNanos = askedNanos;
-        hasBegun = true;
-        return Reading.measured(mean, askedNanos);
+        hasSample = true;
+        return Reading.ofMeasurement(mean, askedNanos);
     }
 }

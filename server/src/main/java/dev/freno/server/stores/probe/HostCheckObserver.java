@@ -6,11 +6,11 @@ package dev.freno.server.stores.probe;
  */
 public interface HostCheckObserver {
     /** Counts an HTTP check that the host answered, with any status code. */
-    void answered(int status);
+    void countAnswered(int status);
 
     /** Counts an HTTP check that failed or timed out. */
-    void failed();
+    void countFailed();
 
     /** Counts the HTTP checks that were due but not sent, because the store has no HTTP check configured. */
-    void skipped(int hosts);
+    void countSkipped(int hosts);
 }

@@ -1,9 +1,9 @@
 package dev.freno.server.stores.probe;
 
-/** Chooses the next probe for a {@link ServerLoop}, and receives the results. The store implements it. Thread-safe. */
+/** Chooses the next probe for a {@link ProbeLoop}, and receives the results. The store implements it. Thread-safe. */
 public interface ProbeListener {
     /** Returns the next probe that a probe loop must run on its server, and when that probe is due. */
-    ProbeRequest next(ServerLoop from);
+    ProbeRequest nextProbe(ProbeLoop loop);
 
     /**
      * Records the result of a probe, and returns the instant at which the next probe is due.
@@ -11,15 +11,16 @@ public interface ProbeListener {
      * @param askedNanos an instant before the probe was sent
      * @throws ServerException if the server does not belong to the store
      */
-    long accept(ServerLoop from, ProbeRequest request, ServerAnswer answer, long askedNanos) throws ServerException;
+    long acceptProbeResult(ProbeLoop loop, ProbeRequest request, ProbeResult answer, long askedNanos)
+            throws ServerException;
 
     /** Records that a probe loop has connected to its server and logged in. */
-    void connected(ServerLoop to);
+    void onConnected(ProbeLoop loop);
 
     /**
      * Records that a probe loop could not connect to its server, or has lost the connection.
      *
      * @param beganNanos when the failed attempt began
      */
-    void failed(ServerLoop to, ServerException lost, long beganNanos);
+    void onConnectionFailed(ProbeLoop loop, ServerException lost, long beganNanos);
 }

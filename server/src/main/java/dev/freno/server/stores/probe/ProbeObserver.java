@@ -7,10 +7,10 @@ public interface ProbeObserver {
     /** An observer that counts nothing. */
     ProbeObserver NONE = new ProbeObserver() {
         @Override
-        public void succeeded(long latencyNanos) {}
+        public void countSuccess(long latencyNanos) {}
 
         @Override
-        public void failed(FailureKind kind) {}
+        public void countFailure(FailureKind kind) {}
     };
 
     /**
@@ -18,8 +18,8 @@ public interface ProbeObserver {
      *
      * @param latencyNanos the time from sending the query to receiving the value
      */
-    void succeeded(long latencyNanos);
+    void countSuccess(long latencyNanos);
 
     /** Counts a failed query or a failed connection attempt. */
-    void failed(FailureKind kind);
+    void countFailure(FailureKind kind);
 }

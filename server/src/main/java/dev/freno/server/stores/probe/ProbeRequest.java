@@ -7,10 +7,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param metric the metric's index in the store, if the probe reads a metric
  * @param atNanos monotonic nanoseconds; {@link Long#MAX_VALUE} if no probe is planned
- * @param because why the lag cannot be computed from positions, if the server's own figure is read instead; else null
+ * @param fallbackReason why the lag cannot be computed from positions, if the server's own figure is read instead; else null
  */
 public record ProbeRequest(
-        Subject subject, int metric, long atNanos, @Nullable String because) {
+        Subject subject, int metric, long atNanos, @Nullable String fallbackReason) {
     public static final ProbeRequest NONE = new ProbeRequest(Subject.REPLICATION, Long.MAX_VALUE);
 
     public enum Subject {
@@ -37,12 +37,12 @@ public record ProbeRequest(
     }
 
     /** Returns an immediate probe of the lag that the server itself reports, such as {@code Seconds_Behind_Source}. */
-    public static ProbeRequest forSelfReportedLag(int metric, @Nullable String because) {
-        return new ProbeRequest(Subject.METRIC, metric, 0, because);
+    public static ProbeRequest forSelfReportedLag(int metric, @Nullable String fallbackReason) {
+        return new ProbeRequest(Subject.METRIC, metric, 0, fallbackReason);
     }
 
     /** Returns the probe that is due first; this one if both are due at the same time. */
-    public ProbeRequest orSooner(ProbeRequest other) {
+    public ProbeRequest earlierOf(ProbeRequest other) {
         return other.atNanos < atNanos ? other : this;
     }
 }

@@ -1,11 +1,11 @@
 package dev.freno.server.stores.probe;
 
 import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Note;
 import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.server.net.MySqlFailure;
-import dev.freno.server.net.Retry;
-import dev.freno.server.stores.topology.ServerState;
+import dev.freno.server.net.ReconnectPolicy;
+import dev.freno.server.stores.topology.ServerStatus;
 import java.io.IOException;
 import java.net.ConnectException;
 
@@ -18,31 +18,31 @@ public final class ServerException extends Exception {
     private final FailureKind kind;
 
     @SuppressWarnings("serial") // this exception is never serialised
-    private final Note why;
+    private final ReadingExplanation why;
 
-    private final Retry retry;
-    private final boolean isSilence;
+    private final ReconnectPolicy retry;
+    private final boolean isUnresponsive;
 
     /**
      * Creates an exception with a reason that can carry advice for the operator.
      *
      * @param retry how soon another connection attempt may succeed
      */
-    public ServerException(FailureKind kind, Note why, Retry retry) {
+    public ServerException(FailureKind kind, ReadingExplanation why, ReconnectPolicy retry) {
         this(kind, why, retry, false);
     }
 
     /** Creates an exception whose reason is plain text, without a cause that freno has advice for. */
-    public ServerException(FailureKind kind, String detail, Retry retry) {
-        this(kind, Note.of(detail), retry, false);
+    public ServerException(FailureKind kind, String detail, ReconnectPolicy retry) {
+        this(kind, ReadingExplanation.of(detail), retry, false);
     }
 
-    private ServerException(FailureKind kind, Note why, Retry retry, boolean isSilence) {
+    private ServerException(FailureKind kind, ReadingExplanation why, ReconnectPolicy retry, boolean isUnresponsive) {
         super(why.text(), null, false, false);
         this.kind = kind;
         this.why = why;
         this.retry = retry;
-        this.isSilence = isSilence;
+        this.isUnresponsive = isUnresponsive;
     }
 
     /**
@@ -51,25 +51,28 @@ public final class ServerException extends Exception {
      */
     public static ServerException unreachable(IOException why) {
         return new ServerException(
-                FailureKind.CONNECT, MySqlFailure.of(why).why(), Retry.SOON, !(why instanceof ConnectException));
+                FailureKind.CONNECT,
+                MySqlFailure.of(why).why(),
+                ReconnectPolicy.SOON,
+                !(why instanceof ConnectException));
     }
 
     public FailureKind kind() {
         return kind;
     }
 
-    Retry retry() {
+    ReconnectPolicy retryPolicy() {
         return retry;
     }
 
     /**
      * Returns whether the address did not respond at all, not even with a refusal: the machine or network may be down.
      */
-    public boolean isSilence() {
-        return isSilence;
+    public boolean isUnresponsive() {
+        return isUnresponsive;
     }
 
-    public Note why() {
+    public ReadingExplanation reason() {
         return why;
     }
 
@@ -78,14 +81,14 @@ public final class ServerException extends Exception {
     }
 
     /** Converts this exception into a failed reading of a metric. */
-    public Reading.Failure reading(long atNanos) {
+    public Reading.Failure toFailedReading(long atNanos) {
         return new Reading.Failure(kind, why, atNanos);
     }
 
     /**
      * Converts this exception into the state of a server that is reachable but rejects the replication status query.
      */
-    public ServerState refusal(String id) {
-        return ServerState.refusing(id, kind, why);
+    public ServerStatus toRefusedStatus(String id) {
+        return ServerStatus.ofError(id, kind, why);
     }
 }

@@ -2,9 +2,9 @@ package dev.freno.server.stores.probe;
 
 import dev.freno.core.reading.Reading;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.stores.report.Writers;
-import dev.freno.server.stores.topology.LatestWrite;
-import dev.freno.server.stores.topology.ServerState;
+import dev.freno.server.stores.report.WriterStatistics;
+import dev.freno.server.stores.topology.ServerStatus;
+import dev.freno.server.stores.topology.WritePosition;
 import java.net.InetAddress;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -21,30 +21,30 @@ public interface ServerSession extends AutoCloseable {
      * @param askedNanos the timestamp for the reading
      * @return null if one probe gives no reading, such as the first of the two samples that a rate needs
      */
-    @Nullable Reading ask(int metric, long askedNanos) throws ServerException;
+    @Nullable Reading readMetric(int metric, long askedNanos) throws ServerException;
 
     /**
      * Reads a metric of a primary's consumers, such as replication slots, and returns the readings by consumer name.
      *
      * @param metric the metric's index in the store
      */
-    default Map<InstanceKey, Follower> followers(int metric, long askedNanos) throws ServerException {
+    default Map<InstanceKey, ConsumerReading> readConsumerMetrics(int metric, long askedNanos) throws ServerException {
         throw new UnsupportedOperationException();
     }
 
     /** Reads the server's replication status: its sources and its applied position. */
-    default ServerState readReplicationState() throws ServerException {
+    default ServerStatus readReplicationState() throws ServerException {
         throw new UnsupportedOperationException();
     }
 
     /** Reads a primary's write position and whether it is read-only. */
-    default LatestWrite readLatestWrite() throws ServerException {
+    default WritePosition readLatestWrite() throws ServerException {
         throw new UnsupportedOperationException();
     }
 
     /** Reads how much each database account has written on a primary. */
-    default Accounts accounts() throws ServerException {
-        return new NotCounted("servers of this kind do not tell");
+    default AccountStatistics readAccountStatistics() throws ServerException {
+        return new StatisticsUnavailable("servers of this kind do not tell");
     }
 
     /** Returns the IP address of the connection; null if the address cannot change. */
@@ -55,14 +55,14 @@ public interface ServerSession extends AutoCloseable {
     /**
      * Allows queries that the server has rejected to be sent again at once, since an operator may have fixed the cause.
      */
-    default void tryAgain() {}
+    default void retryRejectedQueries() {}
 
     /**
      * Kills the query that a lost session may have left running on the server.
      *
      * @return whether that query has ended
      */
-    default boolean ends(ServerSession earlier) throws ServerException {
+    default boolean killQueryOf(ServerSession earlier) throws ServerException {
         return true;
     }
 
@@ -75,10 +75,10 @@ public interface ServerSession extends AutoCloseable {
      *
      * @param isAbandoned whether the consumer has been inactive for so long that it no longer blocks checks
      */
-    record Follower(Reading reading, boolean isAbandoned) {}
+    record ConsumerReading(Reading reading, boolean isAbandoned) {}
 
     /** A primary's write statistics per database account, or the reason why there are none. */
-    sealed interface Accounts {}
+    sealed interface AccountStatistics {}
 
     /**
      * The cumulative writes of each database account on a primary.
@@ -87,15 +87,16 @@ public interface ServerSession extends AutoCloseable {
      * @param written the writes of each account except freno's own, since the statistics were last reset
      * @param log the growth of the log from all writers; 0 if it is not needed
      */
-    record WrittenByAccount(Writers.Unit unit, String server, Map<String, Long> written, long log) implements Accounts {
+    record WritesByAccount(WriterStatistics.Unit unit, String server, Map<String, Long> written, long log)
+            implements AccountStatistics {
         /** The most accounts for which writes are reported. Some databases have one account for each customer. */
         public static final int MAX_ACCOUNTS = 2_000;
 
-        public WrittenByAccount {
+        public WritesByAccount {
             written = Map.copyOf(written);
         }
     }
 
     /** The reason why a primary has no write statistics per account, with advice for the operator. */
-    record NotCounted(String why) implements Accounts {}
+    record StatisticsUnavailable(String why) implements AccountStatistics {}
 }

@@ -2,26 +2,26 @@ package dev.freno.server.stores.probe;
 
 import dev.freno.core.reading.FailureKind;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.StoreConfig;
-import dev.freno.server.config.StoreKind.KindSettings;
-import dev.freno.server.net.Retry;
-import dev.freno.server.net.ServerLogins;
+import dev.freno.server.config.StoreKind.DatabaseSettings;
+import dev.freno.server.net.ReconnectPolicy;
+import dev.freno.server.net.ServerLoginProvider;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** The settings of a store that are specific to its kind of database, and define how its servers are probed. */
-public interface ServerSettings extends KindSettings {
+public interface ServerSettings extends DatabaseSettings {
     /**
      * Creates the connector for the servers of one store, without connecting yet.
      *
      * @param deadline the timeout for connecting, and for each query
      * @throws IllegalArgumentException if a setting is invalid; the message names the setting
      */
-    Connector connector(Duration deadline, Moments moments);
+    Connector newConnector(Duration deadline, TimeSource moments);
 
     /** Returns a copy of these settings with logins that replace the configured user, password and TLS settings. */
-    default ServerSettings withLogins(ServerLogins logins) {
+    default ServerSettings withLogins(ServerLoginProvider logins) {
         throw new UnsupportedOperationException("this kind of store has no logins");
     }
 
@@ -31,8 +31,8 @@ public interface ServerSettings extends KindSettings {
     }
 
     /** Returns whether the metric at this index is a lag that is computed from replication positions. */
-    static boolean isByPosition(StoreConfig store, int metric) {
-        return metric < store.databaseMetrics().size() && of(store).lag(metric) != Lag.OF_THE_SERVER;
+    static boolean isLagByPosition(StoreConfig store, int metric) {
+        return metric < store.databaseMetrics().size() && of(store).lagMethod(metric) != LagMethod.OF_THE_SERVER;
     }
 
     /** Returns the configured address of the primary; null if the primary is found from the replication status. */
@@ -41,17 +41,17 @@ public interface ServerSettings extends KindSettings {
     }
 
     /** Returns how the metric at this index is measured. */
-    default Lag lag(int metric) {
-        return Lag.OF_THE_SERVER;
+    default LagMethod lagMethod(int metric) {
+        return LagMethod.OF_THE_SERVER;
     }
 
     /** Returns the shortest time between two probes of a metric. */
-    default Duration pause(int metric) {
-        return metric(metric).pause();
+    default Duration minProbeInterval(int metric) {
+        return metricDefaults(metric).minProbeInterval();
     }
 
     /** The method by which a lag metric is measured. */
-    enum Lag {
+    enum LagMethod {
         /** The server reports the metric's value itself, and no positions are compared. */
         OF_THE_SERVER,
         /** The lag is computed by comparing the replica's position with its primary's. */
@@ -88,19 +88,19 @@ public interface ServerSettings extends KindSettings {
          *
          * @throws ServerException if the connection fails, or the old query cannot be killed
          */
-        default ServerSession connectAfter(@Nullable ServerSession lost, InstanceKey server) throws ServerException {
-            ServerSession made = connect(server);
+        default ServerSession reconnect(@Nullable ServerSession lost, InstanceKey server) throws ServerException {
+            ServerSession newSession = connect(server);
             try {
-                if (lost == null || made.ends(lost)) {
-                    return made;
+                if (lost == null || newSession.killQueryOf(lost)) {
+                    return newSession;
                 }
             } catch (ServerException | RuntimeException failed) {
-                made.close();
+                newSession.close();
                 throw failed;
             }
-            made.close();
+            newSession.close();
             throw new ServerException(
-                    FailureKind.TIMEOUT, "an earlier question hangs there and cannot be ended", Retry.SLOWLY);
+                    FailureKind.TIMEOUT, "an earlier question hangs there and cannot be ended", ReconnectPolicy.SLOWLY);
         }
     }
 }

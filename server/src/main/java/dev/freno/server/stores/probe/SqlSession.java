@@ -1,7 +1,7 @@
 package dev.freno.server.stores.probe;
 
 import dev.freno.core.reading.FailureKind;
-import dev.freno.server.net.Retry;
+import dev.freno.server.net.ReconnectPolicy;
 import dev.freno.server.net.SqlConnection;
 import java.net.InetAddress;
 import java.sql.SQLException;
@@ -13,14 +13,14 @@ public abstract class SqlSession implements ServerSession {
     /** One or more SQL queries on the session's connection that produce a result. */
     @FunctionalInterface
     public interface Query<T> {
-        T ask() throws SQLException;
+        T run() throws SQLException;
     }
 
     protected SqlSession(SqlConnection connection) {
         this.connection = connection;
     }
 
-    protected abstract ServerException failure(SQLException error);
+    protected abstract ServerException toServerException(SQLException error);
 
     /** Returns whether a failure can only be cured by reconnecting, although the connection is still open. */
     protected abstract boolean needsReconnect(ServerException failure);
@@ -36,53 +36,54 @@ public abstract class SqlSession implements ServerSession {
     }
 
     @Override
-    public void tryAgain() {
-        connection.tryAgain();
+    public void retryRejectedQueries() {
+        connection.clearBackoff();
     }
 
     @Override
-    public final boolean ends(ServerSession earlier) throws ServerException {
+    public final boolean killQueryOf(ServerSession earlier) throws ServerException {
         // If the statement that kills the old query is rejected, treat the query as ended. Only a proxy rejects that
         // statement, and a proxy itself ends the queries that its clients leave behind.
         return !(earlier instanceof SqlSession earlierSession)
-                || runQuery(() -> connection.end(earlierSession.connection), refusal -> true);
+                || runQuery(() -> connection.killEarlierSession(earlierSession.connection), refusal -> true);
     }
 
     /**
      * Runs a query, and converts an SQL error into a result with the given function. A broken connection or a statement
      * timeout throws instead, because the state of the server is then unknown.
      */
-    protected final <T> T runQuery(Query<T> query, Function<ServerException, T> refused) throws ServerException {
-        return runQuery(query, refused, false);
+    protected final <T> T runQuery(Query<T> query, Function<ServerException, T> onError) throws ServerException {
+        return runQuery(query, onError, false);
     }
 
     /**
      * Runs a metric's query like {@link #runQuery(Query, Function)}, but also converts a statement timeout into a
      * result. That way one slow metric does not close the connection that the other metrics use.
      */
-    protected final <T> T runMetricQuery(Query<T> query, Function<ServerException, T> refused) throws ServerException {
-        return runQuery(query, refused, true);
+    protected final <T> T runMetricQuery(Query<T> query, Function<ServerException, T> onError) throws ServerException {
+        return runQuery(query, onError, true);
     }
 
-    private <T> T runQuery(Query<T> query, Function<ServerException, T> refused, boolean isAlone)
+    private <T> T runQuery(Query<T> query, Function<ServerException, T> onError, boolean toleratesTimeout)
             throws ServerException {
         try {
-            return query.ask();
+            return query.run();
         } catch (SQLException error) {
-            ServerException failure = failure(error);
-            if (isClosed() || needsReconnect(failure) || (failure.kind() == FailureKind.TIMEOUT && !isAlone)) {
+            ServerException failure = toServerException(error);
+            if (isClosed() || needsReconnect(failure) || (failure.kind() == FailureKind.TIMEOUT && !toleratesTimeout)) {
                 throw failure;
             }
-            return refused.apply(failure);
+            return onError.apply(failure);
         } catch (IllegalArgumentException garbled) {
-            throw new ServerException(FailureKind.PARSE, "not understood: " + garbled.getMessage(), Retry.SOON);
+            throw new ServerException(
+                    FailureKind.PARSE, "not understood: " + garbled.getMessage(), ReconnectPolicy.SOON);
         }
     }
 
     private boolean isClosed() {
         try {
             return connection.isClosed();
-        } catch (SQLException over) {
+        } catch (SQLException closedError) {
             return true;
         }
     }

@@ -1,5 +1,5 @@
 /**
- * Probes database servers. Each server has a {@link dev.freno.server.stores.probe.ServerLoop} on a thread of its own,
+ * Probes database servers. Each server has a {@link dev.freno.server.stores.probe.ProbeLoop} on a thread of its own,
  * which connects, runs the probe that its store requests, and hands the result to the store. A
  * {@link dev.freno.server.stores.probe.ServerSession} hides the SQL of each kind of database.
  *

@@ -1,6 +1,6 @@
 package dev.freno.server.stores.report;
 
-import dev.freno.core.check.Finding;
+import dev.freno.core.check.MetricFinding;
 import dev.freno.core.reading.Reading;
 import dev.freno.core.store.InstanceKey;
 import java.util.Collection;
@@ -15,15 +15,15 @@ public interface StoreListener {
     void hostsChanged(Collection<InstanceKey> latest);
 
     /** Receives a host's new reading of a metric. */
-    void accept(InstanceKey host, int metric, Reading reading);
+    void onReading(InstanceKey host, int metric, Reading reading);
 
     /**
      * Receives each metric's current finding (its value, threshold and verdict), as a check of the store would see it.
      */
-    void observe(List<Finding> findings);
+    void onFindings(List<MetricFinding> findings);
 
     /** Returns a listener that forwards each call to all given listeners. */
-    static StoreListener all(List<StoreListener> listeners) {
+    static StoreListener combine(List<StoreListener> listeners) {
         return new StoreListener() {
             @Override
             public void hostsChanged(Collection<InstanceKey> latest) {
@@ -31,13 +31,13 @@ public interface StoreListener {
             }
 
             @Override
-            public void accept(InstanceKey host, int metric, Reading reading) {
-                listeners.forEach(listener -> listener.accept(host, metric, reading));
+            public void onReading(InstanceKey host, int metric, Reading reading) {
+                listeners.forEach(listener -> listener.onReading(host, metric, reading));
             }
 
             @Override
-            public void observe(List<Finding> findings) {
-                listeners.forEach(listener -> listener.observe(findings));
+            public void onFindings(List<MetricFinding> findings) {
+                listeners.forEach(listener -> listener.onFindings(findings));
             }
         };
     }

@@ -6,13 +6,13 @@ import org.jspecify.annotations.Nullable;
 /** Information that a feature adds to a store's report, for people and programs. It never affects checks. Immutable. */
 public interface StoreNote {
     /** Returns the one-word label under which this note appears in the explanation of a check. */
-    String name();
+    String label();
 
     /** Writes this note's fields into the JSON object of the store's report, which the caller has opened. */
-    void put(JsonWriter json);
+    void writeJson(JsonWriter json);
 
     /** Returns a value that changes exactly when the web page should redraw this note. */
-    Object look();
+    Object redrawKey();
 
     /** Returns the whole note as one sentence. */
     String text();

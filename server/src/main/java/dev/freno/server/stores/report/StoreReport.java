@@ -1,23 +1,23 @@
 package dev.freno.server.stores.report;
 
-import dev.freno.core.check.Finding;
+import dev.freno.core.check.MetricFinding;
 import dev.freno.core.check.StoreState;
 import dev.freno.core.check.Verdict;
-import dev.freno.core.reading.Aggregate;
 import dev.freno.core.reading.Aggregator;
-import dev.freno.core.reading.Cause;
 import dev.freno.core.reading.HostReading;
 import dev.freno.core.reading.HostStatus;
+import dev.freno.core.reading.KnownProblem;
+import dev.freno.core.reading.MetricAggregate;
 import dev.freno.core.reading.Reading;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
-import dev.freno.server.sources.StoreInventory.InventoryState;
+import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
 import dev.freno.server.stores.check.Checker;
-import dev.freno.server.stores.check.Refusal;
-import dev.freno.server.stores.topology.Diagnosis;
+import dev.freno.server.stores.check.RefusalPeriod;
+import dev.freno.server.stores.topology.TopologyDiagnosis;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param unhealthyElsewhere the stores that another leader of the share domain reports as unhealthy
  * @param failingSinceNanos for each metric, the failing hosts and the start of each failure, in monotonic nanoseconds
  * @param refusal since when this store or a required store has refused writes
- * @param unwatched a warning about primaries with standbys that the store does not list; null for none
+ * @param unlistedStandbysWarning a warning about primaries with standbys that the store does not list; null for none
  * @param diagnosis the replication situation; null if no metric of the store depends on the roles of its servers
  * @param replicationSources the servers that the hosts replicate from, which the store need not list
  */
@@ -42,14 +42,14 @@ public record StoreReport(
         StoreState state,
         List<List<HostReading>> hosts,
         boolean dormant,
-        InventoryState inventory,
+        DiscoveryStatus inventory,
         List<StoreNote> notes,
         Map<StoreKey, StoreState> required,
         Set<StoreKey> unhealthyElsewhere,
         List<Map<InstanceKey, Long>> failingSinceNanos,
-        Refusal refusal,
-        @Nullable String unwatched,
-        @Nullable Diagnosis diagnosis,
+        RefusalPeriod refusal,
+        @Nullable String unlistedStandbysWarning,
+        @Nullable TopologyDiagnosis diagnosis,
         Set<InstanceKey> replicationSources) {
     private static final long NEVER_STALE = Long.MAX_VALUE / 2;
 
@@ -66,7 +66,7 @@ public record StoreReport(
             StoreState state,
             List<List<HostReading>> hosts,
             boolean dormant,
-            InventoryState inventory,
+            DiscoveryStatus inventory,
             List<StoreNote> notes,
             Map<StoreKey, StoreState> required) {
         this(
@@ -78,14 +78,14 @@ public record StoreReport(
                 required,
                 Set.of(),
                 List.of(),
-                Refusal.NONE,
+                RefusalPeriod.NONE,
                 null,
                 null,
                 Set.of());
     }
 
     /** Returns this report with the replication situation of the store. */
-    public StoreReport withTopology(@Nullable Diagnosis situation, Set<InstanceKey> sources) {
+    public StoreReport withTopology(@Nullable TopologyDiagnosis situation, Set<InstanceKey> sources) {
         return new StoreReport(
                 state,
                 hosts,
@@ -96,12 +96,12 @@ public record StoreReport(
                 unhealthyElsewhere,
                 failingSinceNanos,
                 refusal,
-                unwatched,
+                unlistedStandbysWarning,
                 situation,
                 sources);
     }
 
-    public StoreReport with(List<StoreNote> latest) {
+    public StoreReport withNotes(List<StoreNote> latest) {
         return new StoreReport(
                 state,
                 hosts,
@@ -112,7 +112,7 @@ public record StoreReport(
                 unhealthyElsewhere,
                 failingSinceNanos,
                 refusal,
-                unwatched,
+                unlistedStandbysWarning,
                 diagnosis,
                 replicationSources);
     }
@@ -120,9 +120,10 @@ public record StoreReport(
     /**
      * Returns this report with the states of the stores that this store requires.
      *
-     * @param theirs since when any of the required stores has refused writes
+     * @param requiredRefusal since when any of the required stores has refused writes
      */
-    public StoreReport requiring(Map<StoreKey, StoreState> others, Refusal theirs, Set<StoreKey> unhealthy) {
+    public StoreReport withRequiredStores(
+            Map<StoreKey, StoreState> others, RefusalPeriod requiredRefusal, Set<StoreKey> unhealthy) {
         return new StoreReport(
                 state,
                 hosts,
@@ -132,8 +133,8 @@ public record StoreReport(
                 others,
                 unhealthy,
                 failingSinceNanos,
-                refusal.or(theirs),
-                unwatched,
+                refusal.earliestOf(requiredRefusal),
+                unlistedStandbysWarning,
                 diagnosis,
                 replicationSources);
     }
@@ -142,21 +143,21 @@ public record StoreReport(
      * Returns a copy of this report in which a dormant store's last values count as fresh. They are old only because
      * the store is probed rarely while it gets no checks.
      */
-    public StoreReport lastKnown(Moment now) {
+    public StoreReport withLastKnownValues(Moment now) {
         if (!dormant) {
             return this;
         }
         StoreSpec spec = state.spec();
-        List<Aggregate> aggregates = new ArrayList<>();
+        List<MetricAggregate> aggregates = new ArrayList<>();
         for (MetricSpec metric : spec.metrics()) {
             List<HostReading> readings = hosts.get(aggregates.size());
-            Aggregate latest = Aggregator.aggregate(readings, spec.ignore(metric), NEVER_STALE, now.nanos())
+            MetricAggregate latest = Aggregator.aggregate(readings, spec.ignoreRules(metric), NEVER_STALE, now.nanos())
                     .aggregate();
             // Leave out the trend of each metric. With a trend, the lag would be extrapolated from the old readings to
             // now.
             aggregates.add(
-                    latest instanceof Aggregate.Collected found
-                            ? new Aggregate.Collected(
+                    latest instanceof MetricAggregate.HighestValue found
+                            ? new MetricAggregate.HighestValue(
                                     found.value(), found.host(), found.atNanos(), found.staleAfterNanos())
                             : latest);
         }
@@ -170,14 +171,14 @@ public record StoreReport(
                 unhealthyElsewhere,
                 failingSinceNanos,
                 refusal,
-                unwatched,
+                unlistedStandbysWarning,
                 diagnosis,
                 replicationSources);
     }
 
     /** Evaluates the store as a check would now, ignoring leadership and rules. */
-    public Verdict.Measured verdict(Moment now) {
-        return Checker.verdict(state, required, unhealthyElsewhere, now);
+    public Verdict.ByMetrics verdict(Moment now) {
+        return Checker.evaluateStore(state, required, unhealthyElsewhere, now);
     }
 
     /**
@@ -187,8 +188,8 @@ public record StoreReport(
     public List<HostReading> hosts(MetricSpec metric, Moment now) {
         List<HostReading> readings = hosts.get(state.spec().metrics().indexOf(metric));
         long freshness = dormant ? NEVER_STALE : metric.freshnessNanos();
-        Set<InstanceKey> ignored =
-                Aggregator.ignored(readings, state.spec().ignore(metric), metric.threshold(), freshness, now.nanos());
+        Set<InstanceKey> ignored = Aggregator.findIgnoredHosts(
+                readings, state.spec().ignoreRules(metric), metric.threshold(), freshness, now.nanos());
         return ignored.isEmpty()
                 ? readings
                 : readings.stream()
@@ -197,7 +198,7 @@ public record StoreReport(
     }
 
     /** Returns one host's reading of a metric; null if the metric does not have that host. */
-    public @Nullable HostReading host(MetricSpec metric, @Nullable InstanceKey host) {
+    public @Nullable HostReading hostReading(MetricSpec metric, @Nullable InstanceKey host) {
         return hosts.get(state.spec().metrics().indexOf(metric)).stream()
                 .filter(reading -> reading.host().equals(host))
                 .findFirst()
@@ -205,10 +206,10 @@ public record StoreReport(
     }
 
     /** Returns the diagnosed cause of the problem on the host that decides a finding; null if no cause is certain. */
-    public @Nullable Cause cause(Finding finding) {
+    public @Nullable KnownProblem causeOf(MetricFinding finding) {
         return state.spec().metrics().stream()
                 .filter(metric -> metric.name().equals(finding.metric()))
-                .map(metric -> host(metric, finding.host()))
+                .map(metric -> hostReading(metric, finding.host()))
                 .filter(Objects::nonNull)
                 .map(HostReading::reading)
                 .filter(Objects::nonNull)
@@ -218,8 +219,10 @@ public record StoreReport(
     }
 
     /** Returns since when a metric has been failing on a host, in monotonic nanoseconds; null if it is not failing. */
-    public @Nullable Long failsSinceNanos(MetricSpec metric, InstanceKey host) {
-        int place = state.spec().metrics().indexOf(metric);
-        return place < failingSinceNanos.size() ? failingSinceNanos.get(place).get(host) : null;
+    public @Nullable Long failureStartNanos(MetricSpec metric, InstanceKey host) {
+        int metricIndex = state.spec().metrics().indexOf(metric);
+        return metricIndex < failingSinceNanos.size()
+                ? failingSinceNanos.get(metricIndex).get(host)
+                : null;
     }
 }

@@ -1,7 +1,7 @@
 package dev.freno.server.stores.topology;
 
 import dev.freno.core.position.Position;
-import dev.freno.server.stores.topology.ServerState.Source;
+import dev.freno.server.stores.topology.ServerStatus.SourceChannel;
 import java.util.List;
 
 /**
@@ -23,99 +23,101 @@ record AbandonedChannels(StoreFacts store) {
      * Returns whether all replication channels of a writable server are left over from before its promotion, or lead to
      * a passive partner that is down, so that the server counts as a primary.
      */
-    boolean areAllAbandoned(ServerFacts server) {
+    boolean areAllChannelsAbandoned(ServerFacts server) {
         if (store.configuredPrimary() != null
                 || server.sources().isEmpty()
                 || !server.acceptsWrites()
-                || (server.isReceiving() && store.skipped().isEmpty())
+                || (server.hasConnectedChannel() && store.skipped().isEmpty())
                 || store.isSkipped(server)) {
             return false;
         }
         List<ServerFacts> replicas = store.directReplicasOf(server);
         return !replicas.isEmpty()
-                && server.sources().stream().allMatch(channel -> isAbandoned(channel, server, replicas));
+                && server.sources().stream().allMatch(channel -> isChannelAbandoned(channel, server, replicas));
     }
 
     /**
      * Returns whether every replication source of a server is down or read-only, and is not itself a relay of another
      * primary.
      */
-    boolean haveNoActiveSource(ServerFacts server) {
+    boolean hasNoActiveSource(ServerFacts server) {
         return server.sources().stream().allMatch(channel -> {
-            ServerFacts source = store.server(channel.address());
+            ServerFacts source = store.serverAt(channel.address());
             return source != null
                     && (source.isUnreachable() || source.isKnownReadOnly())
-                    && (isTopOfChain(source, server) || store.isBelow(source, server));
+                    && (hasNoUpstreamSource(source, server) || store.isDownstreamOf(source, server));
         });
     }
 
-    private boolean isAbandoned(Source channel, ServerFacts server, List<ServerFacts> replicas) {
-        ServerFacts source = store.server(channel.address());
-        if (source == null || source.isUnknown() || !isTopOfChain(source, server)) {
+    private boolean isChannelAbandoned(SourceChannel channel, ServerFacts server, List<ServerFacts> replicas) {
+        ServerFacts source = store.serverAt(channel.address());
+        if (source == null || source.isUnprobed() || !hasNoUpstreamSource(source, server)) {
             return false;
         }
         if (store.isSkipped(source)) {
-            return isAbandonedByOperator(channel, server, source, replicas);
+            return isChannelToSkippedSourceAbandoned(channel, server, source, replicas);
         }
         if (channel.isReceiving() || !(source.isUnreachable() || source.isKnownReadOnly())) {
             return false;
         }
         if (source.isConnected()) {
 
-            return !channel.isConnected()
-                    || sawHandover(channel, server, source, replicas)
-                    || (hasCaughtUp(server, source) && feedsOwnWrites(server, replicas));
+            return !channel.wasStarted()
+                    || wasSwitchoverObserved(channel, server, source, replicas)
+                    || (hasCaughtUp(server, source) && hasReplicatedLocalWrites(server, replicas));
         }
-        if (sawHandover(channel, server, source, replicas)) {
+        if (wasSwitchoverObserved(channel, server, source, replicas)) {
             return true;
         }
         // A timeout does not prove that the replication source is down: the source may still be taking writes in
         // another data center.
-        boolean isDown = source.isStopped() || source.isKnownReadOnly() || !channel.isConnected();
+        boolean isDown = source.refusesConnections() || source.isKnownReadOnly() || !channel.wasStarted();
         return isDown
-                && !mayHaveBeenWriting(source, server)
-                && (!channel.isConnected() || feedsOwnWrites(server, replicas));
+                && !mayHaveBeenActivePrimary(source, server)
+                && (!channel.wasStarted() || hasReplicatedLocalWrites(server, replicas));
     }
 
-    private boolean isAbandonedByOperator(
-            Source channel, ServerFacts server, ServerFacts source, List<ServerFacts> replicas) {
+    private boolean isChannelToSkippedSourceAbandoned(
+            SourceChannel channel, ServerFacts server, ServerFacts source, List<ServerFacts> replicas) {
         if (source.isConnected() && !source.isKnownReadOnly()) {
-            return !channel.isReceiving() && server.hasUnexplainedTransactions();
+            return !channel.isReceiving() && server.hasNonErrantLocalWrites();
         }
         if (channel.isReceiving()) {
             // The replication channel to a source whose machine was switched off looks connected until
             // replica_net_timeout has passed.
-            return source.isConnected() ? feedsOwnWrites(server, replicas) : store.hasChannel(source, server);
+            return source.isConnected()
+                    ? hasReplicatedLocalWrites(server, replicas)
+                    : store.hasChannelTo(source, server);
         }
         // An operator has skipped the replication source. If freno has never reached that source, it may be just a
         // relay, so further evidence is needed that this server is the primary.
-        return source.state() != null
-                || !channel.isConnected()
+        return source.status() != null
+                || !channel.wasStarted()
                 || server.logsWithoutGtids()
-                || feedsOwnWrites(server, replicas)
-                || sawHandover(channel, server, source, replicas);
+                || hasReplicatedLocalWrites(server, replicas)
+                || wasSwitchoverObserved(channel, server, source, replicas);
     }
 
     /**
      * Returns whether a replication source is not known to replicate from any server, other than its partner in a
      * master-master pair.
      */
-    private boolean isTopOfChain(ServerFacts source, ServerFacts partner) {
+    private boolean hasNoUpstreamSource(ServerFacts source, ServerFacts partner) {
         return !source.address().equals(partner.address())
-                && source.view() == null
-                && source.sources().stream().allMatch(channel -> store.leadsTo(channel, partner));
+                && source.clusterView() == null
+                && source.sources().stream().allMatch(channel -> store.channelLeadsTo(channel, partner));
     }
 
     private static boolean hasCaughtUp(ServerFacts server, ServerFacts source) {
-        Position sourcePosition = source.history().position();
-        return sourcePosition != null && server.history().contains(sourcePosition);
+        Position sourcePosition = source.writeHistory().position();
+        return sourcePosition != null && server.writeHistory().containsTransactions(sourcePosition);
     }
 
     /** Returns whether any replica of a server has applied transactions that originated on that server. */
-    private static boolean feedsOwnWrites(ServerFacts server, List<ServerFacts> replicas) {
+    private static boolean hasReplicatedLocalWrites(ServerFacts server, List<ServerFacts> replicas) {
         return replicas.stream()
-                .map(replica -> replica.history().position())
-                .anyMatch(position -> position != null && position.hasAnyOf(server.id()));
+                .map(replica -> replica.writeHistory().position())
+                .anyMatch(position -> position != null && position.hasTransactionsOf(server.id()));
     }
 
     /**
@@ -123,14 +125,14 @@ record AbandonedChannels(StoreFacts store) {
      * pointed a replica at the server. The step counts only if it came after the channel had stopped and after the last
      * write on the channel's source.
      */
-    private static boolean sawHandover(
-            Source channel, ServerFacts server, ServerFacts source, List<ServerFacts> replicas) {
+    private static boolean wasSwitchoverObserved(
+            SourceChannel channel, ServerFacts server, ServerFacts source, List<ServerFacts> replicas) {
         long sourceActiveNanos = Math.max(
-                server.channelHistory().receivingNanos(), source.history().lastWriteNanos());
+                server.channelHistory().receivingNanos(), source.writeHistory().lastWriteNanos());
         long earliestNanos = source.isKnownReadOnly() && hasCaughtUp(server, source)
                 ? Math.max(ChannelHistory.NEVER, sourceActiveNanos - STATUS_DELAY_NANOS)
                 : sourceActiveNanos;
-        return (!channel.isConnected() && server.channelHistory().changedNanos() > earliestNanos)
+        return (!channel.wasStarted() && server.channelHistory().changedNanos() > earliestNanos)
                 || replicas.stream()
                         .anyMatch(replica -> replica.channelHistory().repointedNanos() > earliestNanos);
     }
@@ -139,18 +141,19 @@ record AbandonedChannels(StoreFacts store) {
      * Returns whether a replication source that is now down or read-only may have been the active primary. Returns
      * false for a source that freno has never reached, and for the passive server of a master-master pair.
      */
-    private boolean mayHaveBeenWriting(ServerFacts source, ServerFacts server) {
-        if (source.state() == null) {
+    private boolean mayHaveBeenActivePrimary(ServerFacts source, ServerFacts server) {
+        if (source.status() == null) {
             return false;
         }
-        Position position = source.history().position();
-        boolean hasUnreplicatedWrites = position != null && server.history().lacks(position.writtenBy(source.id()));
+        Position position = source.writeHistory().position();
+        boolean hasUnreplicatedWrites = position != null
+                && server.writeHistory().lacksTransactions(position.transactionsWrittenBy(source.id()));
         if (source.isKnownReadOnly()) {
-            return hasUnreplicatedWrites && source.history().localWrites().mayBeOfPrimary();
+            return hasUnreplicatedWrites && source.writeHistory().localWrites().mayHaveWrittenAsPrimary();
         }
-        boolean isPassive = store.hasChannel(source, server)
-                && server.history().localWrites().mayBeOfPrimary()
-                && !source.history().localWrites().mayBeOfPrimary();
+        boolean isPassive = store.hasChannelTo(source, server)
+                && server.writeHistory().localWrites().mayHaveWrittenAsPrimary()
+                && !source.writeHistory().localWrites().mayHaveWrittenAsPrimary();
         return hasUnreplicatedWrites || !isPassive;
     }
 }

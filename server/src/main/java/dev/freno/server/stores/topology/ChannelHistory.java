@@ -1,6 +1,6 @@
 package dev.freno.server.stores.topology;
 
-import dev.freno.server.stores.topology.ServerState.Source;
+import dev.freno.server.stores.topology.ServerStatus.SourceChannel;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,11 +28,11 @@ public record ChannelHistory(long receivingNanos, long changedNanos, long repoin
      *
      * @param previous the status in the probe before; null in the first probe
      */
-    public ChannelHistory recordStatus(@Nullable ServerState previous, ServerState latest, long nowNanos) {
-        long receiving = latest.sources().stream().anyMatch(Source::isReceiving) ? nowNanos : receivingNanos;
+    public ChannelHistory recordStatus(@Nullable ServerStatus previous, ServerStatus latest, long nowNanos) {
+        long receiving = latest.sources().stream().anyMatch(SourceChannel::isReceiving) ? nowNanos : receivingNanos;
         if (previous == null
-                || hidesChannels(previous)
-                || hidesChannels(latest)
+                || failedToReportChannels(previous)
+                || failedToReportChannels(latest)
                 || previous.sources().equals(latest.sources())) {
             return new ChannelHistory(receiving, changedNanos, repointedNanos, removedNanos);
         }
@@ -43,7 +43,7 @@ public record ChannelHistory(long receivingNanos, long changedNanos, long repoin
                 latest.sources().isEmpty() ? nowNanos : removedNanos);
     }
 
-    private static boolean hidesChannels(ServerState state) {
+    private static boolean failedToReportChannels(ServerStatus state) {
         return state.refusal() != null && state.sources().isEmpty();
     }
 
@@ -51,11 +51,11 @@ public record ChannelHistory(long receivingNanos, long changedNanos, long repoin
      * Returns whether a replication status contains the given replication source. A source that has moved to a new
      * address is recognized by its server id.
      */
-    private static boolean hasSource(ServerState state, Source source) {
+    private static boolean hasSource(ServerStatus state, SourceChannel source) {
         return state.sources().stream()
-                .anyMatch(known -> known.address().equals(source.address())
+                .anyMatch(earlier -> earlier.address().equals(source.address())
                         || (source.isReceiving()
                                 && !source.id().isEmpty()
-                                && known.id().equals(source.id())));
+                                && earlier.id().equals(source.id())));
     }
 }

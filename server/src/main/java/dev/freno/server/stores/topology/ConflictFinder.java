@@ -1,7 +1,7 @@
 package dev.freno.server.stores.topology;
 
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.stores.topology.FailoverDetector.Claim;
+import dev.freno.server.stores.topology.FailoverDetector.PromotionEvidence;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -14,10 +14,10 @@ import java.util.TreeSet;
  */
 final class ConflictFinder {
     private final StoreFacts store;
-    private final Roles roles;
-    private final Map<InstanceKey, Conflict> conflicts = new HashMap<>();
+    private final ReplicationRoles roles;
+    private final Map<InstanceKey, PrimaryConflict> conflicts = new HashMap<>();
 
-    private ConflictFinder(StoreFacts store, Roles roles) {
+    private ConflictFinder(StoreFacts store, ReplicationRoles roles) {
         this.store = store;
         this.roles = roles;
     }
@@ -27,8 +27,11 @@ final class ConflictFinder {
      *
      * @param writableRelays the relays that accept writes, and on which freno has seen writes
      */
-    static Map<InstanceKey, Conflict> find(
-            StoreFacts store, Roles roles, Map<InstanceKey, Claim> claims, Set<InstanceKey> writableRelays) {
+    static Map<InstanceKey, PrimaryConflict> findConflicts(
+            StoreFacts store,
+            ReplicationRoles roles,
+            Map<InstanceKey, PromotionEvidence> claims,
+            Set<InstanceKey> writableRelays) {
         ConflictFinder finder = new ConflictFinder(store, roles);
         // Process the servers in address order, so that a lasting conflict always produces the same message.
         new TreeMap<>(claims).forEach(finder::addCompetingWriters);
@@ -40,27 +43,27 @@ final class ConflictFinder {
         return Map.copyOf(finder.conflicts);
     }
 
-    private void addCompetingWriters(InstanceKey address, Claim claim) {
-        ServerFacts claimant = store.server(address);
+    private void addCompetingWriters(InstanceKey address, PromotionEvidence claim) {
+        ServerFacts claimant = store.serverAt(address);
         if (claimant == null) {
             return;
         }
         for (InstanceKey rivalAddress : new TreeSet<>(claim.rivals())) {
-            ServerFacts rival = store.server(rivalAddress);
+            ServerFacts rival = store.serverAt(rivalAddress);
             if (rival != null) {
-                Conflict conflict = splitBrain(claimant, rival);
-                addTree(claimant, conflict);
-                addTree(rival, conflict);
+                PrimaryConflict conflict = splitBrainConflict(claimant, rival);
+                addConflictForSubtree(claimant, conflict);
+                addConflictForSubtree(rival, conflict);
             }
         }
         for (InstanceKey replacedAddress : new TreeSet<>(claim.replaced())) {
-            ServerFacts replaced = store.server(replacedAddress);
+            ServerFacts replaced = store.serverAt(replacedAddress);
             if (replaced != null && mayStillBePrimary(replaced, claimant)) {
                 // The replicas of the promoted server get all writes whichever of the two servers is the true primary,
                 // so their lag is measured as usual.
-                Conflict conflict = splitBrain(claimant, replaced);
+                PrimaryConflict conflict = splitBrainConflict(claimant, replaced);
                 store.servers().values().stream()
-                        .filter(server -> isInTree(server, replaced) && !isInTree(server, claimant))
+                        .filter(server -> isInSubtree(server, replaced) && !isInSubtree(server, claimant))
                         .forEach(server -> conflicts.putIfAbsent(server.address(), conflict));
             }
         }
@@ -73,19 +76,22 @@ final class ConflictFinder {
     private boolean mayStillBePrimary(ServerFacts replaced, ServerFacts claimant) {
         boolean isProven = store.isConfiguredPrimary(claimant)
                 || store.isSkipped(replaced)
-                || (!store.isBelow(claimant, replaced) && claimant.history().wroteAfterFailureOf(replaced.history()));
+                || (!store.isDownstreamOf(claimant, replaced)
+                        && claimant.writeHistory().wroteAfterFailureOf(replaced.writeHistory()));
         return replaced.acceptsWrites()
                 && replaced.sources().isEmpty()
                 && !isProven
-                && (replaced.hasUnexplainedTransactions()
+                && (replaced.hasNonErrantLocalWrites()
                         || !store.directReplicasOf(replaced).isEmpty());
     }
 
-    private Conflict splitBrain(ServerFacts claimant, ServerFacts other) {
+    private PrimaryConflict splitBrainConflict(ServerFacts claimant, ServerFacts other) {
         String evidence = other.address() + " accepts writes, but lacks transactions that were written on "
                 + claimant.address()
-                + (store.isBelow(claimant, other) && !claimant.isReceiving() ? ", whose replication has stopped" : "");
-        return new Conflict(Situation.SPLIT_BRAIN, claimant.address(), other.address(), evidence);
+                + (store.isDownstreamOf(claimant, other) && !claimant.hasConnectedChannel()
+                        ? ", whose replication has stopped"
+                        : "");
+        return new PrimaryConflict(ReplicationSituation.SPLIT_BRAIN, claimant.address(), other.address(), evidence);
     }
 
     /**
@@ -93,33 +99,36 @@ final class ConflictFinder {
      * down or read-only, if nothing proves that the server was promoted.
      */
     private void addUnconfirmedPromotion(ServerFacts server, boolean isWritableRelay) {
-        if (!server.usesClassicReplication()
+        if (!server.isNonClusterMySql()
                 || !server.acceptsWrites()
                 || server.sources().isEmpty()
-                || roles.isPurePrimary(server.address())
+                || roles.isPrimaryWithoutLag(server.address())
                 || store.isSkipped(server)
-                || !new AbandonedChannels(store).haveNoActiveSource(server)) {
+                || !new AbandonedChannels(store).hasNoActiveSource(server)) {
             return;
         }
         InstanceKey source = server.sources().getFirst().address();
-        boolean actsAsPrimary = server.isReceiving()
+        boolean actsAsPrimary = server.hasConnectedChannel()
                 ? isWritableRelay && store.isConnected(source)
-                : server.hasUnexplainedTransactions()
+                : server.hasNonErrantLocalWrites()
                         || !store.directReplicasOf(server).isEmpty();
         if (actsAsPrimary) {
             String evidence = server.address() + " accepts writes, but still has a replication channel to " + source
                     + (store.isConnected(source) ? ", which is read-only" : ", which does not answer");
-            addTree(server, new Conflict(Situation.UNCONFIRMED_PROMOTION, server.address(), source, evidence));
+            addConflictForSubtree(
+                    server,
+                    new PrimaryConflict(
+                            ReplicationSituation.UNCONFIRMED_PROMOTION, server.address(), source, evidence));
         }
     }
 
-    private void addTree(ServerFacts top, Conflict conflict) {
+    private void addConflictForSubtree(ServerFacts top, PrimaryConflict conflict) {
         store.servers().values().stream()
-                .filter(server -> isInTree(server, top))
+                .filter(server -> isInSubtree(server, top))
                 .forEach(server -> conflicts.putIfAbsent(server.address(), conflict));
     }
 
-    private boolean isInTree(ServerFacts server, ServerFacts top) {
-        return server.address().equals(top.address()) || store.isBelow(server, top);
+    private boolean isInSubtree(ServerFacts server, ServerFacts top) {
+        return server.address().equals(top.address()) || store.isDownstreamOf(server, top);
     }
 }

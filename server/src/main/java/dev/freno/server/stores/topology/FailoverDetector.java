@@ -2,8 +2,8 @@ package dev.freno.server.stores.topology;
 
 import dev.freno.core.position.Position;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.stores.topology.ServerState.ServerId;
-import dev.freno.server.stores.topology.ServerState.Source;
+import dev.freno.server.stores.topology.ServerStatus.ServerId;
+import dev.freno.server.stores.topology.ServerStatus.SourceChannel;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -39,10 +39,10 @@ record FailoverDetector(StoreFacts store) {
      * @param hasAbandonedChannels whether the promoted server's replication channels are left over, see
      *     {@link AbandonedChannels}
      */
-    record Claim(Set<InstanceKey> replaced, Set<InstanceKey> rivals, boolean hasAbandonedChannels) {
-        static final Claim NONE = new Claim(Set.of(), Set.of(), false);
+    record PromotionEvidence(Set<InstanceKey> replaced, Set<InstanceKey> rivals, boolean hasAbandonedChannels) {
+        static final PromotionEvidence NONE = new PromotionEvidence(Set.of(), Set.of(), false);
 
-        boolean mentions(InstanceKey server) {
+        boolean involvesServer(InstanceKey server) {
             return replaced.contains(server) || rivals.contains(server);
         }
     }
@@ -54,15 +54,15 @@ record FailoverDetector(StoreFacts store) {
     }
 
     /** Returns the evidence of a promotion for each server that appears to have been promoted. */
-    Map<InstanceKey, Claim> findClaims() {
-        Map<InstanceKey, Claim> claims = new HashMap<>();
+    Map<InstanceKey, PromotionEvidence> findPromotionEvidence() {
+        Map<InstanceKey, PromotionEvidence> evidenceByServer = new HashMap<>();
         for (ServerFacts server : store.servers().values()) {
-            Claim claim = claimOf(server);
-            if (!claim.equals(Claim.NONE)) {
-                claims.put(server.address(), claim);
+            PromotionEvidence evidence = promotionEvidenceOf(server);
+            if (!evidence.equals(PromotionEvidence.NONE)) {
+                evidenceByServer.put(server.address(), evidence);
             }
         }
-        return Map.copyOf(claims);
+        return Map.copyOf(evidenceByServer);
     }
 
     /**
@@ -70,41 +70,42 @@ record FailoverDetector(StoreFacts store) {
      * have changed: the evidence for the probed server, and evidence that names it as a former or rival primary. New
      * evidence for other servers is found when those servers are probed.
      */
-    boolean isUnchangedAfterProbe(Map<InstanceKey, Claim> claims, ServerFacts probed) {
-        if (!claimOf(probed).equals(claims.getOrDefault(probed.address(), Claim.NONE))) {
+    boolean isEvidenceUnchangedAfterProbe(Map<InstanceKey, PromotionEvidence> evidenceByServer, ServerFacts probed) {
+        if (!promotionEvidenceOf(probed)
+                .equals(evidenceByServer.getOrDefault(probed.address(), PromotionEvidence.NONE))) {
             return false;
         }
-        for (Map.Entry<InstanceKey, Claim> entry : claims.entrySet()) {
-            ServerFacts claimant = store.server(entry.getKey());
-            Claim claim = entry.getValue();
-            if (claimant != null
-                    && (claim.mentions(probed.address())
-                            || (claim.hasAbandonedChannels() && store.hasChannel(claimant, probed)))
-                    && !claimOf(claimant).equals(claim)) {
+        for (Map.Entry<InstanceKey, PromotionEvidence> entry : evidenceByServer.entrySet()) {
+            ServerFacts candidate = store.serverAt(entry.getKey());
+            PromotionEvidence evidence = entry.getValue();
+            if (candidate != null
+                    && (evidence.involvesServer(probed.address())
+                            || (evidence.hasAbandonedChannels() && store.hasChannelTo(candidate, probed)))
+                    && !promotionEvidenceOf(candidate).equals(evidence)) {
                 return false;
             }
         }
         return true;
     }
 
-    private Claim claimOf(ServerFacts server) {
-        if (!server.usesClassicReplication()) {
-            return Claim.NONE;
+    private PromotionEvidence promotionEvidenceOf(ServerFacts server) {
+        if (!server.isNonClusterMySql()) {
+            return PromotionEvidence.NONE;
         }
-        boolean hasAbandonedChannels = new AbandonedChannels(store).areAllAbandoned(server);
-        Position position = server.history().position();
+        boolean hasAbandonedChannels = new AbandonedChannels(store).areAllChannelsAbandoned(server);
+        Position position = server.writeHistory().position();
         if (position == null || receivesFromPrimary(server) || !mayHaveBeenPromoted(server)) {
-            return hasAbandonedChannels ? new Claim(Set.of(), Set.of(), true) : Claim.NONE;
+            return hasAbandonedChannels ? new PromotionEvidence(Set.of(), Set.of(), true) : PromotionEvidence.NONE;
         }
-        Position localTransactions = position.writtenBy(server.id());
+        Position localTransactions = position.transactionsWrittenBy(server.id());
         Set<InstanceKey> replaced = new HashSet<>();
         Set<InstanceKey> rivals = new HashSet<>();
         for (ServerFacts other : store.servers().values()) {
             if (other.hasUniqueServerId()
-                    && !other.isReceiving()
-                    && other.history().lacks(localTransactions)
+                    && !other.hasConnectedChannel()
+                    && other.writeHistory().lacksTransactions(localTransactions)
                     && (hasChannelTo(server, other) || haveCommonHistory(other, server))) {
-                switch (compare(server, other)) {
+                switch (classifyRelation(server, other)) {
                     case REPLACED -> replaced.add(other.address());
                     case RIVAL -> rivals.add(other.address());
                     case NONE -> {}
@@ -114,9 +115,9 @@ record FailoverDetector(StoreFacts store) {
         // If an operator has skipped this candidate for primary, the operator has chosen the competing server as the
         // primary, provided that the competing server is reachable.
         if (store.isSkipped(server) && (!rivals.isEmpty() || replaced.stream().anyMatch(store::isConnected))) {
-            return Claim.NONE;
+            return PromotionEvidence.NONE;
         }
-        return new Claim(Set.copyOf(replaced), Set.copyOf(rivals), hasAbandonedChannels);
+        return new PromotionEvidence(Set.copyOf(replaced), Set.copyOf(rivals), hasAbandonedChannels);
     }
 
     /**
@@ -125,65 +126,74 @@ record FailoverDetector(StoreFacts store) {
      */
     private static boolean mayHaveBeenPromoted(ServerFacts server) {
         if (server.isKnownReadOnly()) {
-            return server.history().localWrites().mayBeOfPrimary();
+            return server.writeHistory().localWrites().mayHaveWrittenAsPrimary();
         }
-        return server.sources().isEmpty() || server.hasUnexplainedTransactions();
+        return server.sources().isEmpty() || server.hasNonErrantLocalWrites();
     }
 
     /**
      * Decides whether a server has replaced another server as the primary, competes with it in a split brain, or
      * neither. The other server lacks transactions that originated on the first one.
      */
-    private Relation compare(ServerFacts server, ServerFacts other) {
-        boolean hasAllOfOther = server.history().contains(position(other));
-        boolean wroteLast = server.history().lastWriteNanos() > other.history().lastWriteNanos();
-        Relation byAge = hasAllOfOther || wroteLast ? Relation.REPLACED : Relation.NONE;
+    private Relation classifyRelation(ServerFacts server, ServerFacts other) {
+        boolean hasAllOfOther = server.writeHistory().containsTransactions(lastPositionOf(other));
+        boolean wroteLast =
+                server.writeHistory().lastWriteNanos() > other.writeHistory().lastWriteNanos();
+        Relation relationByRecency = hasAllOfOther || wroteLast ? Relation.REPLACED : Relation.NONE;
         if (!other.isConnected() || other.isKnownReadOnly()) {
             // A read-only server has written, and freno could not observe in which role. That is no evidence of a
             // promotion if the other server is itself down or read-only.
-            boolean isUnexplained =
-                    server.isKnownReadOnly() && server.history().localWrites().kind() == LocalWrites.Kind.UNOBSERVED;
+            boolean isUnexplained = server.isKnownReadOnly()
+                    && server.writeHistory().localWrites().kind() == LocalWrites.WriteRole.UNOBSERVED;
             // When a primary becomes read-only for a switchover, a relay that writes a heartbeat also has the most
             // recent write. That does not make the relay the new primary.
-            boolean isBehindSource = other.isKnownReadOnly() && !hasAllOfOther && store.isBelow(server, other);
-            return isUnexplained || isBehindSource ? Relation.NONE : byAge;
+            boolean isBehindSource = other.isKnownReadOnly() && !hasAllOfOther && store.isDownstreamOf(server, other);
+            return isUnexplained || isBehindSource ? Relation.NONE : relationByRecency;
         }
         if (store.isConfiguredPrimary(other)) {
             return Relation.NONE;
         }
         if (!server.isConnected() || server.isKnownReadOnly()) {
-            return wasPromotedAfter(other, server) ? Relation.NONE : rivalIfSource(server, other, hasAllOfOther, byAge);
+            return wasPromotedAfter(other, server)
+                    ? Relation.NONE
+                    : treatSourceAsRival(server, other, hasAllOfOther, relationByRecency);
         }
         if (store.isConfiguredPrimary(server)) {
             return Relation.REPLACED;
         }
         if (store.isSkipped(other)) {
-            return server.history().localWrites().mayBeOfPrimary() ? Relation.REPLACED : byAge;
+            return server.writeHistory().localWrites().mayHaveWrittenAsPrimary()
+                    ? Relation.REPLACED
+                    : relationByRecency;
         }
-        if (store.isBelow(server, other)) {
+        if (store.isDownstreamOf(server, other)) {
             // If the promoted server has all transactions of its former source, its replicas get those too, so it can
             // safely count as the primary. That needs a position of the source from after the channel stopped, which
             // may be missing after freno itself was frozen.
-            boolean isCurrent =
-                    other.history().probedNanos() >= server.channelHistory().changedNanos();
+            boolean isCurrent = other.writeHistory().probedNanos()
+                    >= server.channelHistory().changedNanos();
             if (hasAllOfOther && isCurrent && !store.directReplicasOf(server).isEmpty()) {
                 return Relation.REPLACED;
             }
             // A server that has written as a primary stays a rival while it is idle. Otherwise one stray write on the
             // former source would decide which of the two is the primary.
-            boolean wroteAsPrimary = server.history().localWrites().kind() == LocalWrites.Kind.AS_PRIMARY;
-            boolean mayBePrimary = isInUse(server) ? wroteAsPrimary || wroteRecently(server, other) : wroteLast;
+            boolean wroteAsPrimary = server.writeHistory().localWrites().kind() == LocalWrites.WriteRole.AS_PRIMARY;
+            boolean mayBePrimary =
+                    isListedOrHasReplicas(server) ? wroteAsPrimary || wroteRecently(server, other) : wroteLast;
             return hasAllOfOther || mayBePrimary ? Relation.RIVAL : Relation.NONE;
         }
-        return !hasAllOfOther && areBothWriting(server, other) ? Relation.RIVAL : byAge;
+        return !hasAllOfOther && areBothWriting(server, other) ? Relation.RIVAL : relationByRecency;
     }
 
     /**
      * Treats a server as a rival, not the successor, of a writable upstream source whose transactions it lacks, because
      * the server's replicas still need those transactions.
      */
-    private Relation rivalIfSource(ServerFacts server, ServerFacts other, boolean hasAllOfOther, Relation byAge) {
-        return byAge == Relation.REPLACED && !hasAllOfOther && store.isBelow(server, other) ? Relation.RIVAL : byAge;
+    private Relation treatSourceAsRival(
+            ServerFacts server, ServerFacts other, boolean hasAllOfOther, Relation relationByRecency) {
+        return relationByRecency == Relation.REPLACED && !hasAllOfOther && store.isDownstreamOf(server, other)
+                ? Relation.RIVAL
+                : relationByRecency;
     }
 
     /**
@@ -194,31 +204,31 @@ record FailoverDetector(StoreFacts store) {
     private static boolean wasPromotedAfter(ServerFacts promoted, ServerFacts former) {
         long removedNanos = promoted.channelHistory().removedNanos();
         return promoted.sources().isEmpty()
-                && removedNanos > former.history().lastWriteNanos()
-                && !promoted.history().wasLostAfter(removedNanos);
+                && removedNanos > former.writeHistory().lastWriteNanos()
+                && !promoted.writeHistory().becameUnreachableAfter(removedNanos);
     }
 
     private boolean areBothWriting(ServerFacts one, ServerFacts other) {
-        return one.history().localWrites().mayBeOfPrimary()
-                && other.history().localWrites().mayBeOfPrimary()
+        return one.writeHistory().localWrites().mayHaveWrittenAsPrimary()
+                && other.writeHistory().localWrites().mayHaveWrittenAsPrimary()
                 && wroteRecently(one, other)
                 && wroteRecently(other, one)
-                && !one.history().wroteAfterFailureOf(other.history())
-                && !other.history().wroteAfterFailureOf(one.history())
-                && isInUse(one)
-                && isInUse(other);
+                && !one.writeHistory().wroteAfterFailureOf(other.writeHistory())
+                && !other.writeHistory().wroteAfterFailureOf(one.writeHistory())
+                && isListedOrHasReplicas(one)
+                && isListedOrHasReplicas(other);
     }
 
     /** Returns whether a server wrote last, or less than three seconds before the last write of the other server. */
     private static boolean wroteRecently(ServerFacts server, ServerFacts other) {
-        return server.history().lastWriteNanos() > other.history().lastWriteNanos() - CONCURRENT_WRITES_NANOS;
+        return server.writeHistory().lastWriteNanos() > other.writeHistory().lastWriteNanos() - CONCURRENT_WRITES_NANOS;
     }
 
     /**
      * Returns whether the store lists a server, or a replica replicates from it. Otherwise freno probes the server only
      * because it appears to have been promoted.
      */
-    private boolean isInUse(ServerFacts server) {
+    private boolean isListedOrHasReplicas(ServerFacts server) {
         return store.listed().contains(server.address())
                 || !store.directReplicasOf(server).isEmpty();
     }
@@ -233,16 +243,16 @@ record FailoverDetector(StoreFacts store) {
      * promoted server's channel was never reset and has reconnected to the old primary, which has returned but has not
      * written since.
      */
-    private boolean carriesWritesOfPrimary(Source channel, ServerFacts replica) {
+    private boolean carriesWritesOfPrimary(SourceChannel channel, ServerFacts replica) {
         if (!channel.isReceiving()) {
             return false;
         }
-        ServerFacts source = store.server(channel.address());
-        ServerState sourceState = source == null ? null : source.state();
-        if (source == null || sourceState == null || channel.isAnotherThan(sourceState)) {
+        ServerFacts source = store.serverAt(channel.address());
+        ServerStatus sourceState = source == null ? null : source.status();
+        if (source == null || sourceState == null || channel.isConnectedToOtherServerThan(sourceState)) {
             return true;
         }
-        ServerFacts writer = findWriter(source);
+        ServerFacts writer = findUpstreamWriter(source);
         return !writer.address().equals(replica.address()) && !wasPromotedDuringOutage(replica, writer);
     }
 
@@ -252,34 +262,34 @@ record FailoverDetector(StoreFacts store) {
      * the server.
      */
     private boolean wasPromotedDuringOutage(ServerFacts server, ServerFacts formerPrimary) {
-        LocalWrites writes = server.history().localWrites();
+        LocalWrites writes = server.writeHistory().localWrites();
         boolean isDemoted =
                 server.isKnownReadOnly() || server.channelHistory().repointedNanos() > writes.lastWriteNanos();
-        return writes.kind() == LocalWrites.Kind.AS_PRIMARY
+        return writes.kind() == LocalWrites.WriteRole.AS_PRIMARY
                 && !isDemoted
-                && server.history().wroteAfterFailureOf(formerPrimary.history())
+                && server.writeHistory().wroteAfterFailureOf(formerPrimary.writeHistory())
                 && (!writes.wroteAsReplica()
                         || store.directReplicasOf(server).stream()
                                 .anyMatch(replica -> replica.channelHistory().repointedNanos()
-                                        > formerPrimary.history().lostNanos()));
+                                        > formerPrimary.writeHistory().unreachableNanos()));
     }
 
     /**
      * Follows replication channels upstream, and returns the server at the top of the chain. With circular replication,
      * returns the server that wrote last.
      */
-    private ServerFacts findWriter(ServerFacts bottom) {
+    private ServerFacts findUpstreamWriter(ServerFacts bottom) {
         Set<ServerFacts> chain = new LinkedHashSet<>();
         ServerFacts next = bottom;
-        while (next != null && next.state() != null && chain.add(next)) {
-            List<Source> sources = next.sources();
+        while (next != null && next.status() != null && chain.add(next)) {
+            List<SourceChannel> sources = next.sources();
             if (sources.size() != 1) {
                 return next;
             }
-            next = store.server(sources.getFirst().address());
+            next = store.serverAt(sources.getFirst().address());
         }
         return Collections.max(
-                chain, Comparator.comparingLong(server -> server.history().lastWriteNanos()));
+                chain, Comparator.comparingLong(server -> server.writeHistory().lastWriteNanos()));
     }
 
     /**
@@ -289,21 +299,24 @@ record FailoverDetector(StoreFacts store) {
     private boolean haveCommonHistory(ServerFacts one, ServerFacts other) {
         // Make sure that these are two different servers. Equal server_ids may come from unrelated clusters, so such
         // servers are not compared. Equal server_uuids mean one server at two addresses, or a cloned disk.
-        boolean areTwoServers =
-                ServerState.isUuid(one.id()) ? !one.isSameAs(other) : !one.id().equals(other.id());
+        boolean areTwoServers = ServerStatus.isUuid(one.id())
+                ? !one.isSameServerAs(other)
+                : !one.id().equals(other.id());
         return areTwoServers
-                && (continues(other, one)
-                        || continues(one, other)
+                && (continuesHistoryOf(other, one)
+                        || continuesHistoryOf(one, other)
                         || !Collections.disjoint(
-                                one.history().ancestorIds(), other.history().ancestorIds()))
+                                one.writeHistory().upstreamServerIds(),
+                                other.writeHistory().upstreamServerIds()))
                 && store.servers().values().stream()
                         .noneMatch(replica -> hasChannelTo(replica, one) && hasChannelTo(replica, other));
     }
 
-    private static boolean continues(ServerFacts server, ServerFacts other) {
-        Set<String> ancestorIds =
-                other.history().ancestorIds().stream().map(ServerId::id).collect(Collectors.toSet());
-        return position(server).continues(position(other), ancestorIds);
+    private static boolean continuesHistoryOf(ServerFacts server, ServerFacts other) {
+        Set<String> ancestorIds = other.writeHistory().upstreamServerIds().stream()
+                .map(ServerId::id)
+                .collect(Collectors.toSet());
+        return lastPositionOf(server).sharesHistoryWith(lastPositionOf(other), ancestorIds);
     }
 
     /**
@@ -314,7 +327,7 @@ record FailoverDetector(StoreFacts store) {
         return replica.sources().stream().anyMatch(channel -> channel.address().equals(source.address()));
     }
 
-    private static Position position(ServerFacts server) {
-        return Objects.requireNonNull(server.history().position());
+    private static Position lastPositionOf(ServerFacts server) {
+        return Objects.requireNonNull(server.writeHistory().position());
     }
 }

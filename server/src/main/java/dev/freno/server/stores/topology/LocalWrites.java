@@ -20,13 +20,13 @@ public record LocalWrites(
         @Nullable Position transactions,
         @Nullable Position errant,
         long lastWriteNanos,
-        Kind kind,
+        WriteRole kind,
         boolean needsReadOnlyCheck,
         boolean wroteAsReplica) {
-    static final LocalWrites NONE = new LocalWrites(null, null, ChannelHistory.NEVER, Kind.NOT_SEEN, false, false);
+    static final LocalWrites NONE = new LocalWrites(null, null, ChannelHistory.NEVER, WriteRole.NOT_SEEN, false, false);
 
     /** The role that a server had when transactions were written on it. */
-    public enum Kind {
+    public enum WriteRole {
         /**
          * freno has seen no write on the server since it began to probe the server, or since the server became a
          * replica.
@@ -53,7 +53,7 @@ public record LocalWrites(
      * @param isReadOnly {@code read_only} in this probe; null in a probe of the replication status, which lacks it
      * @param isLate whether this probe came much later than planned, for example because freno's machine was frozen
      */
-    public record Circumstances(
+    public record ProbeContext(
             boolean isReplicating,
             boolean hasWritablePrimary,
             @Nullable Boolean wasReadOnly,
@@ -66,39 +66,39 @@ public record LocalWrites(
      * @param latest the GTIDs with the server's own id in that probe
      * @param isFirstOnConnection whether the probe is the first after an outage, so that new writes can be of any age
      */
-    LocalWrites recordProbe(Position latest, Circumstances probe, boolean isFirstOnConnection, long probedNanos) {
+    LocalWrites recordProbe(Position latest, ProbeContext probe, boolean isFirstOnConnection, long probedNanos) {
         boolean isComparable = transactions != null && transactions.getClass() == latest.getClass();
-        boolean hasNewWrites = transactions != null && isComparable && !transactions.covers(latest);
+        boolean hasNewWrites = transactions != null && isComparable && !transactions.contains(latest);
         Position all = isComparable && !hasNewWrites ? transactions : latest;
         if (probe.isReplicating()) {
-            Kind asReplica = hasNewWrites || kind == Kind.ERRANT ? Kind.ERRANT : Kind.NOT_SEEN;
+            WriteRole asReplica = hasNewWrites || kind == WriteRole.ERRANT ? WriteRole.ERRANT : WriteRole.NOT_SEEN;
             return new LocalWrites(all, all, lastWriteNanos, asReplica, false, wroteAsReplica || hasNewWrites);
         }
         if (!hasNewWrites && !(needsReadOnlyCheck && probe.isReadOnly() != null)) {
-            return with(all, lastWriteNanos, kind, needsReadOnlyCheck);
+            return copyWith(all, lastWriteNanos, kind, needsReadOnlyCheck);
         }
         long writeNanos = isFirstOnConnection ? lastWriteNanos : probedNanos;
         if (Boolean.FALSE.equals(probe.wasReadOnly()) || Boolean.FALSE.equals(probe.isReadOnly())) {
-            return with(all, writeNanos, Kind.AS_PRIMARY, false);
+            return copyWith(all, writeNanos, WriteRole.AS_PRIMARY, false);
         }
         long nanos = probe.wasReadOnly() == null ? writeNanos : lastWriteNanos;
-        if (kind == Kind.AS_PRIMARY) {
-            return with(all, nanos, kind, probe.isReadOnly() == null);
+        if (kind == WriteRole.AS_PRIMARY) {
+            return copyWith(all, nanos, kind, probe.isReadOnly() == null);
         }
         if (isFirstOnConnection || probe.isLate()) {
-            return with(all, writeNanos, Kind.UNOBSERVED, false);
+            return copyWith(all, writeNanos, WriteRole.UNOBSERVED, false);
         }
         if (probe.isReadOnly() == null) {
-            return with(all, nanos, kind, true);
+            return copyWith(all, nanos, kind, true);
         }
         // If a read-only server has a first write while no primary is writable, the server may have been promoted
         // briefly during a failover. Repeated writes are errant transactions, such as a heartbeat.
-        return kind == Kind.NOT_SEEN && !probe.hasWritablePrimary()
-                ? with(all, writeNanos, Kind.UNOBSERVED, false)
-                : with(all, lastWriteNanos, Kind.ERRANT, false);
+        return kind == WriteRole.NOT_SEEN && !probe.hasWritablePrimary()
+                ? copyWith(all, writeNanos, WriteRole.UNOBSERVED, false)
+                : copyWith(all, lastWriteNanos, WriteRole.ERRANT, false);
     }
 
-    private LocalWrites with(@Nullable Position all, long writeNanos, Kind latestKind, boolean isUnchecked) {
+    private LocalWrites copyWith(@Nullable Position all, long writeNanos, WriteRole latestKind, boolean isUnchecked) {
         return new LocalWrites(all, errant, writeNanos, latestKind, isUnchecked, wroteAsReplica);
     }
 
@@ -107,15 +107,15 @@ public record LocalWrites(
      * write was waiting for a probe of {@code read_only}, the server's role during that write is now unknown.
      */
     LocalWrites recordOutage() {
-        return needsReadOnlyCheck && kind == Kind.NOT_SEEN
-                ? with(transactions, lastWriteNanos, Kind.UNOBSERVED, false)
+        return needsReadOnlyCheck && kind == WriteRole.NOT_SEEN
+                ? copyWith(transactions, lastWriteNanos, WriteRole.UNOBSERVED, false)
                 : this;
     }
 
     /**
      * Returns this record without the server's old GTIDs, because the binary log was reset and GTIDs start at 1 again.
      */
-    LocalWrites recordLogReset() {
+    LocalWrites recordBinlogReset() {
         return new LocalWrites(null, null, lastWriteNanos, kind, false, wroteAsReplica);
     }
 
@@ -123,12 +123,12 @@ public record LocalWrites(
      * Returns whether all of these GTIDs are errant transactions, which the server already had while it replicated from
      * a writable primary.
      */
-    boolean areErrant(Position own) {
-        return errant != null && errant.getClass() == own.getClass() && errant.covers(own);
+    boolean areAllErrant(Position own) {
+        return errant != null && errant.getClass() == own.getClass() && errant.contains(own);
     }
 
     /** Returns whether freno has seen a write that the server may have made as a primary. */
-    boolean mayBeOfPrimary() {
-        return kind == Kind.AS_PRIMARY || kind == Kind.UNOBSERVED;
+    boolean mayHaveWrittenAsPrimary() {
+        return kind == WriteRole.AS_PRIMARY || kind == WriteRole.UNOBSERVED;
     }
 }

@@ -3,8 +3,8 @@ package dev.freno.server.stores.topology;
 import dev.freno.core.position.Position;
 import dev.freno.core.reading.Reading.Failure;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.stores.topology.ServerState.Source;
-import dev.freno.server.stores.topology.ServerState.View;
+import dev.freno.server.stores.topology.ServerStatus.ClusterView;
+import dev.freno.server.stores.topology.ServerStatus.SourceChannel;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -19,23 +19,23 @@ public interface ServerFacts {
     /**
      * Returns the last replication status, which outlives the connection; null if the server has never reported one.
      */
-    @Nullable ServerState state();
+    @Nullable ServerStatus status();
 
     /** Returns {@code read_only} as of the last position probe; null if the server's position is not probed. */
     @Nullable Boolean isReadOnly();
 
-    WriteHistory history();
+    WriteHistory writeHistory();
 
     ChannelHistory channelHistory();
 
     /** Returns why freno has no connection to the server; null while it has one. */
-    @Nullable Failure failure();
+    @Nullable Failure connectionFailure();
 
     /**
      * Returns whether the server's machine refuses TCP connections. Unlike a timeout, this shows that the server is
      * down.
      */
-    boolean isStopped();
+    boolean refusesConnections();
 
     /**
      * Returns whether the server has a binary log without GTIDs, which does not show where a transaction was written.
@@ -43,13 +43,13 @@ public interface ServerFacts {
     boolean logsWithoutGtids();
 
     default boolean isConnected() {
-        return failure() == null;
+        return connectionFailure() == null;
     }
 
     /** Returns whether the server is down or cut off from freno. A server that refuses the login is not unreachable. */
     default boolean isUnreachable() {
-        Failure failure = failure();
-        return failure != null && !failure.kind().isRefusal();
+        Failure failure = connectionFailure();
+        return failure != null && !failure.kind().isLoginRefused();
     }
 
     /** Returns whether the server answers, and has reported that {@code read_only} is off. */
@@ -63,29 +63,29 @@ public interface ServerFacts {
     }
 
     /** Returns whether the first probe of the server has neither succeeded nor failed yet. */
-    default boolean isUnknown() {
-        return state() == null && failure() == null;
+    default boolean isUnprobed() {
+        return status() == null && connectionFailure() == null;
     }
 
     /** Returns the server's {@code server_uuid} or {@code server_id}; empty if it is unknown. */
     default String id() {
-        ServerState state = state();
+        ServerStatus state = status();
         return state == null ? "" : state.id();
     }
 
     /** Returns the server's replication channels; none if they are unknown. */
-    default List<Source> sources() {
-        ServerState state = state();
+    default List<SourceChannel> sources() {
+        ServerStatus state = status();
         return state == null ? List.of() : state.sources();
     }
 
     /** Returns whether any replication channel was connected to its source in the last replication status. */
-    default boolean isReceiving() {
-        return sources().stream().anyMatch(Source::isReceiving);
+    default boolean hasConnectedChannel() {
+        return sources().stream().anyMatch(SourceChannel::isReceiving);
     }
 
-    default @Nullable View view() {
-        ServerState state = state();
+    default @Nullable ClusterView clusterView() {
+        ServerStatus state = status();
         return state == null ? null : state.view();
     }
 
@@ -94,29 +94,29 @@ public interface ServerFacts {
      * replication group: Galera nodes often share one {@code server_id}.
      */
     default boolean hasUniqueServerId() {
-        return !id().isEmpty() && view() == null;
+        return !id().isEmpty() && clusterView() == null;
     }
 
     /**
      * Returns whether this is a MySQL or MariaDB server outside of a cluster: only such servers need failover
      * detection.
      */
-    default boolean usesClassicReplication() {
-        ServerState state = state();
-        return state != null && state.term() == null && hasUniqueServerId();
+    default boolean isNonClusterMySql() {
+        ServerStatus state = status();
+        return state != null && state.timeline() == null && hasUniqueServerId();
     }
 
     /** Returns whether the other address leads to the same server, as a service address and a host name can. */
-    default boolean isSameAs(ServerFacts other) {
+    default boolean isSameServerAs(ServerFacts other) {
         return !other.address().equals(address())
                 && hasUniqueServerId()
                 && other.hasUniqueServerId()
-                && Objects.requireNonNull(state()).isOfTheSameAs(Objects.requireNonNull(other.state()));
+                && Objects.requireNonNull(status()).isFromSameServerAs(Objects.requireNonNull(other.status()));
     }
 
     /** Returns whether the server has reported its replication channels, or the members of its cluster. */
     default boolean reportsReplicationStatus() {
-        ServerState state = state();
+        ServerStatus state = status();
         return state != null && (state.refusal() == null || state.view() != null);
     }
 
@@ -125,14 +125,14 @@ public interface ServerFacts {
      * other nodes have all of its transactions.
      */
     default boolean isStoppedClusterNode() {
-        return isStopped() && view() != null;
+        return refusesConnections() && clusterView() != null;
     }
 
     /** Returns whether the server has transactions that were written on it, and that are not known to be errant. */
-    default boolean hasUnexplainedTransactions() {
-        Position position = history().position();
+    default boolean hasNonErrantLocalWrites() {
+        Position position = writeHistory().position();
         return position != null
-                && position.hasAnyOf(id())
-                && !history().localWrites().areErrant(position.writtenBy(id()));
+                && position.hasTransactionsOf(id())
+                && !writeHistory().localWrites().areAllErrant(position.transactionsWrittenBy(id()));
     }
 }

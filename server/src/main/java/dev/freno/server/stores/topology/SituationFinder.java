@@ -1,10 +1,10 @@
 package dev.freno.server.stores.topology;
 
 import dev.freno.core.position.Position;
-import dev.freno.core.reading.Cause;
+import dev.freno.core.reading.KnownProblem;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.stores.topology.Promotion.Primary;
-import dev.freno.server.stores.topology.ServerState.Source;
+import dev.freno.server.stores.topology.LastPromotion.PrimarySnapshot;
+import dev.freno.server.stores.topology.ServerStatus.SourceChannel;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
 final class SituationFinder {
     private final StoreFacts store;
     private final Topology topology;
-    private final Roles roles;
-    private final Promotion promotion;
+    private final ReplicationRoles roles;
+    private final LastPromotion promotion;
 
     /** All probed servers, sorted by address so that the same topology always produces the same message. */
     private final List<ServerFacts> servers;
@@ -30,7 +30,7 @@ final class SituationFinder {
     /** The servers that the store lists and that no operator has skipped. */
     private final List<ServerFacts> counted;
 
-    SituationFinder(StoreFacts store, Topology topology, Promotion promotion) {
+    SituationFinder(StoreFacts store, Topology topology, LastPromotion promotion) {
         this.store = store;
         this.topology = topology;
         this.roles = topology.roles();
@@ -45,97 +45,106 @@ final class SituationFinder {
                 .toList();
     }
 
-    Diagnosis find() {
-        return conflict()
-                .or(this::splitCluster)
-                .or(this::clonedUuid)
-                .or(this::unknownPrimary)
-                .or(this::unavailablePrimary)
-                .or(this::strandedReplica)
-                .or(this::serverWithoutSource)
-                .or(this::primaryWithChannel)
-                .or(this::writesOnReplica)
-                .or(this::lastPromotion)
-                .orElseGet(() -> new Diagnosis(Situation.STEADY, "writes go to " + primaries()));
+    TopologyDiagnosis diagnose() {
+        return findPrimaryConflict()
+                .or(this::findSplitCluster)
+                .or(this::findClonedUuid)
+                .or(this::findUnknownPrimary)
+                .or(this::findUnavailablePrimary)
+                .or(this::findStrandedReplica)
+                .or(this::findServerWithoutSource)
+                .or(this::findPrimaryWithChannel)
+                .or(this::findWritesOnReplica)
+                .or(this::findLastPromotion)
+                .orElseGet(() ->
+                        new TopologyDiagnosis(ReplicationSituation.STEADY, "writes go to " + describePrimaries()));
     }
 
-    private Optional<Diagnosis> conflict() {
+    private Optional<TopologyDiagnosis> findPrimaryConflict() {
         return counted.stream()
                 .map(server -> topology.conflictOf(server.address()))
                 .filter(Objects::nonNull)
                 .findFirst()
-                .map(conflict -> new Diagnosis(conflict.situation(), conflict.text()));
+                .map(conflict -> new TopologyDiagnosis(conflict.situation(), conflict.describe()));
     }
 
     /** Finds two PostgreSQL primaries on one timeline, or a Galera cluster or replication group that has split. */
-    private Optional<Diagnosis> splitCluster() {
+    private Optional<TopologyDiagnosis> findSplitCluster() {
         SplitBrainCheck check = new SplitBrainCheck(store, roles);
         for (ServerFacts server : counted) {
-            ServerState state = server.state();
-            Set<InstanceKey> above = roles.primariesOf().getOrDefault(server.address(), Set.of());
-            if (state != null && state.leads() && roles.isPrimary(server.address()) && !above.isEmpty()) {
-                return found(Situation.SPLIT_BRAIN, primaries() + " are primaries on the same timeline");
+            ServerStatus state = server.status();
+            Set<InstanceKey> upstreamPrimaries = roles.primariesOf().getOrDefault(server.address(), Set.of());
+            if (state != null
+                    && state.isPostgresPrimary()
+                    && roles.isPrimary(server.address())
+                    && !upstreamPrimaries.isEmpty()) {
+                return diagnosisOf(
+                        ReplicationSituation.SPLIT_BRAIN, describePrimaries() + " are primaries on the same timeline");
             }
-            String doubt = server.view() == null ? null : check.findDoubt(server.address(), above);
-            if (doubt != null) {
-                return found(Situation.SPLIT_BRAIN, server.address() + ": " + doubt);
+            String splitBrainRisk =
+                    server.clusterView() == null ? null : check.findSplitBrainRisk(server.address(), upstreamPrimaries);
+            if (splitBrainRisk != null) {
+                return diagnosisOf(ReplicationSituation.SPLIT_BRAIN, server.address() + ": " + splitBrainRisk);
             }
         }
         return Optional.empty();
     }
 
-    private Optional<Diagnosis> clonedUuid() {
+    private Optional<TopologyDiagnosis> findClonedUuid() {
         Map<String, ServerFacts> byUuid = new HashMap<>();
         for (ServerFacts server : servers) {
-            ServerState state = server.state();
-            if (state == null || !server.isConnected() || !server.usesClassicReplication()) {
+            ServerStatus state = server.status();
+            if (state == null || !server.isConnected() || !server.isNonClusterMySql()) {
                 continue;
             }
-            if (state.note() != null && state.note().cause() == Cause.SAME_ID) {
-                return found(Situation.CLONED_UUID, server.address() + " has the id of another server");
+            if (state.note() != null && state.note().cause() == KnownProblem.SAME_ID) {
+                return diagnosisOf(
+                        ReplicationSituation.CLONED_UUID, server.address() + " has the id of another server");
             }
-            ServerFacts twin = ServerState.isUuid(state.id()) ? byUuid.putIfAbsent(state.id(), server) : null;
-            if (twin != null && !twin.isSameAs(server)) {
-                return found(
-                        Situation.CLONED_UUID, twin.address() + " and " + server.address() + " have one server_uuid");
+            ServerFacts twin = ServerStatus.isUuid(state.id()) ? byUuid.putIfAbsent(state.id(), server) : null;
+            if (twin != null && !twin.isSameServerAs(server)) {
+                return diagnosisOf(
+                        ReplicationSituation.CLONED_UUID,
+                        twin.address() + " and " + server.address() + " have one server_uuid");
             }
         }
         return Optional.empty();
     }
 
-    private Optional<Diagnosis> unknownPrimary() {
+    private Optional<TopologyDiagnosis> findUnknownPrimary() {
         if (roles.primaries().isEmpty()) {
-            return found(Situation.CANNOT_TELL, "no server is known to be the primary");
+            return diagnosisOf(ReplicationSituation.CANNOT_TELL, "no server is known to be the primary");
         }
         return roles.movedAddresses().stream()
                 .filter(roles::isPrimary)
                 .sorted()
                 .findFirst()
-                .map(address -> new Diagnosis(
-                        Situation.CANNOT_TELL, "freno and the replicas reach different servers at " + address));
+                .map(address -> new TopologyDiagnosis(
+                        ReplicationSituation.CANNOT_TELL,
+                        "freno and the replicas reach different servers at " + address));
     }
 
-    private Optional<Diagnosis> unavailablePrimary() {
+    private Optional<TopologyDiagnosis> findUnavailablePrimary() {
         if (roles.readOnly() != null) {
-            return found(Situation.PRIMARY_READ_ONLY, roles.readOnly() + " accepts no writes");
+            return diagnosisOf(ReplicationSituation.PRIMARY_READ_ONLY, roles.readOnly() + " accepts no writes");
         }
         return servers.stream()
                 .filter(server -> roles.isPrimary(server.address()) && !server.isConnected())
                 .filter(server -> !server.isKnownReadOnly() && !server.isStoppedClusterNode())
                 .findFirst()
-                .map(primary ->
-                        new Diagnosis(Situation.PRIMARY_UNREACHABLE, "freno cannot probe " + primary.address()));
+                .map(primary -> new TopologyDiagnosis(
+                        ReplicationSituation.PRIMARY_UNREACHABLE, "freno cannot probe " + primary.address()));
     }
 
-    private Optional<Diagnosis> strandedReplica() {
+    private Optional<TopologyDiagnosis> findStrandedReplica() {
         for (ServerFacts replica : counted) {
-            for (Source channel : replica.sources()) {
-                ServerFacts source = store.server(channel.address());
+            for (SourceChannel channel : replica.sources()) {
+                ServerFacts source = store.serverAt(channel.address());
                 if (source != null && !roles.isPrimary(replica.address()) && isReplacedPrimary(source)) {
-                    return found(
-                            Situation.STRANDED_REPLICA,
+                    return diagnosisOf(
+                            ReplicationSituation.STRANDED_REPLICA,
                             replica.address() + " replicates from " + source.address() + ", but writes go to "
-                                    + primaries());
+                                    + describePrimaries());
                 }
             }
         }
@@ -143,53 +152,57 @@ final class SituationFinder {
     }
 
     private boolean isReplacedPrimary(ServerFacts server) {
-        ServerState state = server.state();
+        ServerStatus state = server.status();
         return state != null
                 && state.sources().isEmpty()
-                && (topology.isReplaced(server.address()) || (state.leads() && !roles.isPrimary(server.address())));
+                && (topology.wasReplacedByPromotion(server.address())
+                        || (state.isPostgresPrimary() && !roles.isPrimary(server.address())));
     }
 
-    private Optional<Diagnosis> serverWithoutSource() {
+    private Optional<TopologyDiagnosis> findServerWithoutSource() {
         for (ServerFacts server : counted) {
-            ServerState state = server.state();
+            ServerStatus state = server.status();
             if (state != null
                     && server.isConnected()
                     && state.sources().isEmpty()
-                    && (state.leads() || (state.isStandalone() && state.view() == null && state.applied() == null))
-                    && !roles.isPurePrimary(server.address())) {
-                Primary previous = promotion.previous();
-                boolean wasPrimary = state.leads()
+                    && (state.isPostgresPrimary()
+                            || (state.isStandalone() && state.view() == null && state.applied() == null))
+                    && !roles.isPrimaryWithoutLag(server.address())) {
+                PrimarySnapshot previous = promotion.previous();
+                boolean wasPrimary = state.isPostgresPrimary()
                         || (previous != null && previous.id().equals(server.id()))
-                        || (topology.isReplaced(server.address())
-                                && server.hasUnexplainedTransactions()
-                                && server.history().localWrites().kind() != LocalWrites.Kind.ERRANT);
-                return found(
-                        wasPrimary ? Situation.OLD_PRIMARY_RETURNS : Situation.DETACHED_REPLICA,
-                        server.address() + " does not replicate from " + primaries());
+                        || (topology.wasReplacedByPromotion(server.address())
+                                && server.hasNonErrantLocalWrites()
+                                && server.writeHistory().localWrites().kind() != LocalWrites.WriteRole.ERRANT);
+                return diagnosisOf(
+                        wasPrimary ? ReplicationSituation.OLD_PRIMARY_RETURNS : ReplicationSituation.DETACHED_REPLICA,
+                        server.address() + " does not replicate from " + describePrimaries());
             }
         }
         return Optional.empty();
     }
 
-    private Optional<Diagnosis> primaryWithChannel() {
+    private Optional<TopologyDiagnosis> findPrimaryWithChannel() {
         for (ServerFacts primary : servers) {
-            if (!primary.usesClassicReplication() || !roles.isPurePrimary(primary.address())) {
+            if (!primary.isNonClusterMySql() || !roles.isPrimaryWithoutLag(primary.address())) {
                 continue;
             }
-            for (Source channel : primary.sources()) {
-                ServerFacts source = store.server(channel.address());
+            for (SourceChannel channel : primary.sources()) {
+                ServerFacts source = store.serverAt(channel.address());
                 // If freno has never reached the primary's replication source, assume that the source is the passive
                 // server of a master-master pair, unless freno saw replicas being pointed at the primary.
                 boolean isPair = source != null
-                        && (source.state() == null ? !hasRepointedReplica(primary) : store.hasChannel(source, primary));
-                if (source != null && isPair && channel.isConnected() && !source.isConnected()) {
-                    return found(
-                            Situation.PASSIVE_PRIMARY_DOWN,
+                        && (source.status() == null
+                                ? !hasRepointedReplica(primary)
+                                : store.hasChannelTo(source, primary));
+                if (source != null && isPair && channel.wasStarted() && !source.isConnected()) {
+                    return diagnosisOf(
+                            ReplicationSituation.PASSIVE_PRIMARY_DOWN,
                             "writes go to " + primary.address() + ", whose source " + source.address() + " is down");
                 }
-                if (!isPair || !channel.isConnected()) {
-                    return found(
-                            Situation.CHANNEL_NOT_RESET,
+                if (!isPair || !channel.wasStarted()) {
+                    return diagnosisOf(
+                            ReplicationSituation.CHANNEL_NOT_RESET,
                             "writes go to " + primary.address() + ", which still has a replication channel to "
                                     + channel.address());
                 }
@@ -203,57 +216,59 @@ final class SituationFinder {
                 .anyMatch(replica -> replica.channelHistory().repointedNanos() != ChannelHistory.NEVER);
     }
 
-    private Optional<Diagnosis> writesOnReplica() {
-        List<ServerFacts> written = servers.stream()
-                .filter(server -> server.usesClassicReplication() && !roles.isPrimary(server.address()))
+    private Optional<TopologyDiagnosis> findWritesOnReplica() {
+        List<ServerFacts> writtenReplicas = servers.stream()
+                .filter(server -> server.isNonClusterMySql() && !roles.isPrimary(server.address()))
                 .filter(server -> !server.sources().isEmpty())
-                .filter(server -> server.history().localWrites().kind() != LocalWrites.Kind.NOT_SEEN)
+                .filter(server -> server.writeHistory().localWrites().kind() != LocalWrites.WriteRole.NOT_SEEN)
                 .toList();
-        return written.stream()
+        return writtenReplicas.stream()
                 .filter(server -> topology.isWritableRelay(server.address()))
                 .findFirst()
-                .map(relay -> new Diagnosis(
-                        Situation.WRITABLE_RELAY,
+                .map(relay -> new TopologyDiagnosis(
+                        ReplicationSituation.WRITABLE_RELAY,
                         "the replicas of " + relay.address() + " need its own transactions, and those of "
-                                + primaries()))
-                .or(() -> written.stream()
+                                + describePrimaries()))
+                .or(() -> writtenReplicas.stream()
                         .findFirst()
-                        .map(replica -> new Diagnosis(
-                                Situation.ERRANT_TRANSACTION,
+                        .map(replica -> new TopologyDiagnosis(
+                                ReplicationSituation.ERRANT_TRANSACTION,
                                 "the replica " + replica.address() + " was written to; the primary is "
-                                        + primaries())));
+                                        + describePrimaries())));
     }
 
-    private Optional<Diagnosis> lastPromotion() {
-        Primary previous = promotion.previous();
-        Primary current = promotion.current();
-        ServerFacts primary = current == null ? null : store.server(current.address());
+    private Optional<TopologyDiagnosis> findLastPromotion() {
+        PrimarySnapshot previous = promotion.previous();
+        PrimarySnapshot current = promotion.current();
+        ServerFacts primary = current == null ? null : store.serverAt(current.address());
         if (previous == null || primary == null || !roles.isPrimary(primary.address())) {
             return Optional.empty();
         }
         String detail = primary.address() + " has replaced " + previous.address();
         Position old = previous.position();
-        Position latest = primary.history().position();
+        Position latest = primary.writeHistory().position();
         boolean hasLostTransactions = old != null
                 && latest != null
                 && latest.isComparableWith(old)
-                && primary.history().lacks(old.writtenBy(previous.id()));
+                && primary.writeHistory().lacksTransactions(old.transactionsWrittenBy(previous.id()));
         return hasLostTransactions
-                ? found(Situation.PROMOTION_WITH_LOST_TRANSACTIONS, detail + ", and lacks some of its transactions")
-                : found(Situation.CLEAN_PROMOTION, detail);
+                ? diagnosisOf(
+                        ReplicationSituation.PROMOTION_WITH_LOST_TRANSACTIONS,
+                        detail + ", and lacks some of its transactions")
+                : diagnosisOf(ReplicationSituation.CLEAN_PROMOTION, detail);
     }
 
     /** Returns the addresses of the primaries that accept writes or, if none does, of all primaries. */
-    private String primaries() {
+    private String describePrimaries() {
         List<InstanceKey> all = roles.primaries().keySet().stream().sorted().toList();
         List<InstanceKey> writable = all.stream()
-                .filter(primary -> store.acceptsWrites(primary) && !topology.isReplaced(primary))
+                .filter(primary -> store.acceptsWrites(primary) && !topology.wasReplacedByPromotion(primary))
                 .toList();
         return (writable.isEmpty() ? all : writable)
                 .stream().map(InstanceKey::toString).collect(Collectors.joining(" and "));
     }
 
-    private static Optional<Diagnosis> found(Situation situation, String detail) {
-        return Optional.of(new Diagnosis(situation, detail));
+    private static Optional<TopologyDiagnosis> diagnosisOf(ReplicationSituation situation, String detail) {
+        return Optional.of(new TopologyDiagnosis(situation, detail));
     }
 }

@@ -1,7 +1,7 @@
 package dev.freno.server.stores.topology;
 
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.stores.topology.ServerState.View;
+import dev.freno.server.stores.topology.ServerStatus.ClusterView;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -15,49 +15,49 @@ import org.jspecify.annotations.Nullable;
  * accepting writes and report that it is healthy. So a node's position does not prove a low lag while another server of
  * the store may be accepting writes on the other side.
  */
-public record SplitBrainCheck(StoreFacts store, Roles roles) {
+public record SplitBrainCheck(StoreFacts store, ReplicationRoles roles) {
     private static final int NO_CLUSTER = Integer.MAX_VALUE;
 
     /**
      * Returns a clause for an error message that explains why a server may lack writes from another partition of its
      * Galera cluster or replication group. Returns null if there is no such risk, or no cluster.
      *
-     * @param above the server's primaries
+     * @param upstreamPrimaries the server's primaries
      */
-    public @Nullable String findDoubt(InstanceKey server, Set<InstanceKey> above) {
-        View view = view(server);
-        String miscount = view == null || view.cluster().isEmpty() ? null : findMiscount(view.cluster());
+    public @Nullable String findSplitBrainRisk(InstanceKey server, Set<InstanceKey> upstreamPrimaries) {
+        ClusterView view = clusterViewOf(server);
+        String miscount = view == null || view.cluster().isEmpty() ? null : findNodeCountMismatch(view.cluster());
         if (miscount != null) {
             return miscount;
         }
-        InstanceKey apart = findServerInOtherPart(server, above);
-        return apart == null
+        InstanceKey partitionedServer = findServerInOtherPartition(server, upstreamPrimaries);
+        return partitionedServer == null
                 ? null
-                : "it does not get what " + apart + " may write, since they are not together in a cluster:"
+                : "it does not get what " + partitionedServer + " may write, since they are not together in a cluster:"
                         + " if that one is gone for good, take it off the list";
     }
 
-    private @Nullable View view(InstanceKey server) {
+    private @Nullable ClusterView clusterViewOf(InstanceKey server) {
         ServerFacts facts = store.servers().get(server);
-        return facts == null ? null : facts.view();
+        return facts == null ? null : facts.clusterView();
     }
 
-    private int size(InstanceKey server) {
-        View view = view(server);
+    private int clusterSizeOf(InstanceKey server) {
+        ClusterView view = clusterViewOf(server);
         return view == null ? NO_CLUSTER : view.size();
     }
 
-    private @Nullable InstanceKey findServerInOtherPart(InstanceKey server, Set<InstanceKey> above) {
-        int partSize = size(server);
-        for (InstanceKey primary : above) {
-            partSize = Math.min(partSize, size(primary));
+    private @Nullable InstanceKey findServerInOtherPartition(InstanceKey server, Set<InstanceKey> upstreamPrimaries) {
+        int partitionSize = clusterSizeOf(server);
+        for (InstanceKey primary : upstreamPrimaries) {
+            partitionSize = Math.min(partitionSize, clusterSizeOf(primary));
         }
-        if (partSize == NO_CLUSTER) {
+        if (partitionSize == NO_CLUSTER) {
             return null;
         }
         Set<InstanceKey> others = new TreeSet<>(store.hosts());
         store.servers().forEach((address, facts) -> {
-            if (facts.state() != null) {
+            if (facts.status() != null) {
                 others.add(address);
             }
         });
@@ -66,19 +66,20 @@ public record SplitBrainCheck(StoreFacts store, Roles roles) {
         for (InstanceKey other : others) {
             ServerFacts facts = store.servers().get(other);
             boolean hasStatus = facts != null && facts.reportsReplicationStatus();
-            boolean isNode = hasStatus ? view(other) != null : store.listed().contains(other);
+            boolean isNode =
+                    hasStatus ? clusterViewOf(other) != null : store.listed().contains(other);
             // A node that is alone reports a cluster size of 1, whether it was partitioned off or never had peers. So
             // any other host of the store may be in another partition.
-            boolean counts = isNode || (partSize <= 1 && (facts != null || above.isEmpty()));
-            if (!counts || (facts != null && facts.isStopped())) {
+            boolean counts = isNode || (partitionSize <= 1 && (facts != null || upstreamPrimaries.isEmpty()));
+            if (!counts || (facts != null && facts.refusesConnections())) {
                 continue;
             }
-            boolean isTogether = roles.areTogether(server, other);
-            if (facts != null && facts.failure() == null && hasStatus) {
-                if (!isTogether && !View.OUTSIDE.equals(facts.view())) {
+            boolean isTogether = roles.shareUpstreamPrimary(server, other);
+            if (facts != null && facts.connectionFailure() == null && hasStatus) {
+                if (!isTogether && !ClusterView.OUTSIDE.equals(facts.clusterView())) {
                     return other;
                 }
-            } else if (!hasStatus || view(other) != null || !isTogether) {
+            } else if (!hasStatus || clusterViewOf(other) != null || !isTogether) {
                 // Count this unreachable server as a possible member of another partition. That excludes servers that
                 // were last seen as ordinary replicas of this partition, because they accept no writes.
                 unreachable.add(other);
@@ -86,22 +87,22 @@ public record SplitBrainCheck(StoreFacts store, Roles roles) {
         }
         // If the unreachable servers are fewer than the nodes of this partition, they have no quorum, and accept no
         // writes unless an operator bootstraps them.
-        return unreachable.isEmpty() || unreachable.size() < partSize ? null : unreachable.getFirst();
+        return unreachable.isEmpty() || unreachable.size() < partitionSize ? null : unreachable.getFirst();
     }
 
     /**
      * Returns why the number of reachable Galera nodes differs from the cluster size that the nodes report; null if the
      * numbers agree. Used for clusters whose nodes do not report each other's addresses.
      */
-    private @Nullable String findMiscount(String cluster) {
+    private @Nullable String findNodeCountMismatch(String cluster) {
         int size = 0;
         Set<String> nodes = new HashSet<>();
         for (Map.Entry<InstanceKey, ? extends ServerFacts> each :
                 store.servers().entrySet()) {
-            ServerState state = each.getValue().state();
-            View view = state == null ? null : state.view();
-            if (state != null && view != null && state.isIn(cluster) && state.refusal() == null) {
-                size = Math.max(size, view.nodes());
+            ServerStatus state = each.getValue().status();
+            ClusterView view = state == null ? null : state.view();
+            if (state != null && view != null && state.isInCluster(cluster) && state.refusal() == null) {
+                size = Math.max(size, view.dataNodeCount());
                 // Count nodes by their id, because one node may be probed at several addresses.
                 nodes.add(view.node().isEmpty() ? each.getKey().toString() : view.node());
             }
@@ -109,10 +110,10 @@ public record SplitBrainCheck(StoreFacts store, Roles roles) {
         if (nodes.size() > size) {
             return "more nodes of its cluster take writes than there are by their account: it has fallen into parts";
         }
-        long unasked = store.hosts().stream()
-                .filter(host -> explainsMissing(host, cluster))
+        long accountedFor = store.hosts().stream()
+                .filter(host -> accountsForMissingNode(host, cluster))
                 .count();
-        return nodes.size() + unasked >= size
+        return nodes.size() + accountedFor >= size
                 ? null
                 : "the nodes of its cluster do not say where the others are, and not all of them are listed and answer:"
                         + " list them, or set wsrep_node_incoming_address on each";
@@ -123,13 +124,13 @@ public record SplitBrainCheck(StoreFacts store, Roles roles) {
      * host is in {@code IgnoreHosts}, has left the cluster and accepts no writes, or is an unreachable node whose
      * failure refuses checks anyway.
      */
-    private boolean explainsMissing(InstanceKey host, String cluster) {
+    private boolean accountsForMissingNode(InstanceKey host, String cluster) {
         ServerFacts facts = store.servers().get(host);
-        if (facts == null || facts.state() == null) {
+        if (facts == null || facts.status() == null) {
             return !store.listed().contains(host);
         }
-        return facts.failure() == null
-                ? View.OUTSIDE.equals(facts.view())
-                : facts.isStoppedClusterNode() || facts.state().isIn(cluster);
+        return facts.connectionFailure() == null
+                ? ClusterView.OUTSIDE.equals(facts.clusterView())
+                : facts.isStoppedClusterNode() || facts.status().isInCluster(cluster);
     }
 }

@@ -1,7 +1,7 @@
 package dev.freno.server.stores.topology;
 
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.stores.topology.ServerState.Source;
+import dev.freno.server.stores.topology.ServerStatus.SourceChannel;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -26,7 +26,7 @@ public record StoreFacts(
         Set<InstanceKey> listed,
         Set<InstanceKey> skipped,
         @Nullable InstanceKey configuredPrimary) {
-    @Nullable ServerFacts server(InstanceKey address) {
+    @Nullable ServerFacts serverAt(InstanceKey address) {
         return servers.get(address);
     }
 
@@ -43,31 +43,31 @@ public record StoreFacts(
     /** Returns whether an operator has skipped the server, at this address or at another one. */
     boolean isSkipped(ServerFacts server) {
         return skipped.contains(server.address())
-                || skipped.stream().map(servers::get).anyMatch(other -> other != null && other.isSameAs(server));
+                || skipped.stream().map(servers::get).anyMatch(other -> other != null && other.isSameServerAs(server));
     }
 
     /** Returns whether {@code Primary} names the server, by this address or by another one. */
     boolean isConfiguredPrimary(ServerFacts server) {
         ServerFacts primary = configuredPrimary == null ? null : servers.get(configuredPrimary);
-        return server.address().equals(configuredPrimary) || (primary != null && primary.isSameAs(server));
+        return server.address().equals(configuredPrimary) || (primary != null && primary.isSameServerAs(server));
     }
 
     /**
      * Returns whether a replication channel leads to the server, even if the replica uses a different address for the
      * server than freno does.
      */
-    boolean leadsTo(Source channel, ServerFacts server) {
+    boolean channelLeadsTo(SourceChannel channel, ServerFacts server) {
         if (channel.address().equals(server.address())) {
             return true;
         }
         ServerFacts reached = servers.get(channel.address());
-        return (reached != null && reached.state() != null)
-                ? reached.isSameAs(server)
+        return (reached != null && reached.status() != null)
+                ? reached.isSameServerAs(server)
                 : !channel.id().isEmpty() && channel.id().equals(server.id());
     }
 
-    boolean hasChannel(ServerFacts replica, ServerFacts source) {
-        return replica.sources().stream().anyMatch(channel -> leadsTo(channel, source));
+    boolean hasChannelTo(ServerFacts replica, ServerFacts source) {
+        return replica.sources().stream().anyMatch(channel -> channelLeadsTo(channel, source));
     }
 
     /** Returns the servers that answer and have a replication channel to the source, running or not. */
@@ -75,17 +75,17 @@ public record StoreFacts(
         return servers.values().stream()
                 .map(ServerFacts.class::cast)
                 .filter(replica -> replica.isConnected() && !replica.address().equals(source.address()))
-                .filter(replica -> hasChannel(replica, source))
+                .filter(replica -> hasChannelTo(replica, source))
                 .toList();
     }
 
     /** Returns whether a chain of replication channels, running or not, leads from the replica up to the source. */
-    boolean isBelow(ServerFacts replica, ServerFacts source) {
+    boolean isDownstreamOf(ServerFacts replica, ServerFacts source) {
         Set<InstanceKey> visited = new HashSet<>();
         Deque<ServerFacts> pending = new ArrayDeque<>(List.of(replica));
         while (!pending.isEmpty()) {
-            for (Source channel : pending.remove().sources()) {
-                if (leadsTo(channel, source)) {
+            for (SourceChannel channel : pending.remove().sources()) {
+                if (channelLeadsTo(channel, source)) {
                     return true;
                 }
                 ServerFacts next = servers.get(channel.address());

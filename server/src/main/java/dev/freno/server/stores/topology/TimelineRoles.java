@@ -1,8 +1,8 @@
 package dev.freno.server.stores.topology;
 
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.stores.topology.ServerState.Source;
-import dev.freno.server.stores.topology.ServerState.Term;
+import dev.freno.server.stores.topology.ServerStatus.SourceChannel;
+import dev.freno.server.stores.topology.ServerStatus.Timeline;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,49 +29,49 @@ final class TimelineRoles {
      * @param states the replication status of each server
      * @param listed the servers that the store lists
      * @param readOnly the primaries with {@code default_transaction_read_only}
-     * @param terms the highest timeline of each cluster; a primary on a lower timeline has been replaced
+     * @param timelines the highest timeline of each cluster; a primary on a lower timeline has been replaced
      */
-    static @Nullable Roles roles(
-            Map<InstanceKey, ServerState> states,
+    static @Nullable ReplicationRoles computeRoles(
+            Map<InstanceKey, ServerStatus> states,
             Set<InstanceKey> listed,
             Set<InstanceKey> readOnly,
-            Map<String, Long> terms) {
-        Map<InstanceKey, Term> timelineOfPrimary = findPrimaries(states, listed);
+            Map<String, Long> timelines) {
+        Map<InstanceKey, Timeline> timelineOfPrimary = findPrimaries(states, listed);
         if (timelineOfPrimary.isEmpty()) {
             return null;
         }
         Map<InstanceKey, String> primaries = new HashMap<>();
         Map<InstanceKey, Set<InstanceKey>> primariesOf = new HashMap<>();
-        Set<InstanceKey> followed = new HashSet<>();
+        Set<InstanceKey> upstreamServers = new HashSet<>();
         Set<InstanceKey> readOnlyPrimaries = new HashSet<>();
         Set<String> clusters = states.values().stream()
-                .flatMap(state -> Stream.ofNullable(state.term()))
-                .map(Term::cluster)
+                .flatMap(state -> Stream.ofNullable(state.timeline()))
+                .map(Timeline::cluster)
                 .collect(Collectors.toSet());
         for (String cluster : clusters) {
-            Map<InstanceKey, ServerState> members = new HashMap<>(states);
+            Map<InstanceKey, ServerStatus> members = new HashMap<>(states);
             members.values()
-                    .removeIf(state ->
-                            state.term() != null && !state.term().cluster().equals(cluster));
-            Set<InstanceKey> latestPrimaries = latestPrimaries(timelineOfPrimary, members.keySet(), listed);
+                    .removeIf(state -> state.timeline() != null
+                            && !state.timeline().cluster().equals(cluster));
+            Set<InstanceKey> latestPrimaries = primariesOnLatestTimeline(timelineOfPrimary, members.keySet(), listed);
             long latest = latestPrimaries.stream()
                     .mapToLong(primary -> Objects.requireNonNull(timelineOfPrimary.get(primary))
                             .number())
                     .max()
                     .orElse(Long.MIN_VALUE);
-            boolean isKnown = terms.getOrDefault(cluster, latest) <= latest
+            boolean isPrimaryKnown = timelines.getOrDefault(cluster, latest) <= latest
                     && members.values().stream()
-                            .map(ServerState::term)
+                            .map(ServerStatus::timeline)
                             .allMatch(term -> term == null || term.number() <= latest);
-            if (isKnown && readOnly.containsAll(latestPrimaries)) {
+            if (isPrimaryKnown && readOnly.containsAll(latestPrimaries)) {
                 readOnlyPrimaries.addAll(latestPrimaries);
             }
-            followed.addAll(latestPrimaries);
-            if (!isKnown || Collections.disjoint(latestPrimaries, listed)) {
-                followed.addAll(sourceAddresses(members));
+            upstreamServers.addAll(latestPrimaries);
+            if (!isPrimaryKnown || Collections.disjoint(latestPrimaries, listed)) {
+                upstreamServers.addAll(sourceAddresses(members));
             }
             members.forEach((server, state) -> {
-                if (isKnown && latestPrimaries.contains(server)) {
+                if (isPrimaryKnown && latestPrimaries.contains(server)) {
                     primaries.put(server, state.id());
                     Set<InstanceKey> rivals = latestPrimaries.stream()
                             .filter(other -> !Objects.requireNonNull(states.get(other))
@@ -81,7 +81,7 @@ final class TimelineRoles {
                     if (!rivals.isEmpty()) {
                         primariesOf.put(server, rivals);
                     }
-                } else if (isKnown) {
+                } else if (isPrimaryKnown) {
                     // A server that reports no system identifier is measured against the primaries of all clusters.
                     primariesOf.merge(server, Set.copyOf(latestPrimaries), TimelineRoles::union);
                 } else if (!state.sources().isEmpty()) {
@@ -89,10 +89,10 @@ final class TimelineRoles {
                 }
             });
         }
-        return new Roles(
+        return new ReplicationRoles(
                 Map.copyOf(primariesOf),
                 Map.copyOf(primaries),
-                Set.copyOf(followed),
+                Set.copyOf(upstreamServers),
                 findMovedAddresses(states),
                 readOnlyPrimaries.stream().sorted().findFirst().orElse(null),
                 Map.of());
@@ -102,14 +102,15 @@ final class TimelineRoles {
      * Returns the timeline of each PostgreSQL primary that the store lists or that a standby replicates from. If no
      * standby reports a source, all primaries are returned.
      */
-    private static Map<InstanceKey, Term> findPrimaries(Map<InstanceKey, ServerState> states, Set<InstanceKey> listed) {
-        Set<InstanceKey> named = sourceAddresses(states);
-        Map<InstanceKey, Term> timelineOfPrimary = new HashMap<>();
+    private static Map<InstanceKey, Timeline> findPrimaries(
+            Map<InstanceKey, ServerStatus> states, Set<InstanceKey> listed) {
+        Set<InstanceKey> sourcesOfStandbys = sourceAddresses(states);
+        Map<InstanceKey, Timeline> timelineOfPrimary = new HashMap<>();
         states.forEach((server, state) -> {
-            Term term = state.term();
+            Timeline term = state.timeline();
             if (term != null
-                    && term.leads()
-                    && (named.isEmpty() || named.contains(server) || listed.contains(server))) {
+                    && term.isPostgresPrimary()
+                    && (sourcesOfStandbys.isEmpty() || sourcesOfStandbys.contains(server) || listed.contains(server))) {
                 timelineOfPrimary.put(server, term);
             }
         });
@@ -117,11 +118,12 @@ final class TimelineRoles {
     }
 
     /** Returns the primaries on the highest timeline among the members of one cluster. */
-    private static Set<InstanceKey> latestPrimaries(
-            Map<InstanceKey, Term> timelineOfPrimary, Set<InstanceKey> members, Set<InstanceKey> listed) {
-        Map<InstanceKey, Term> candidates = new HashMap<>(timelineOfPrimary);
+    private static Set<InstanceKey> primariesOnLatestTimeline(
+            Map<InstanceKey, Timeline> timelineOfPrimary, Set<InstanceKey> members, Set<InstanceKey> listed) {
+        Map<InstanceKey, Timeline> candidates = new HashMap<>(timelineOfPrimary);
         candidates.keySet().retainAll(members);
-        long latest = candidates.values().stream().mapToLong(Term::number).max().orElse(Long.MIN_VALUE);
+        long latest =
+                candidates.values().stream().mapToLong(Timeline::number).max().orElse(Long.MIN_VALUE);
         candidates.values().removeIf(term -> term.number() < latest);
         if (!Collections.disjoint(candidates.keySet(), listed)) {
             // If the store lists a primary on the latest timeline, drop the unlisted ones: an unlisted address is an
@@ -135,16 +137,16 @@ final class TimelineRoles {
      * Returns the source addresses at which freno reaches a primary that cannot be the standby's source, because it is
      * on an older timeline or in another cluster.
      */
-    private static Set<InstanceKey> findMovedAddresses(Map<InstanceKey, ServerState> states) {
+    private static Set<InstanceKey> findMovedAddresses(Map<InstanceKey, ServerStatus> states) {
         Set<InstanceKey> replaced = new HashSet<>();
-        for (ServerState standby : states.values()) {
-            Term replayed = standby.term();
-            for (Source source : standby.sources()) {
-                ServerState reached = states.get(source.address());
+        for (ServerStatus standby : states.values()) {
+            Timeline replayed = standby.timeline();
+            for (SourceChannel source : standby.sources()) {
+                ServerStatus reached = states.get(source.address());
                 if (replayed != null
                         && reached != null
-                        && reached.term() != null
-                        && !replayed.canFollow(reached.term())) {
+                        && reached.timeline() != null
+                        && !replayed.canReplicateFrom(reached.timeline())) {
                     replaced.add(source.address());
                 }
             }
@@ -152,10 +154,10 @@ final class TimelineRoles {
         return Set.copyOf(replaced);
     }
 
-    private static Set<InstanceKey> sourceAddresses(Map<InstanceKey, ServerState> states) {
+    private static Set<InstanceKey> sourceAddresses(Map<InstanceKey, ServerStatus> states) {
         return states.values().stream()
                 .flatMap(state -> state.sources().stream())
-                .map(Source::address)
+                .map(SourceChannel::address)
                 .collect(Collectors.toSet());
     }
 

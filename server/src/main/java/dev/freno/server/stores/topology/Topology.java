@@ -2,8 +2,8 @@ package dev.freno.server.stores.topology;
 
 import dev.freno.core.position.Position;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.stores.topology.FailoverDetector.Claim;
-import dev.freno.server.stores.topology.ServerState.Source;
+import dev.freno.server.stores.topology.FailoverDetector.PromotionEvidence;
+import dev.freno.server.stores.topology.ServerStatus.SourceChannel;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -15,15 +15,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The replication topology of a store: the roles of its servers, the failovers that led to these roles, and the servers
- * whose primary is ambiguous. When probe results change, {@link #next} computes a new topology.
+ * whose primary is ambiguous. When probe results change, {@link #recompute} computes a new topology.
  *
  * <p>Immutable.
  */
 public final class Topology {
     /** The topology of a store whose servers have not been probed yet. */
-    public static final Topology NONE = new Topology(Map.of(), Promotion.NONE);
+    public static final Topology NONE = new Topology(Map.of(), LastPromotion.NONE);
 
-    private final Roles roles;
+    private final ReplicationRoles roles;
 
     /** The probe results of each server from which this topology was computed, kept to detect changes. */
     private final Map<InstanceKey, TopologyInputs> inputs;
@@ -32,9 +32,9 @@ public final class Topology {
      * The replication status of each server in the topology. Channels that are left over on a promoted server are
      * removed.
      */
-    private final Map<InstanceKey, ServerState> states;
+    private final Map<InstanceKey, ServerStatus> states;
 
-    private final Map<InstanceKey, Claim> claims;
+    private final Map<InstanceKey, PromotionEvidence> promotionEvidence;
 
     /** The former primaries and stopped replicas that lack the transactions of a promoted server. */
     private final Set<InstanceKey> replaced;
@@ -43,12 +43,12 @@ public final class Topology {
     private final Set<InstanceKey> writableRelays;
 
     private final Set<InstanceKey> positionProbed;
-    private final Map<InstanceKey, Conflict> conflicts;
+    private final Map<InstanceKey, PrimaryConflict> conflicts;
 
     /** The highest PostgreSQL timeline for each system identifier. */
     private final Map<String, Long> timelines;
 
-    private final Promotion promotion;
+    private final LastPromotion promotion;
 
     /**
      * The probe results of a server that affect the replication roles. The position is left out, because it changes all
@@ -57,28 +57,28 @@ public final class Topology {
      * @param state the server's id and replication channels; null if it has not reported them
      */
     private record TopologyInputs(
-            @Nullable ServerState state,
+            @Nullable ServerStatus state,
             @Nullable Boolean isReadOnly,
             boolean hasPosition,
             boolean isConnected,
             boolean isUnreachable,
             boolean isStopped,
-            LocalWrites.Kind localWrites,
+            LocalWrites.WriteRole localWrites,
             boolean needsReadOnlyCheck) {
         static final TopologyInputs NONE =
-                new TopologyInputs(null, null, false, true, false, false, LocalWrites.Kind.NOT_SEEN, false);
+                new TopologyInputs(null, null, false, true, false, false, LocalWrites.WriteRole.NOT_SEEN, false);
 
         static TopologyInputs of(ServerFacts server) {
-            ServerState state = server.state();
+            ServerStatus state = server.status();
             LocalWrites writes =
-                    server.usesClassicReplication() ? server.history().localWrites() : LocalWrites.NONE;
+                    server.isNonClusterMySql() ? server.writeHistory().localWrites() : LocalWrites.NONE;
             return new TopologyInputs(
                     state == null ? null : state.withoutPosition(),
                     server.isReadOnly(),
-                    server.history().position() != null,
+                    server.writeHistory().position() != null,
                     server.isConnected(),
                     server.isUnreachable(),
-                    server.isStopped(),
+                    server.refusesConnections(),
                     writes.kind(),
                     writes.needsReadOnlyCheck());
         }
@@ -95,11 +95,11 @@ public final class Topology {
         public static final LagBaseline NONE = new LagBaseline(false, Set.of(), false);
     }
 
-    private Topology(Map<String, Long> timelines, Promotion promotion) {
-        this.roles = Roles.NONE;
+    private Topology(Map<String, Long> timelines, LastPromotion promotion) {
+        this.roles = ReplicationRoles.NONE;
         this.inputs = Map.of();
         this.states = Map.of();
-        this.claims = Map.of();
+        this.promotionEvidence = Map.of();
         this.replaced = Set.of();
         this.writableRelays = Set.of();
         this.positionProbed = Set.of();
@@ -109,39 +109,40 @@ public final class Topology {
     }
 
     private Topology(StoreFacts store, Topology previous) {
-        Map<InstanceKey, ServerState> reported = reportedStates(store);
-        this.claims = new FailoverDetector(store).findClaims();
+        Map<InstanceKey, ServerStatus> reported = collectStatuses(store);
+        this.promotionEvidence = new FailoverDetector(store).findPromotionEvidence();
         this.timelines = latestTimelines(store, reported, previous.timelines);
 
-        Set<InstanceKey> promoted = withAbandonedChannels(store, claims);
+        Set<InstanceKey> promoted = findPrimariesWithAbandonedChannels(store, promotionEvidence);
         promoted.forEach(primary -> reported.computeIfPresent(primary, (address, state) -> state.withoutSources()));
-        Map<InstanceKey, Set<InstanceKey>> replacedBy = primariesReplacedBy(store, claims, promoted);
+        Map<InstanceKey, Set<InstanceKey>> replacedBy = findReplacedServers(store, promotionEvidence, promoted);
         this.replaced = replacedBy.values().stream().flatMap(Set::stream).collect(Collectors.toUnmodifiableSet());
 
         Set<InstanceKey> notWriting = serversThatDoNotWrite(store, replaced);
-        Set<InstanceKey> witnesses = witnesses(store, claims, promoted);
-        Roles found;
+        Set<InstanceKey> extraServers = findExtraServersToProbe(store, promotionEvidence, promoted);
+        ReplicationRoles found;
         do {
-            found = Roles.of(reported, store.listed(), notWriting, replacedBy, store.configuredPrimary(), timelines)
-                    .alsoProbing(witnesses);
-        } while (dropUnrelated(reported, store.listed(), found.followed()));
+            found = ReplicationRoles.compute(
+                            reported, store.listed(), notWriting, replacedBy, store.configuredPrimary(), timelines)
+                    .withExtraProbedServers(extraServers);
+        } while (removeUnrelatedServers(reported, store.listed(), found.upstreamServers()));
         this.roles = found;
         this.states = Map.copyOf(reported);
 
         Set<InstanceKey> sources = store.servers().values().stream()
                 .flatMap(server -> server.sources().stream())
-                .map(Source::address)
+                .map(SourceChannel::address)
                 .collect(Collectors.toSet());
         this.writableRelays = findWritableRelays(store, roles, sources);
-        this.positionProbed = findPositionProbed(store, sources, witnesses);
-        this.conflicts = ConflictFinder.find(store, roles, claims, writableRelays);
+        this.positionProbed = findServersNeedingPositionProbe(store, sources, extraServers);
+        this.conflicts = ConflictFinder.findConflicts(store, roles, promotionEvidence, writableRelays);
         this.promotion = conflicts.isEmpty() ? previous.promotion.update(store, roles) : previous.promotion;
         this.inputs = store.servers().values().stream()
                 .collect(Collectors.toUnmodifiableMap(ServerFacts::address, TopologyInputs::of));
     }
 
     /** Computes a new replication topology from the latest probe results. */
-    public Topology next(StoreFacts store) {
+    public Topology recompute(StoreFacts store) {
         return new Topology(store, this);
     }
 
@@ -149,14 +150,14 @@ public final class Topology {
      * Returns the topology with which a store starts after a configuration reload: it has no servers yet, but keeps the
      * PostgreSQL timelines and the last promotion.
      */
-    public Topology afterReload() {
+    public Topology carryOverReload() {
         return new Topology(timelines, promotion);
     }
 
-    private static Map<InstanceKey, ServerState> reportedStates(StoreFacts store) {
-        Map<InstanceKey, ServerState> states = new HashMap<>();
+    private static Map<InstanceKey, ServerStatus> collectStatuses(StoreFacts store) {
+        Map<InstanceKey, ServerStatus> states = new HashMap<>();
         store.servers().forEach((address, server) -> {
-            ServerState state = server.state();
+            ServerStatus state = server.status();
             if (state != null && !isSkippedRivalPrimary(store, server)) {
                 states.put(address, state);
             }
@@ -167,26 +168,26 @@ public final class Topology {
 
     /** Returns whether an operator has skipped a PostgreSQL primary while another primary of its cluster answers. */
     private static boolean isSkippedRivalPrimary(StoreFacts store, ServerFacts server) {
-        String cluster = clusterLedBy(server);
+        String cluster = systemIdIfPrimary(server);
         return cluster != null
                 && store.skipped().contains(server.address())
                 && store.servers().values().stream()
                         .anyMatch(other -> other.isConnected()
                                 && !store.skipped().contains(other.address())
-                                && cluster.equals(clusterLedBy(other)));
+                                && cluster.equals(systemIdIfPrimary(other)));
     }
 
     /** Returns the system identifier of a server if it is a PostgreSQL primary; null for all other servers. */
-    private static @Nullable String clusterLedBy(ServerFacts server) {
-        ServerState state = server.state();
-        ServerState.Term term = state == null ? null : state.term();
-        return term != null && term.leads() ? term.cluster() : null;
+    private static @Nullable String systemIdIfPrimary(ServerFacts server) {
+        ServerStatus state = server.status();
+        ServerStatus.Timeline term = state == null ? null : state.timeline();
+        return term != null && term.isPostgresPrimary() ? term.cluster() : null;
     }
 
     /** If a relay refuses freno's login, infers its source from the server ids in the GTID sets of its replicas. */
-    private static void inferSourcesOfDeniedRelays(StoreFacts store, Map<InstanceKey, ServerState> states) {
+    private static void inferSourcesOfDeniedRelays(StoreFacts store, Map<InstanceKey, ServerStatus> states) {
         for (ServerFacts relay : store.servers().values()) {
-            if (relay.state() != null || relay.isConnected() || relay.isUnreachable()) {
+            if (relay.status() != null || relay.isConnected() || relay.isUnreachable()) {
                 continue;
             }
             List<Position> replicaPositions = states.values().stream()
@@ -196,14 +197,15 @@ public final class Topology {
                                     .allMatch(source -> source.address().equals(relay.address())))
                     .map(state -> Objects.requireNonNull(state.applied()))
                     .toList();
-            List<Source> sources = store.servers().values().stream()
+            List<SourceChannel> sources = store.servers().values().stream()
                     .filter(server -> server.hasUniqueServerId()
-                            && Objects.requireNonNull(server.state()).isStandalone())
-                    .filter(server -> replicaPositions.stream().anyMatch(position -> position.hasAnyOf(server.id())))
-                    .map(server -> new Source(server.address(), server.id(), true))
+                            && Objects.requireNonNull(server.status()).isStandalone())
+                    .filter(server ->
+                            replicaPositions.stream().anyMatch(position -> position.hasTransactionsOf(server.id())))
+                    .map(server -> new SourceChannel(server.address(), server.id(), true))
                     .toList();
             if (!sources.isEmpty()) {
-                states.put(relay.address(), new ServerState("", sources, null, false, null));
+                states.put(relay.address(), new ServerStatus("", sources, null, false, null));
             }
         }
     }
@@ -214,13 +216,13 @@ public final class Topology {
      * new address.
      */
     private static Map<String, Long> latestTimelines(
-            StoreFacts store, Map<InstanceKey, ServerState> states, Map<String, Long> previous) {
+            StoreFacts store, Map<InstanceKey, ServerStatus> states, Map<String, Long> previous) {
         boolean hasUnprobed =
-                store.listed().stream().map(store::server).anyMatch(server -> server == null || server.isUnknown());
+                store.listed().stream().map(store::serverAt).anyMatch(server -> server == null || server.isUnprobed());
         Map<String, Long> latest = hasUnprobed ? new HashMap<>(previous) : new HashMap<>();
-        for (ServerState state : states.values()) {
-            if (state.term() != null) {
-                latest.merge(state.term().cluster(), state.term().number(), Math::max);
+        for (ServerStatus state : states.values()) {
+            if (state.timeline() != null) {
+                latest.merge(state.timeline().cluster(), state.timeline().number(), Math::max);
             }
         }
         return Map.copyOf(latest);
@@ -230,13 +232,14 @@ public final class Topology {
      * Returns the servers that count as primaries although they still have replication channels. A server is left out
      * if another promoted server, which is not its source, has replaced it or competes with it.
      */
-    private static Set<InstanceKey> withAbandonedChannels(StoreFacts store, Map<InstanceKey, Claim> claims) {
-        return claims.entrySet().stream()
+    private static Set<InstanceKey> findPrimariesWithAbandonedChannels(
+            StoreFacts store, Map<InstanceKey, PromotionEvidence> promotionEvidence) {
+        return promotionEvidence.entrySet().stream()
                 .filter(entry -> entry.getValue().hasAbandonedChannels())
                 .map(Map.Entry::getKey)
-                .filter(primary -> claims.entrySet().stream()
-                        .noneMatch(other ->
-                                other.getValue().mentions(primary) && !hasChannel(store, primary, other.getKey())))
+                .filter(primary -> promotionEvidence.entrySet().stream()
+                        .noneMatch(other -> other.getValue().involvesServer(primary)
+                                && !hasChannelTo(store, primary, other.getKey())))
                 .collect(Collectors.toUnmodifiableSet());
     }
 
@@ -244,22 +247,22 @@ public final class Topology {
      * Returns, for each promoted server, the servers that it has replaced. An old primary never counts as having
      * replaced a promoted server that still has a leftover channel to it.
      */
-    private static Map<InstanceKey, Set<InstanceKey>> primariesReplacedBy(
-            StoreFacts store, Map<InstanceKey, Claim> claims, Set<InstanceKey> promoted) {
+    private static Map<InstanceKey, Set<InstanceKey>> findReplacedServers(
+            StoreFacts store, Map<InstanceKey, PromotionEvidence> promotionEvidence, Set<InstanceKey> promoted) {
         Map<InstanceKey, Set<InstanceKey>> replacedBy = new HashMap<>();
-        claims.forEach((claimant, claim) -> {
-            Set<InstanceKey> replaced = new HashSet<>(claim.replaced());
-            replaced.removeIf(server -> promoted.contains(server) && hasChannel(store, server, claimant));
+        promotionEvidence.forEach((promotedServer, evidence) -> {
+            Set<InstanceKey> replaced = new HashSet<>(evidence.replaced());
+            replaced.removeIf(server -> promoted.contains(server) && hasChannelTo(store, server, promotedServer));
             if (!replaced.isEmpty()) {
-                replacedBy.put(claimant, replaced);
+                replacedBy.put(promotedServer, replaced);
             }
         });
         return replacedBy;
     }
 
-    private static boolean hasChannel(StoreFacts store, InstanceKey replica, InstanceKey source) {
-        return store.hasChannel(
-                Objects.requireNonNull(store.server(replica)), Objects.requireNonNull(store.server(source)));
+    private static boolean hasChannelTo(StoreFacts store, InstanceKey replica, InstanceKey source) {
+        return store.hasChannelTo(
+                Objects.requireNonNull(store.serverAt(replica)), Objects.requireNonNull(store.serverAt(source)));
     }
 
     /**
@@ -281,40 +284,41 @@ public final class Topology {
      * because their state can change which server is the primary. An example is the old primary behind a promoted
      * server's leftover channel.
      */
-    private static Set<InstanceKey> witnesses(
-            StoreFacts store, Map<InstanceKey, Claim> claims, Set<InstanceKey> promoted) {
+    private static Set<InstanceKey> findExtraServersToProbe(
+            StoreFacts store, Map<InstanceKey, PromotionEvidence> promotionEvidence, Set<InstanceKey> promoted) {
         boolean isPostgresPrimarySkipped = store.servers().values().stream()
                 .anyMatch(server ->
-                        clusterLedBy(server) != null && store.skipped().contains(server.address()));
-        Set<InstanceKey> witnesses = new HashSet<>();
+                        systemIdIfPrimary(server) != null && store.skipped().contains(server.address()));
+        Set<InstanceKey> extraServers = new HashSet<>();
         store.servers().forEach((address, server) -> {
             // Keep probing the old sources of a promoted server. Also, if an operator has skipped a PostgreSQL primary,
             // such as a standby that was promoted by mistake, probe the sources of the standbys to find the true
             // primary.
             if (promoted.contains(address)
                     || (isPostgresPrimarySkipped && store.listed().contains(address))) {
-                server.sources().forEach(source -> witnesses.add(source.address()));
+                server.sources().forEach(source -> extraServers.add(source.address()));
             }
-            if (claims.getOrDefault(address, Claim.NONE).rivals().stream()
+            if (promotionEvidence.getOrDefault(address, PromotionEvidence.NONE).rivals().stream()
                     .anyMatch(rival -> store.listed().contains(rival) || hasReplicas(store, rival))) {
-                witnesses.add(address);
+                extraServers.add(address);
             }
         });
-        return witnesses;
+        return extraServers;
     }
 
     private static boolean hasReplicas(StoreFacts store, InstanceKey source) {
-        return !store.directReplicasOf(Objects.requireNonNull(store.server(source)))
+        return !store.directReplicasOf(Objects.requireNonNull(store.serverAt(source)))
                 .isEmpty();
     }
 
     /** Removes the servers that are neither listed nor a replication source, and returns whether there were any. */
-    private static boolean dropUnrelated(
-            Map<InstanceKey, ServerState> states, Set<InstanceKey> listed, Set<InstanceKey> followed) {
+    private static boolean removeUnrelatedServers(
+            Map<InstanceKey, ServerStatus> states, Set<InstanceKey> listed, Set<InstanceKey> followed) {
         return states.keySet().removeIf(server -> !listed.contains(server) && !followed.contains(server));
     }
 
-    private static Set<InstanceKey> findWritableRelays(StoreFacts store, Roles roles, Set<InstanceKey> sources) {
+    private static Set<InstanceKey> findWritableRelays(
+            StoreFacts store, ReplicationRoles roles, Set<InstanceKey> sources) {
         return store.servers().values().stream()
                 .filter(server -> sources.contains(server.address()) && hasSeenLocalWrites(server))
                 .filter(server -> server.acceptsWrites() && !server.sources().isEmpty())
@@ -324,41 +328,42 @@ public final class Topology {
     }
 
     private static boolean hasSeenLocalWrites(ServerFacts server) {
-        return server.usesClassicReplication() && server.history().localWrites().kind() != LocalWrites.Kind.NOT_SEEN;
+        return server.isNonClusterMySql()
+                && server.writeHistory().localWrites().kind() != LocalWrites.WriteRole.NOT_SEEN;
     }
 
     /**
      * Returns the servers whose binary log position and {@code read_only} must be probed, because they may be
      * primaries. Ordinary replicas are left out, which saves a query on each of them.
      */
-    private Set<InstanceKey> findPositionProbed(
-            StoreFacts store, Set<InstanceKey> sources, Set<InstanceKey> witnesses) {
+    private Set<InstanceKey> findServersNeedingPositionProbe(
+            StoreFacts store, Set<InstanceKey> sources, Set<InstanceKey> extraServers) {
         Set<InstanceKey> probed = new HashSet<>(roles.primaries().keySet());
-        probed.addAll(claims.keySet());
+        probed.addAll(promotionEvidence.keySet());
         probed.addAll(replaced);
         states.forEach((address, state) -> {
-            if (state.isStandalone() && state.view() == null && !state.hasOwnSignal()) {
+            if (state.isStandalone() && state.view() == null && !state.prefersReportedLag()) {
                 probed.add(address);
             }
         });
         for (ServerFacts server : store.servers().values()) {
-            if (!server.usesClassicReplication() || server.sources().isEmpty()) {
+            if (!server.isNonClusterMySql() || server.sources().isEmpty()) {
                 continue;
             }
-            LocalWrites writes = server.history().localWrites();
+            LocalWrites writes = server.writeHistory().localWrites();
             boolean isRelay = sources.contains(server.address());
             if (writes.needsReadOnlyCheck()
-                    || writes.mayBeOfPrimary()
-                    || witnesses.contains(server.address())
+                    || writes.mayHaveWrittenAsPrimary()
+                    || extraServers.contains(server.address())
                     || (isRelay && hasSeenLocalWrites(server))
-                    || (!server.isReceiving() && (isRelay || server.hasUnexplainedTransactions()))) {
+                    || (!server.hasConnectedChannel() && (isRelay || server.hasNonErrantLocalWrites()))) {
                 probed.add(server.address());
             }
         }
         return Set.copyOf(probed);
     }
 
-    public Roles roles() {
+    public ReplicationRoles roles() {
         return roles;
     }
 
@@ -366,9 +371,9 @@ public final class Topology {
      * Returns whether this topology is still valid after a new probe of one server. The test is cheap for an ordinary
      * replica.
      */
-    public boolean isCurrentFor(ServerFacts probed, StoreFacts store) {
+    public boolean isStillValidAfterProbe(ServerFacts probed, StoreFacts store) {
         return TopologyInputs.of(probed).equals(inputs.getOrDefault(probed.address(), TopologyInputs.NONE))
-                && new FailoverDetector(store).isUnchangedAfterProbe(claims, probed);
+                && new FailoverDetector(store).isEvidenceUnchangedAfterProbe(promotionEvidence, probed);
     }
 
     /** Returns whether freno must read a server's binary log position and {@code read_only}. */
@@ -380,13 +385,13 @@ public final class Topology {
      * Returns whether a server, such as an old primary, has no running replication channel and lacks the transactions
      * of a promoted server.
      */
-    public boolean isReplaced(InstanceKey server) {
+    public boolean wasReplacedByPromotion(InstanceKey server) {
         return replaced.contains(server);
     }
 
     /** Returns whether freno has evidence that a server was promoted, even if other evidence contradicts it. */
-    public boolean mayBePromoted(InstanceKey server) {
-        return roles.isPrimary(server) || claims.containsKey(server);
+    public boolean mayHaveBeenPromoted(InstanceKey server) {
+        return roles.isPrimary(server) || promotionEvidence.containsKey(server);
     }
 
     public boolean isWritableRelay(InstanceKey server) {
@@ -394,20 +399,20 @@ public final class Topology {
     }
 
     /** Returns the writable relays whose own transactions a replica must apply, besides those of its primaries. */
-    public List<InstanceKey> writableRelaysAbove(ServerFacts replica, StoreFacts store) {
+    public List<InstanceKey> upstreamWritableRelays(ServerFacts replica, StoreFacts store) {
         if (writableRelays.isEmpty()) {
             return List.of();
         }
         return writableRelays.stream()
                 .filter(address -> {
-                    ServerFacts relay = store.server(address);
-                    return relay != null && !address.equals(replica.address()) && store.isBelow(replica, relay);
+                    ServerFacts relay = store.serverAt(address);
+                    return relay != null && !address.equals(replica.address()) && store.isDownstreamOf(replica, relay);
                 })
                 .toList();
     }
 
     /** Returns the two servers that may each be the primary of the given server; null if its primary is unambiguous. */
-    public @Nullable Conflict conflictOf(InstanceKey server) {
+    public @Nullable PrimaryConflict conflictOf(InstanceKey server) {
         return conflicts.get(server);
     }
 
@@ -417,8 +422,8 @@ public final class Topology {
     }
 
     /** Determines the store's replication situation, such as a failover or a split brain, for operators. */
-    public Diagnosis diagnose(StoreFacts store) {
-        return new SituationFinder(store, this, promotion).find();
+    public TopologyDiagnosis diagnose(StoreFacts store) {
+        return new SituationFinder(store, this, promotion).diagnose();
     }
 
     /** Returns the primaries against which a server's lag is measured. */
@@ -427,12 +432,12 @@ public final class Topology {
                 .map(primary -> writerId(primary, states.get(primary)))
                 .collect(Collectors.toUnmodifiableSet());
         return new LagBaseline(
-                roles.isPurePrimary(server),
+                roles.isPrimaryWithoutLag(server),
                 conflicts.containsKey(server) ? Set.of() : writerIds,
                 roles.readOnly() != null);
     }
 
-    private static String writerId(InstanceKey address, @Nullable ServerState state) {
+    private static String writerId(InstanceKey address, @Nullable ServerStatus state) {
         if (state == null || (state.id().isEmpty() && state.view() == null)) {
             return address.toString();
         }

@@ -1,8 +1,8 @@
 package dev.freno.server.stores.topology;
 
 import dev.freno.core.position.Position;
-import dev.freno.server.stores.topology.LocalWrites.Circumstances;
-import dev.freno.server.stores.topology.ServerState.ServerId;
+import dev.freno.server.stores.topology.LocalWrites.ProbeContext;
+import dev.freno.server.stores.topology.ServerStatus.ServerId;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  *     MariaDB server without {@code log_slave_updates} has these transactions, although its binary log lacks them
  * @param localWrites the transactions that were written on the server itself
  * @param isProbedOnConnection whether the present connection has returned a position
- * @param lostNanos when the server last became unreachable; {@link Long#MAX_VALUE} if it never did
- * @param ancestorIds the server's own id, and the id of each server that has been its only replication source
+ * @param unreachableNanos when the server last became unreachable; {@link Long#MAX_VALUE} if it never did
+ * @param upstreamServerIds the server's own id, and the id of each server that has been its only replication source
  * @param probedNanos when a probe last returned a position
  */
 public record WriteHistory(
@@ -28,8 +28,8 @@ public record WriteHistory(
         @Nullable Position replicated,
         LocalWrites localWrites,
         boolean isProbedOnConnection,
-        long lostNanos,
-        Set<ServerId> ancestorIds,
+        long unreachableNanos,
+        Set<ServerId> upstreamServerIds,
         long probedNanos) {
     private static final long NEVER_LOST = Long.MAX_VALUE;
 
@@ -37,15 +37,16 @@ public record WriteHistory(
             new WriteHistory(null, null, LocalWrites.NONE, false, NEVER_LOST, Set.of(), ChannelHistory.NEVER);
 
     /** Returns this history of a server's transactions, updated with the position from a new probe. */
-    public WriteHistory recordPosition(Position executed, String serverId, Circumstances probe, long atNanos) {
+    public WriteHistory recordPosition(Position executed, String serverId, ProbeContext probe, long atNanos) {
         boolean isOfReplicationStatus = probe.isReadOnly() == null;
         return new WriteHistory(
                 executed,
                 isOfReplicationStatus ? executed : replicated,
-                localWrites.recordProbe(executed.writtenBy(serverId), probe, !isProbedOnConnection, atNanos),
+                localWrites.recordProbe(
+                        executed.transactionsWrittenBy(serverId), probe, !isProbedOnConnection, atNanos),
                 true,
-                lostNanos,
-                ancestorIds,
+                unreachableNanos,
+                upstreamServerIds,
                 atNanos);
     }
 
@@ -54,17 +55,29 @@ public record WriteHistory(
      */
     public WriteHistory recordInferredPosition(Position inferred) {
         return new WriteHistory(
-                inferred, replicated, localWrites, isProbedOnConnection, lostNanos, ancestorIds, probedNanos);
+                inferred,
+                replicated,
+                localWrites,
+                isProbedOnConnection,
+                unreachableNanos,
+                upstreamServerIds,
+                probedNanos);
     }
 
-    public WriteHistory recordAncestors(Collection<ServerId> servers) {
-        if (ancestorIds.containsAll(servers)) {
+    public WriteHistory recordUpstreamServerIds(Collection<ServerId> servers) {
+        if (upstreamServerIds.containsAll(servers)) {
             return this;
         }
-        Set<ServerId> all = new HashSet<>(ancestorIds);
+        Set<ServerId> all = new HashSet<>(upstreamServerIds);
         all.addAll(servers);
         return new WriteHistory(
-                position, replicated, localWrites, isProbedOnConnection, lostNanos, Set.copyOf(all), probedNanos);
+                position,
+                replicated,
+                localWrites,
+                isProbedOnConnection,
+                unreachableNanos,
+                Set.copyOf(all),
+                probedNanos);
     }
 
     public WriteHistory recordOutage(long atNanos) {
@@ -74,7 +87,7 @@ public record WriteHistory(
                 localWrites.recordOutage(),
                 isProbedOnConnection,
                 atNanos,
-                ancestorIds,
+                upstreamServerIds,
                 probedNanos);
     }
 
@@ -83,7 +96,7 @@ public record WriteHistory(
      * dropped, because the server may have been restored from a backup in the meantime.
      */
     public WriteHistory recordReconnect() {
-        return new WriteHistory(position, null, localWrites, false, lostNanos, ancestorIds, probedNanos);
+        return new WriteHistory(position, null, localWrites, false, unreachableNanos, upstreamServerIds, probedNanos);
     }
 
     /**
@@ -91,21 +104,21 @@ public record WriteHistory(
      * again one by one, and comparing an old position with a new one could look like a failover.
      */
     public WriteHistory recordReload() {
-        return new WriteHistory(null, replicated, localWrites, false, lostNanos, ancestorIds, probedNanos);
+        return new WriteHistory(null, replicated, localWrites, false, unreachableNanos, upstreamServerIds, probedNanos);
     }
 
     /**
      * Returns this history without the server's own GTIDs, after {@code RESET BINARY LOGS AND GTIDS} or {@code RESET
      * MASTER}.
      */
-    public WriteHistory recordLogReset() {
+    public WriteHistory recordBinlogReset() {
         return new WriteHistory(
                 position,
                 replicated,
-                localWrites.recordLogReset(),
+                localWrites.recordBinlogReset(),
                 isProbedOnConnection,
-                lostNanos,
-                ancestorIds,
+                unreachableNanos,
+                upstreamServerIds,
                 probedNanos);
     }
 
@@ -115,22 +128,24 @@ public record WriteHistory(
     }
 
     /** Returns whether the server is known to have all of these transactions. */
-    boolean contains(Position transactions) {
-        return (position != null && position.covers(transactions))
-                || (replicated != null && replicated.covers(transactions));
+    boolean containsTransactions(Position transactions) {
+        return (position != null && position.contains(transactions))
+                || (replicated != null && replicated.contains(transactions));
     }
 
     /** Returns whether the server is known to lack some of these transactions. */
-    boolean lacks(Position transactions) {
-        return position != null && position.getClass() == transactions.getClass() && !contains(transactions);
+    boolean lacksTransactions(Position transactions) {
+        return position != null
+                && position.getClass() == transactions.getClass()
+                && !containsTransactions(transactions);
     }
 
-    boolean wasLostAfter(long nanos) {
-        return lostNanos != NEVER_LOST && lostNanos > nanos;
+    boolean becameUnreachableAfter(long nanos) {
+        return unreachableNanos != NEVER_LOST && unreachableNanos > nanos;
     }
 
     /** Returns whether this server has written since the other server became unreachable, and the other one has not. */
     boolean wroteAfterFailureOf(WriteHistory other) {
-        return lastWriteNanos() > other.lostNanos && other.lastWriteNanos() <= other.lostNanos;
+        return lastWriteNanos() > other.unreachableNanos && other.lastWriteNanos() <= other.unreachableNanos;
     }
 }

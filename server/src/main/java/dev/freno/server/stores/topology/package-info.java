@@ -16,14 +16,14 @@
  * </pre>
  *
  * <ol>
- *   <li>{@link dev.freno.server.stores.topology.Roles} follows the replication channels of B and C up to A. So A is
+ *   <li>{@link dev.freno.server.stores.topology.ReplicationRoles} follows the replication channels of B and C up to A. So A is
  *       the primary, and freno probes A although the store does not list it.
  *   <li>B and C still have a channel to A, so their lag grows and checks are refused.
  *   <li>An operator has run {@code RESET REPLICA ALL} on B, and pointed C at B. A has a transaction that B lacks, but A
  *       is down and B's channel was removed after A's last write. So B is the primary, even before anybody writes.
  *   <li>A and B both have no source and accept writes. B wrote while A was down, and A has not written since, so
  *       {@link dev.freno.server.stores.topology.FailoverDetector} reports that B has replaced A. If A wrote again, the
- *       primary would be ambiguous, and the result would be a {@link dev.freno.server.stores.topology.Conflict}.
+ *       primary would be ambiguous, and the result would be a {@link dev.freno.server.stores.topology.PrimaryConflict}.
  * </ol>
  *
  * <p>PostgreSQL needs none of this inference, because each promotion starts a new timeline: see
@@ -42,7 +42,7 @@
  *   <li>If either of two servers may be the primary, freno names both and lets the operator choose.
  * </ol>
  *
- * <p>{@link dev.freno.server.stores.topology.Situation} lists what freno supports. A rare sequence of events outside of
+ * <p>{@link dev.freno.server.stores.topology.ReplicationSituation} lists what freno supports. A rare sequence of events outside of
  * that list needs no special handling here, as long as freno refuses checks.
  */
 @NullMarked

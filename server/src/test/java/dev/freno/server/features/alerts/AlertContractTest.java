@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.config.GroupSecret;
-import dev.freno.server.http.RawHttp.Response;
+import dev.freno.server.http.RawHttpClient.Response;
 import dev.freno.server.http.TestNode;
 import dev.freno.server.http.wire.RequestBody;
 import io.vertx.core.buffer.Buffer;
@@ -62,7 +62,7 @@ class AlertContractTest {
     }
 
     private String done(TestNode asked, String target, String message) throws Exception {
-        Response answer = asked.send("POST", target, message);
+        Response answer = asked.sendJson("POST", target, message);
         assertThat(answer.status()).as(answer.body()).isEqualTo(200);
         return answer.body();
     }
@@ -169,7 +169,7 @@ class AlertContractTest {
                 List.of("/alert/archiver?for=25h", good, "'25h' is not a time to hold an app"),
                 List.of("/alert/archiver?alert=x", good, "'x' is no alert"),
                 List.of("/alert/freno", good, "internal app"))) {
-            Response answer = node.send("POST", row.get(0), row.get(1));
+            Response answer = node.sendJson("POST", row.get(0), row.get(1));
             assertThat(answer.status()).as(answer.body()).isEqualTo(400);
             assertThat(answer.body()).contains(row.get(2));
         }
@@ -180,13 +180,14 @@ class AlertContractTest {
     @Test
     void message_ofManyAlerts_isTakenUpToTheBound() throws Exception {
         String one = alert("A", "firing", "2026-01-02T03:00:00Z");
-        String[] many = new String[RequestBody.MAX_ALERTS / (one.length() + 2) - 2];
+        String[] many = new String[RequestBody.MAX_ALERT_BYTES / (one.length() + 2) - 2];
         for (int i = 0; i < many.length; i++) {
             many[i] = one.replace("\"A\"", "\"A" + i % 5 + "\"");
         }
         done(node, "/alert/archiver", message("A", "firing", 0, many));
         assertThat(node.get("/throttled-apps").body()).contains("alert A0, A1, A2 and 2 more");
-        Response tooLong = node.send("POST", "/alert/archiver", " ".repeat(RequestBody.MAX_ALERTS) + firing("B"));
+        Response tooLong =
+                node.sendJson("POST", "/alert/archiver", " ".repeat(RequestBody.MAX_ALERT_BYTES) + firing("B"));
         assertThat(tooLong.status()).isEqualTo(413);
     }
 
@@ -199,17 +200,18 @@ class AlertContractTest {
                 new HttpClientOptions().setProtocolVersion(version).setHttp2ClearTextUpgrade(false),
                 new PoolOptions().setHttp1MaxSize(100));
         List<HttpClientRequest> begun = new ArrayList<>();
-        String large = " ".repeat(RequestBody.MAX_ALERTS / 2) + firing("A");
+        String large = " ".repeat(RequestBody.MAX_ALERT_BYTES / 2) + firing("A");
         eventually("refused", () -> {
             HttpClientRequest request =
                     TestNode.await(client.request(HttpMethod.POST, node.port, "127.0.0.1", "/alert/archiver"));
             begun.add(request);
-            TestNode.await(request.setChunked(true).write(Buffer.buffer(new byte[RequestBody.MAX_ALERTS])));
-            return node.send("POST", "/alert/archiver", large).status() == 503;
+            TestNode.await(request.setChunked(true).write(Buffer.buffer(new byte[RequestBody.MAX_ALERT_BYTES])));
+            return node.sendJson("POST", "/alert/archiver", large).status() == 503;
         });
         done(node, "/alert/archiver", firing("A"));
         begun.forEach(HttpClientRequest::reset);
-        eventually("taken", () -> node.send("POST", "/alert/archiver", large).status() == 200);
+        eventually(
+                "taken", () -> node.sendJson("POST", "/alert/archiver", large).status() == 200);
     }
 
     @Test

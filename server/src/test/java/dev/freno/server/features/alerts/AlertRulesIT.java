@@ -3,7 +3,7 @@ package dev.freno.server.features.alerts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import dev.freno.lab.Program;
+import dev.freno.lab.ChildProcess;
 import dev.freno.server.LocalNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 class AlertRulesIT {
     @Test
     void alerts_whenPromtoolPlaysTheirTests_fireAsExpected(@TempDir Path directory) throws Exception {
-        Optional<Path> promtool = Program.find("promtool");
+        Optional<Path> promtool = ChildProcess.findExecutable("promtool");
         assumeThat(promtool)
                 .as("promtool is not installed; on Debian: apt-get install prometheus")
                 .isPresent();

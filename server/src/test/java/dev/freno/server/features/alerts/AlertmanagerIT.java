@@ -4,8 +4,8 @@ import static dev.freno.lab.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import dev.freno.lab.ChildProcess;
 import dev.freno.lab.FreePorts;
-import dev.freno.lab.Program;
 import dev.freno.server.LocalGroup;
 import dev.freno.server.LocalNode;
 import dev.freno.server.LocalNode.Reply;
@@ -40,7 +40,7 @@ class AlertmanagerIT {
     private int port;
 
     /** With the configuration that the documentation shows, in short times. */
-    private Program alertmanager(Path program, int freno) throws IOException {
+    private ChildProcess alertmanager(Path program, int freno) throws IOException {
         String page = Files.readString(Path.of("..", "docs", "alerts.md"));
         Path token = Files.writeString(directory.resolve("token"), TOKEN);
         Path config = Files.writeString(
@@ -51,8 +51,8 @@ class AlertmanagerIT {
                         .replace("for=15m", "for=6s")
                         .replace(" 1m", " 200ms")
                         .replace(" 5m", " 400ms"));
-        port = FreePorts.next();
-        return Program.start(
+        port = FreePorts.allocate();
+        return ChildProcess.start(
                 List.of(
                         program.toString(),
                         "--config.file=" + config,
@@ -92,7 +92,7 @@ class AlertmanagerIT {
 
     @Test
     void rule_ofAnAlert_comesAndGoesWithIt_andEndsByItselfWithoutAlertmanager() throws Exception {
-        Optional<Path> program = Program.find("prometheus-alertmanager");
+        Optional<Path> program = ChildProcess.findExecutable("prometheus-alertmanager");
         assumeThat(program)
                 .as("Alertmanager is not installed; on Debian: apt-get install prometheus-alertmanager")
                 .isPresent();
@@ -101,11 +101,11 @@ class AlertmanagerIT {
         String nodeKeys = "\"Anonymous\": \"observe\", \"tokens\": {\"alertmanager\": {\"sha256\": \"" + hash
                 + "\", \"level\": \"operate\"}}";
         String stores = "\"MySQL\": {\"User\": \"u\", \"Password\": \"p\", \"ThrottleThreshold\": 5, \"Clusters\": {"
-                + LocalNode.cluster("main1", "", "127.0.0.1:" + FreePorts.next()) + "}}";
+                + LocalNode.clusterJson("main1", "", "127.0.0.1:" + FreePorts.allocate()) + "}}";
         try (LocalGroup group = LocalGroup.start(3, () -> LocalNode.prepareWith(nodeKeys, stores))) {
-            LocalNode leader = group.leader();
-            LocalNode asked = group.others(leader).getFirst();
-            try (Program _ = alertmanager(program.orElseThrow(), asked.port())) {
+            LocalNode leader = group.awaitLeader();
+            LocalNode asked = group.nodesOtherThan(leader).getFirst();
+            try (ChildProcess _ = alertmanager(program.orElseThrow(), asked.port())) {
                 Instant since = Instant.now();
                 tell(since, since.plusSeconds(300));
                 JsonNode first = await(asked, "the alert holds", rule -> rule.has("Reason"));
@@ -118,7 +118,7 @@ class AlertmanagerIT {
                 });
 
                 group.stop(leader);
-                group.leader();
+                group.awaitLeader();
                 String end = first.path("ExpireAt").asString();
                 await(
                         asked,

@@ -13,7 +13,7 @@ class HeldTimeTest {
     private static ThrottledTime of(long[]... checks) {
         ThrottledTime time = ThrottledTime.NONE;
         for (long[] step : checks) {
-            time = time.after(STEP, step[0], step[1]);
+            time = time.afterTimeStep(STEP, step[0], step[1]);
         }
         return time;
     }
@@ -45,9 +45,9 @@ class HeldTimeTest {
 
     @Test
     void after_anAppThatDoesNotAskAgain_endsSoon() {
-        ThrottledTime time = ThrottledTime.NONE.after(STEP, 1, 0);
+        ThrottledTime time = ThrottledTime.NONE.afterTimeStep(STEP, 1, 0);
         for (int i = 0; i < STEPS; i++) {
-            time = time.after(STEP, 0, 0);
+            time = time.afterTimeStep(STEP, 0, 0);
         }
 
         assertThat(time.millis()).isEqualTo(STEP + ThrottledTime.GIVE_UP_MILLIS);
@@ -63,7 +63,7 @@ class HeldTimeTest {
     void after_aRuleThatRefusesHalf_isHeldForHalfAndNeverForLong() {
         ThrottledTime time = ThrottledTime.NONE;
         for (int i = 0; i < STEPS; i++) {
-            time = time.after(STEP, 10, 10);
+            time = time.afterTimeStep(STEP, 10, 10);
         }
 
         assertThat(time.millis()).isBetween((long) STEPS * STEP / 2, (long) STEPS * STEP);

@@ -2,11 +2,11 @@ package dev.freno.server.features.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.check.Finding;
-import dev.freno.core.check.Reason;
+import dev.freno.core.check.CheckReason;
+import dev.freno.core.check.MetricFinding;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.features.history.StoreSeries.HostMetric;
-import dev.freno.server.features.history.StoreSeries.SeriesBudget;
+import dev.freno.server.features.history.StoreTimeSeries.HostMetric;
+import dev.freno.server.features.history.StoreTimeSeries.TimeSeriesBudget;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
@@ -31,27 +31,27 @@ class HistoryFilesTest {
     /** A fleet in a second: every value is another one than before. */
     private HistorySegment sample(long second, int stores, int hosts, int pairs) {
         TimeSteps step = new TimeSteps(second * 1_000, 1_000, 1);
-        TimeRanges now = TimeRanges.of(step.fromMillis(), step.toMillis());
-        HistorySegment sample = new HistorySegment(step, now, now, SeriesBudget.unlimited());
+        TimeRanges now = TimeRanges.of(step.fromMillis(), step.endMillis());
+        HistorySegment sample = new HistorySegment(step, now, now, TimeSeriesBudget.unlimited());
         for (int i = 0; i < stores; i++) {
-            StoreSeries store = sample.of("mysql/store-" + i);
+            StoreTimeSeries store = sample.seriesOfStore("mysql/store-" + i);
             InstanceKey host = new InstanceKey("replica", 1);
             for (int j = 0; j < hosts; j++) {
                 host = new InstanceKey("replica-" + i + "-" + j + ".db.example.com", 3306);
-                store.add(0, new HostMetric(host, "default"), random.nextFloat());
+                store.addDataPoint(0, new HostMetric(host, "default"), random.nextFloat());
             }
-            store.add(0, new Finding("default", Reason.OK, random.nextDouble(), 1, host, 0, null));
+            store.addDataPoint(0, new MetricFinding("default", CheckReason.OK, random.nextDouble(), 1, host, 0, null));
         }
         for (int i = 0; i < pairs; i++) {
-            StoreSeries store = sample.of("mysql/store-" + i / 10);
-            store.add(0, "application-" + i % 200, Reason.OK, random.nextInt(1, 30));
-            store.add(0, "application-" + i % 200, Reason.THRESHOLD_EXCEEDED, 1);
+            StoreTimeSeries store = sample.seriesOfStore("mysql/store-" + i / 10);
+            store.addDataPoint(0, "application-" + i % 200, CheckReason.OK, random.nextInt(1, 30));
+            store.addDataPoint(0, "application-" + i % 200, CheckReason.THRESHOLD_EXCEEDED, 1);
         }
         return sample;
     }
 
     private static HistoryTier seconds(HistoryFiles files, long maxBytes) {
-        return new HistoryTier("seconds", 1_000, 60, History::newBlockBudget, maxBytes, files);
+        return new HistoryTier("seconds", 1_000, 60, HistoryRecorder::newFileSeriesBudget, maxBytes, files);
     }
 
     /** 500 stores with three hosts each, and 200 apps that ask about 25 of them each: as many as are told apart. */
@@ -59,35 +59,35 @@ class HistoryFilesTest {
     void disk_of500StoresAnd200AppsOverTwoDays_suffices() throws IOException {
         HistoryFiles files = HistoryFiles.inMemory();
         HistoryTier seconds = seconds(files, Long.MAX_VALUE);
-        HistoryTier tens =
-                new HistoryTier("tens", 10_000, 120, () -> new SeriesBudget(4_000, 0, 12_000), Long.MAX_VALUE, files);
+        HistoryTier tens = new HistoryTier(
+                "tens", 10_000, 120, () -> new TimeSeriesBudget(4_000, 0, 12_000), Long.MAX_VALUE, files);
 
         assertThat(60 * bytesOfBlock(files, "seconds-0", seconds, 60, 1))
                 .as("an hour by the second")
-                .isLessThan(History.MAX_SECONDS_ON_DISK);
+                .isLessThan(HistoryRecorder.MAX_FINE_DISK_BYTES);
         assertThat(48 * 3 * bytesOfBlock(files, "tens-0", tens, 120, 10))
                 .as("two days by ten seconds")
-                .isLessThan(History.MAX_TENS_ON_DISK);
+                .isLessThan(HistoryRecorder.MAX_COARSE_DISK_BYTES);
     }
 
     private long bytesOfBlock(HistoryFiles files, String name, HistoryTier resolution, int steps, int secondsOfStep)
             throws IOException {
         for (int i = 0; i < steps; i++) {
-            resolution.add(sample((long) i * secondsOfStep, 500, 3, 5_000));
+            resolution.addSample(sample((long) i * secondsOfStep, 500, 3, 5_000));
         }
         resolution.flush();
-        return files.size(name);
+        return files.fileSize(name);
     }
 
     /** All series that there can be at a time, whatever is configured. */
     @Test
     void memory_ofTheFullestBlock_isBounded() {
         HistoryTier seconds = seconds(HistoryFiles.inMemory(), Long.MAX_VALUE);
-        HistorySegment sample = sample(0, 2 * History.MAX_METRICS, 10, History.MAX_COUNTS);
+        HistorySegment sample = sample(0, 2 * HistoryRecorder.MAX_METRICS, 10, HistoryRecorder.MAX_COUNTS);
         var thread = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
 
         long before = thread.getCurrentThreadAllocatedBytes();
-        seconds.add(sample);
+        seconds.addSample(sample);
         long taken = thread.getCurrentThreadAllocatedBytes() - before;
 
         assertThat(taken).isBetween(5L * MEGABYTE, 30L * MEGABYTE);
@@ -98,13 +98,14 @@ class HistoryFilesTest {
         HistoryFiles files = HistoryFiles.inMemory();
         HistoryTier seconds = seconds(files, 1_000);
         for (int i = 0; i < 10; i++) {
-            seconds.add(sample(i * 60L, 1, 1, 1));
+            seconds.addSample(sample(i * 60L, 1, 1, 1));
             seconds.flush();
         }
-        seconds.deleteBefore(0);
+        seconds.deleteFilesBefore(0);
 
-        assertThat(files.names().stream().mapToLong(files::size).sum()).isBetween(300L, 1_000L);
-        assertThat(files.names())
+        assertThat(files.listFileNames().stream().mapToLong(files::fileSize).sum())
+                .isBetween(300L, 1_000L);
+        assertThat(files.listFileNames())
                 .contains("seconds-540000")
                 .doesNotContain("seconds-0")
                 .hasSizeBetween(1, 4);
@@ -115,10 +116,10 @@ class HistoryFilesTest {
     void blocks_thatCannotBeStored_areKeptInMemoryForAWhile() {
         HistoryTier seconds = seconds(HistoryFiles.inMemory(), MEGABYTE);
         for (int i = 0; i < 10; i++) {
-            seconds.add(sample(i * 60L, 1, 1, 1));
+            seconds.addSample(sample(i * 60L, 1, 1, 1));
         }
 
-        assertThat(seconds.oldestBlockStart(1)).isEqualTo((10 - HistoryTier.MAX_UNSTORED) * 60_000L);
+        assertThat(seconds.oldestBlockStart(1)).isEqualTo((10 - HistoryTier.MAX_BLOCKS_IN_MEMORY) * 60_000L);
     }
 
     /** A thread that comes late has one sample for several seconds, which may be those of two blocks. */
@@ -126,26 +127,31 @@ class HistoryFilesTest {
     void sample_ofSeveralSeconds_isInEachOfThemAndItsChecksAreCountedOnce() {
         HistoryTier seconds = seconds(HistoryFiles.inMemory(), MEGABYTE);
         TimeRanges now = TimeRanges.of(58_000, 63_000);
-        HistorySegment late = new HistorySegment(new TimeSteps(58_000, 5_000, 1), now, now, SeriesBudget.unlimited());
-        late.of("mysql/store-0").add(0, new Finding("default", Reason.OK, 0.5, 1, null, 0, null));
-        late.of("mysql/store-0").add(0, "archiver", Reason.OK, 9);
-        seconds.add(late);
+        HistorySegment late =
+                new HistorySegment(new TimeSteps(58_000, 5_000, 1), now, now, TimeSeriesBudget.unlimited());
+        late.seriesOfStore("mysql/store-0")
+                .addDataPoint(0, new MetricFinding("default", CheckReason.OK, 0.5, 1, null, 0, null));
+        late.seriesOfStore("mysql/store-0").addDataPoint(0, "archiver", CheckReason.OK, 9);
+        seconds.addSample(late);
 
         HistorySegment segment = HistorySegment.empty(new TimeSteps(57_000, 1_000, 7));
-        seconds.read(new History.Query(null, null, segment.steps(), true), segment, 0, Long.MAX_VALUE);
-        StoreSeries store = segment.of("mysql/store-0");
-        assertThat(IntStream.range(0, 7).filter(step -> store.worstFinding(step) != null))
+        seconds.read(
+                new HistoryRecorder.HistoryQuery(null, null, segment.timeSteps(), true), segment, 0, Long.MAX_VALUE);
+        StoreTimeSeries store = segment.seriesOfStore("mysql/store-0");
+        assertThat(IntStream.range(0, 7).filter(step -> store.worstMetricState(step) != null))
                 .containsExactly(1, 2, 3, 4, 5);
-        assertThat(Arrays.stream(store.apps().getOrDefault("archiver", Map.of()).getOrDefault(Reason.OK, new int[0]))
+        assertThat(Arrays.stream(store.checkCountsByApp()
+                                .getOrDefault("archiver", Map.of())
+                                .getOrDefault(CheckReason.OK, new int[0]))
                         .sum())
                 .isEqualTo(9);
     }
 
     private void write(int minutes) throws IOException {
-        try (HistoryFiles files = HistoryFiles.in(directory)) {
+        try (HistoryFiles files = HistoryFiles.openDirectory(directory)) {
             HistoryTier seconds = seconds(files, MEGABYTE);
             for (int i = 0; i < 60 * minutes; i++) {
-                seconds.add(sample(i, 1, 1, 1));
+                seconds.addSample(sample(i, 1, 1, 1));
                 if (i % 10 == 9) {
                     seconds.flush();
                 }
@@ -155,7 +161,11 @@ class HistoryFilesTest {
 
     private static HistorySegment read(HistoryTier seconds) {
         HistorySegment segment = HistorySegment.empty(new TimeSteps(0, 10_000, 18));
-        seconds.read(new History.Query("mysql/store-0", null, segment.steps(), true), segment, 0, Long.MAX_VALUE);
+        seconds.read(
+                new HistoryRecorder.HistoryQuery("mysql/store-0", null, segment.timeSteps(), true),
+                segment,
+                0,
+                Long.MAX_VALUE);
         return segment;
     }
 
@@ -167,11 +177,11 @@ class HistoryFilesTest {
         Files.write(cut, Arrays.copyOf(Files.readAllBytes(cut), 200));
         Files.writeString(directory.resolve("notes.txt"), "somebody's");
 
-        try (HistoryFiles files = HistoryFiles.in(directory)) {
+        try (HistoryFiles files = HistoryFiles.openDirectory(directory)) {
             HistorySegment segment = read(seconds(files, MEGABYTE));
 
-            assertThat(segment.runningRanges().all()).containsExactly(new TimeRanges.TimeRange(0, 60_000));
-            assertThat(files.names())
+            assertThat(segment.uptimeRanges().all()).containsExactly(new TimeRanges.TimeRange(0, 60_000));
+            assertThat(files.listFileNames())
                     .containsExactlyInAnyOrder(
                             "seconds-0", "seconds-60000.damaged", "seconds-120000.damaged", "notes.txt");
         }
@@ -186,14 +196,14 @@ class HistoryFilesTest {
         Files.delete(file);
         Files.createSymbolicLink(file, file); // a loop, which the system refuses to open
 
-        try (HistoryFiles files = HistoryFiles.in(directory)) {
+        try (HistoryFiles files = HistoryFiles.openDirectory(directory)) {
             HistoryTier seconds = seconds(files, MEGABYTE);
-            assertThat(read(seconds).runningRanges().all()).containsExactly(new TimeRanges.TimeRange(0, 60_000));
-            assertThat(files.names()).containsExactlyInAnyOrder("seconds-0", "seconds-60000");
+            assertThat(read(seconds).uptimeRanges().all()).containsExactly(new TimeRanges.TimeRange(0, 60_000));
+            assertThat(files.listFileNames()).containsExactlyInAnyOrder("seconds-0", "seconds-60000");
 
             Files.delete(file);
             Files.write(file, bytes);
-            assertThat(read(seconds).runningRanges().all()).containsExactly(new TimeRanges.TimeRange(0, 120_000));
+            assertThat(read(seconds).uptimeRanges().all()).containsExactly(new TimeRanges.TimeRange(0, 120_000));
         }
     }
 
@@ -207,10 +217,10 @@ class HistoryFilesTest {
         head.putInt(Long.BYTES, head.getInt(Long.BYTES) + 1); // behind the mark of such files
         Files.write(file, bytes);
 
-        try (HistoryFiles files = HistoryFiles.in(directory)) {
+        try (HistoryFiles files = HistoryFiles.openDirectory(directory)) {
             HistorySegment segment = read(seconds(files, MEGABYTE));
 
-            assertThat(segment.runningRanges().all()).containsExactly(new TimeRanges.TimeRange(0, 60_000));
+            assertThat(segment.uptimeRanges().all()).containsExactly(new TimeRanges.TimeRange(0, 60_000));
             assertThat(file).hasBinaryContent(bytes);
         }
     }
@@ -224,12 +234,12 @@ class HistoryFilesTest {
         Arrays.fill(bytes, bytes.length - 50, bytes.length, (byte) 7);
         Files.write(file, bytes);
 
-        try (HistoryFiles files = HistoryFiles.in(directory)) {
+        try (HistoryFiles files = HistoryFiles.openDirectory(directory)) {
             HistoryTier seconds = seconds(files, MEGABYTE);
             HistorySegment segment = read(seconds);
 
-            assertThat(files.names()).contains("seconds-60000.damaged").doesNotContain("seconds-60000");
-            assertThat(segment.stores()).containsKey("mysql/store-0");
+            assertThat(files.listFileNames()).contains("seconds-60000.damaged").doesNotContain("seconds-60000");
+            assertThat(segment.seriesByStore()).containsKey("mysql/store-0");
         }
     }
 

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.lab.Eventually;
 import dev.freno.server.config.GroupSecret;
-import dev.freno.server.group.Member;
-import dev.freno.server.http.RawHttp;
-import dev.freno.server.http.RawHttp.Response;
+import dev.freno.server.group.MemberStatus;
+import dev.freno.server.http.RawHttpClient;
+import dev.freno.server.http.RawHttpClient.Response;
 import dev.freno.server.http.TestNode;
 import io.vertx.core.Future;
 import java.io.IOException;
@@ -143,8 +143,9 @@ class HistoryRoutesTest {
     void longTimes_whereAFewAskAboutThem_are503AndReportsDoNotWait() throws Exception {
         CountDownLatch goesOn = new CountDownLatch(1);
         Future<Boolean> busy = occupy(node, goesOn);
-        List<CompletableFuture<Response>> asked =
-                Stream.generate(() -> node.asking("GET", TWO_DAYS)).limit(5).toList();
+        List<CompletableFuture<Response>> asked = Stream.generate(() -> node.requestAsync("GET", TWO_DAYS))
+                .limit(5)
+                .toList();
 
         Response first = (Response)
                 CompletableFuture.anyOf(asked.toArray(CompletableFuture[]::new)).join();
@@ -174,11 +175,11 @@ class HistoryRoutesTest {
                 TestNode other = TestNode.withSecrets(secret)) {
             other.group.serviceId = "other:1";
             asks.group.members = List.of(
-                    new Member(asks.group.serviceId, null, true, false, null, null, null),
-                    new Member("other:1", other.address(), false, false, null, null, null));
+                    new MemberStatus(asks.group.serviceId, null, true, false, null, null, null),
+                    new MemberStatus("other:1", other.address(), false, false, null, null, null));
             CountDownLatch goesOn = new CountDownLatch(1);
             Future<Boolean> busy = occupy(asks, goesOn);
-            try (RawHttp client = new RawHttp(asks.port)) {
+            try (RawHttpClient client = new RawHttpClient(asks.port)) {
                 client.send("GET " + TWO_DAYS + " HTTP/1.1\r\nHost: freno\r\n\r\n");
                 awaitConnections(asks, 1);
             }

@@ -2,10 +2,10 @@ package dev.freno.server.features.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.check.Finding;
-import dev.freno.core.check.Reason;
+import dev.freno.core.check.CheckReason;
+import dev.freno.core.check.MetricFinding;
 import dev.freno.server.features.history.HistoryMerger.HistoryGap;
-import dev.freno.server.features.history.HistoryMerger.NodeSegment;
+import dev.freno.server.features.history.HistoryMerger.NodeHistory;
 import dev.freno.server.features.history.TimeRanges.TimeRange;
 import java.io.IOException;
 import java.util.List;
@@ -19,21 +19,23 @@ class MergeTest {
     private static final TimeSteps STEPS = new TimeSteps(0, 10_000, 10);
     private static final long END = 100_000;
 
-    private static NodeSegment told(String node, TimeRanges runningRanges, TimeRanges leaderRanges, float value) {
+    private static NodeHistory told(String node, TimeRanges runningRanges, TimeRanges leaderRanges, float value) {
         HistorySegment segment =
-                new HistorySegment(STEPS, runningRanges, leaderRanges, HistorySegment.newResultBudget(STEPS));
-        StoreSeries store = segment.of("mysql/main1");
+                new HistorySegment(STEPS, runningRanges, leaderRanges, HistorySegment.newResultSeriesBudget(STEPS));
+        StoreTimeSeries store = segment.seriesOfStore("mysql/main1");
         for (int i = 0; i < STEPS.count(); i++) {
-            if (runningRanges.overlaps(STEPS.startOf(i), STEPS.startOf(i + 1))) {
-                store.add(i, new Finding("default", Reason.OK, value, 10, PastNode.R1, 0, null));
-                store.add(i, "app", Reason.OK, 1);
+            if (runningRanges.overlaps(STEPS.stepStartMillis(i), STEPS.stepStartMillis(i + 1))) {
+                store.addDataPoint(
+                        i, new MetricFinding("default", CheckReason.OK, value, 10, SimulatedHistoryNode.R1, 0, null));
+                store.addDataPoint(i, "app", CheckReason.OK, 1);
             }
         }
-        return new NodeSegment(node, segment);
+        return new NodeHistory(node, segment);
     }
 
-    private static @Nullable Finding[] findings(HistorySegment segment) {
-        return Objects.requireNonNull(segment.of("mysql/main1").metrics().get("default"));
+    private static @Nullable MetricFinding[] findings(HistorySegment segment) {
+        return Objects.requireNonNull(
+                segment.seriesOfStore("mysql/main1").seriesByMetric().get("default"));
     }
 
     private static List<Double> values(HistoryMerger.MergedHistory merged) {
@@ -46,20 +48,21 @@ class MergeTest {
     @Test
     void of_nodesThatLedOneAfterTheOther_takesEachForItsTime() {
         TimeRanges all = TimeRanges.of(0, END);
-        HistoryMerger.MergedHistory merged = HistoryMerger.of(
+        HistoryMerger.MergedHistory merged = HistoryMerger.merge(
                 List.of(told("a", all, TimeRanges.of(0, 40_000), 1), told("b", all, TimeRanges.of(41_000, END), 2)),
                 Map.of(),
                 END);
 
         assertThat(values(merged)).containsExactly(1.0, 2.0, 2.0);
         assertThat(merged.missing()).isEmpty();
-        Map<Reason, int[]> checks = merged.segment().of("mysql/main1").apps().getOrDefault("app", Map.of());
-        assertThat(checks.get(Reason.OK)).containsOnly(2);
+        Map<CheckReason, int[]> checks =
+                merged.segment().seriesOfStore("mysql/main1").checkCountsByApp().getOrDefault("app", Map.of());
+        assertThat(checks.get(CheckReason.OK)).containsOnly(2);
     }
 
     @Test
     void of_aTimeInWhichNobodyLed_takesTheWorstThatAnybodySaw() {
-        HistoryMerger.MergedHistory merged = HistoryMerger.of(
+        HistoryMerger.MergedHistory merged = HistoryMerger.merge(
                 List.of(
                         told("a", TimeRanges.of(0, END), TimeRanges.NONE, 1),
                         told("b", TimeRanges.of(0, END), TimeRanges.NONE, 2)),
@@ -72,7 +75,7 @@ class MergeTest {
     @Test
     void missing_isWhatASilentNodeOrOneThatWasDownMayHaveLed() {
         TimeRanges runningRanges = TimeRanges.of(0, 10_000).plus(TimeRanges.of(20_000, END));
-        HistoryMerger.MergedHistory merged = HistoryMerger.of(
+        HistoryMerger.MergedHistory merged = HistoryMerger.merge(
                 List.of(told("a", runningRanges, TimeRanges.of(50_000, END), 1)), Map.of("b", "does not answer"), END);
 
         assertThat(merged.missing())
@@ -84,7 +87,7 @@ class MergeTest {
     /** After an installation each node was said to have no record of the time before it. */
     @Test
     void missing_beforeTheGroupBegan_isNothing() {
-        HistoryMerger.MergedHistory merged = HistoryMerger.of(
+        HistoryMerger.MergedHistory merged = HistoryMerger.merge(
                 List.of(
                         told("a", TimeRanges.of(20_000, END), TimeRanges.of(20_000, END), 1),
                         told("b", TimeRanges.of(22_000, END), TimeRanges.NONE, 1)),
@@ -96,7 +99,7 @@ class MergeTest {
 
     @Test
     void missing_whereSomebodyLedAllTheTime_isNothing() {
-        HistoryMerger.MergedHistory merged = HistoryMerger.of(
+        HistoryMerger.MergedHistory merged = HistoryMerger.merge(
                 List.of(told("a", TimeRanges.of(0, END), TimeRanges.of(0, END - 2_000), 1)),
                 Map.of("b", "does not answer"),
                 END);
@@ -109,13 +112,13 @@ class MergeTest {
         HistorySegment segment = told("a", TimeRanges.of(0, 50_000), TimeRanges.of(0, 20_000), 1.234f)
                 .segment();
 
-        HistorySegment read = HistorySegment.read(segment.write(), STEPS);
+        HistorySegment read = HistorySegment.deserialize(segment.serialize(), STEPS);
 
-        assertThat(read.runningRanges()).isEqualTo(segment.runningRanges());
-        assertThat(read.leaderRanges()).isEqualTo(segment.leaderRanges());
-        Finding finding = Objects.requireNonNull(findings(read)[4]);
-        assertThat(StoreSeries.roundForDisplay(finding.value())).isEqualTo(1.234);
-        assertThat(finding.host()).isEqualTo(PastNode.R1);
+        assertThat(read.uptimeRanges()).isEqualTo(segment.uptimeRanges());
+        assertThat(read.leadershipRanges()).isEqualTo(segment.leadershipRanges());
+        MetricFinding finding = Objects.requireNonNull(findings(read)[4]);
+        assertThat(StoreTimeSeries.roundForDisplay(finding.value())).isEqualTo(1.234);
+        assertThat(finding.host()).isEqualTo(SimulatedHistoryNode.R1);
         assertThat(findings(read)[5]).isNull();
     }
 }

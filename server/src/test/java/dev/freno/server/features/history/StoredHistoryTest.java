@@ -3,12 +3,12 @@ package dev.freno.server.features.history;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.check.Finding;
-import dev.freno.core.check.Reason;
+import dev.freno.core.check.CheckReason;
+import dev.freno.core.check.MetricFinding;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.GoldenBytes;
-import dev.freno.server.features.history.StoreSeries.HostMetric;
-import dev.freno.server.features.history.StoreSeries.SeriesBudget;
+import dev.freno.server.features.history.StoreTimeSeries.HostMetric;
+import dev.freno.server.features.history.StoreTimeSeries.TimeSeriesBudget;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -29,40 +29,42 @@ class StoredHistoryTest {
     private static final InstanceKey HOST = new InstanceKey("main1-r3", 3306);
     private static final HostMetric LAG = new HostMetric(HOST, "default");
 
-    private static SeriesBudget room() {
-        return new SeriesBudget(9, 9, 9);
+    private static TimeSeriesBudget room() {
+        return new TimeSeriesBudget(9, 9, 9);
     }
 
     private static HistorySegment block() {
         HistorySegment block = new HistorySegment(STEPS, TimeRanges.NONE, TimeRanges.NONE, room());
-        block.add(sample(0, true, Reason.OK, 0.5), STEPS.startOf(0), STEPS.toMillis());
-        block.add(sample(2, false, Reason.THRESHOLD_EXCEEDED, 2), STEPS.startOf(0), STEPS.toMillis());
+        block.mergeRange(sample(0, true, CheckReason.OK, 0.5), STEPS.stepStartMillis(0), STEPS.endMillis());
+        block.mergeRange(
+                sample(2, false, CheckReason.THRESHOLD_EXCEEDED, 2), STEPS.stepStartMillis(0), STEPS.endMillis());
         return block;
     }
 
-    private static HistorySegment sample(int step, boolean leaderRanges, Reason reason, double lag) {
-        TimeRanges now = TimeRanges.of(STEPS.startOf(step), STEPS.startOf(step + 1));
+    private static HistorySegment sample(int step, boolean leaderRanges, CheckReason reason, double lag) {
+        TimeRanges now = TimeRanges.of(STEPS.stepStartMillis(step), STEPS.stepStartMillis(step + 1));
         HistorySegment sample = new HistorySegment(
-                new TimeSteps(STEPS.startOf(step), 1_000, 1),
+                new TimeSteps(STEPS.stepStartMillis(step), 1_000, 1),
                 now,
                 leaderRanges ? now : TimeRanges.NONE,
-                SeriesBudget.unlimited());
-        sample.of(STORE).add(0, new Finding("default", reason, lag, 1, HOST, 0, null));
-        sample.of(STORE).add(0, LAG, (float) lag);
-        sample.of(STORE).add(0, "archiver", reason, 7);
+                TimeSeriesBudget.unlimited());
+        sample.seriesOfStore(STORE).addDataPoint(0, new MetricFinding("default", reason, lag, 1, HOST, 0, null));
+        sample.seriesOfStore(STORE).addDataPoint(0, LAG, (float) lag);
+        sample.seriesOfStore(STORE).addDataPoint(0, "archiver", reason, 7);
         return sample;
     }
 
-    private static void assertIsAll(StoreSeries series) {
-        assertThat(series.metrics().get("default"))
+    private static void assertIsAll(StoreTimeSeries series) {
+        assertThat(series.seriesByMetric().get("default"))
                 .containsExactly(
-                        new Finding("default", Reason.OK, 0.5, 1, HOST, 0, null),
+                        new MetricFinding("default", CheckReason.OK, 0.5, 1, HOST, 0, null),
                         null,
-                        new Finding("default", Reason.THRESHOLD_EXCEEDED, 2, 1, HOST, 0, null));
-        assertThat(series.hosts().get(LAG)).containsExactly(0.5f, Float.NaN, 2f);
-        Map<Reason, int[]> checks = requireNonNull(series.apps().get("archiver"));
-        assertThat(checks.get(Reason.OK)).containsExactly(7, 0, 0);
-        assertThat(checks.get(Reason.THRESHOLD_EXCEEDED)).containsExactly(0, 0, 7);
+                        new MetricFinding("default", CheckReason.THRESHOLD_EXCEEDED, 2, 1, HOST, 0, null));
+        assertThat(series.seriesByHost().get(LAG)).containsExactly(0.5f, Float.NaN, 2f);
+        Map<CheckReason, int[]> checks =
+                requireNonNull(series.checkCountsByApp().get("archiver"));
+        assertThat(checks.get(CheckReason.OK)).containsExactly(7, 0, 0);
+        assertThat(checks.get(CheckReason.THRESHOLD_EXCEEDED)).containsExactly(0, 0, 7);
     }
 
     @Test
@@ -70,13 +72,15 @@ class StoredHistoryTest {
         byte[] written = HistoryFileFormat.write(block());
         byte[] golden = GoldenBytes.read("history/block-v1", written);
 
-        HistorySegment read = read(golden, new History.Query(null, "archiver", STEPS, true));
-        assertThat(read.steps()).isEqualTo(STEPS);
-        assertThat(read.leaderRanges()).isEqualTo(TimeRanges.of(STEPS.startOf(0), STEPS.startOf(1)));
-        assertThat(read.runningRanges().all()).hasSize(2);
-        assertThat(read.stores()).containsOnlyKeys(STORE);
-        assertIsAll(requireNonNull(read.stores().get(STORE)));
-        assertThat(read(golden, new History.Query(null, "other", STEPS, true)).stores())
+        HistorySegment read = read(golden, new HistoryRecorder.HistoryQuery(null, "archiver", STEPS, true));
+        assertThat(read.timeSteps()).isEqualTo(STEPS);
+        assertThat(read.leadershipRanges())
+                .isEqualTo(TimeRanges.of(STEPS.stepStartMillis(0), STEPS.stepStartMillis(1)));
+        assertThat(read.uptimeRanges().all()).hasSize(2);
+        assertThat(read.seriesByStore()).containsOnlyKeys(STORE);
+        assertIsAll(requireNonNull(read.seriesByStore().get(STORE)));
+        assertThat(read(golden, new HistoryRecorder.HistoryQuery(null, "other", STEPS, true))
+                        .seriesByStore())
                 .isEmpty();
         assertThat(unpacked(written)).isEqualTo(unpacked(golden));
     }
@@ -86,28 +90,30 @@ class StoredHistoryTest {
     void host_withoutAPort_isReadAsItWasWritten() throws IOException {
         InstanceKey slot = new InstanceKey("slot.debezium_orders", InstanceKey.NO_PORT);
         HistorySegment segment = HistorySegment.empty(STEPS);
-        segment.of(STORE).add(1, new Finding("default", Reason.OK, 0.5, 1, slot, 0, null));
-        segment.of(STORE).add(1, new HostMetric(slot, "default"), 0.5f);
+        segment.seriesOfStore(STORE)
+                .addDataPoint(1, new MetricFinding("default", CheckReason.OK, 0.5, 1, slot, 0, null));
+        segment.seriesOfStore(STORE).addDataPoint(1, new HostMetric(slot, "default"), 0.5f);
 
-        StoreSeries read = HistorySegment.read(segment.write(), STEPS).of(STORE);
-        assertThat(read.hosts()).containsOnlyKeys(new HostMetric(slot, "default"));
-        assertThat(requireNonNull(read.worstFinding(1)).host()).isEqualTo(slot);
+        StoreTimeSeries read =
+                HistorySegment.deserialize(segment.serialize(), STEPS).seriesOfStore(STORE);
+        assertThat(read.seriesByHost()).containsOnlyKeys(new HostMetric(slot, "default"));
+        assertThat(requireNonNull(read.worstMetricState(1)).host()).isEqualTo(slot);
     }
 
     /** A load was shown as a thousandth more after each time that it was stored. */
     @Test
     void load_thatWasStored_isShownAsBefore() throws IOException {
-        HistorySegment stored = sample(0, true, Reason.OK, 0.7);
-        StoreSeries series =
-                requireNonNull(read(HistoryFileFormat.write(stored), new History.Query(null, null, STEPS, true))
-                        .stores()
+        HistorySegment stored = sample(0, true, CheckReason.OK, 0.7);
+        StoreTimeSeries series = requireNonNull(
+                read(HistoryFileFormat.write(stored), new HistoryRecorder.HistoryQuery(null, null, STEPS, true))
+                        .seriesByStore()
                         .get(STORE));
-        assertThat(requireNonNull(requireNonNull(series.metrics().get("default"))[0])
-                        .shownLoad())
+        assertThat(requireNonNull(requireNonNull(series.seriesByMetric().get("default"))[0])
+                        .roundedLoad())
                 .isEqualTo(0.7);
     }
 
-    private static HistorySegment read(byte[] block, History.Query query) throws IOException {
+    private static HistorySegment read(byte[] block, HistoryRecorder.HistoryQuery query) throws IOException {
         return HistoryFileFormat.read(new ByteArrayInputStream(block), block.length, query, room());
     }
 
@@ -130,21 +136,23 @@ class StoredHistoryTest {
 
     @Test
     void story_ofVersionOne_isRead() throws IOException {
-        HistorySegment segment =
-                new HistorySegment(STEPS, TimeRanges.of(STEPS.fromMillis(), STEPS.startOf(1)), TimeRanges.NONE, room());
-        segment.put(STORE, block().of(STORE));
-        HistorySegment read = HistorySegment.read(GoldenBytes.read("history/story-v1", segment.write()), STEPS);
+        HistorySegment segment = new HistorySegment(
+                STEPS, TimeRanges.of(STEPS.fromMillis(), STEPS.stepStartMillis(1)), TimeRanges.NONE, room());
+        segment.putStoreSeries(STORE, block().seriesOfStore(STORE));
+        HistorySegment read =
+                HistorySegment.deserialize(GoldenBytes.read("history/story-v1", segment.serialize()), STEPS);
 
-        assertThat(read.runningRanges()).isEqualTo(segment.runningRanges());
-        assertThat(read.leaderRanges()).isEqualTo(segment.leaderRanges());
-        assertIsAll(read.of(STORE));
+        assertThat(read.uptimeRanges()).isEqualTo(segment.uptimeRanges());
+        assertThat(read.leadershipRanges()).isEqualTo(segment.leadershipRanges());
+        assertIsAll(read.seriesOfStore(STORE));
     }
 
     /** A node of a later 1.x in the same group may know more reasons. */
     @Test
     void read_whenAReasonIsNotKnown_leavesThatOutAlone() throws IOException {
         Deflater deflater = new Deflater();
-        byte[] written = SeriesCodec.write(requireNonNull(block().stores().get(STORE)), deflater);
+        byte[] written =
+                TimeSeriesCodec.encode(requireNonNull(block().seriesByStore().get(STORE)), deflater);
         deflater.end();
         byte[] known = new InflaterInputStream(new ByteArrayInputStream(written)).readAllBytes();
         String newer =
@@ -153,11 +161,11 @@ class StoredHistoryTest {
         try (DeflaterOutputStream out = new DeflaterOutputStream(packed)) {
             out.write(newer.getBytes(StandardCharsets.ISO_8859_1));
         }
-        StoreSeries series = SeriesCodec.read(packed.toByteArray(), STEPS.count(), room());
+        StoreTimeSeries series = TimeSeriesCodec.decode(packed.toByteArray(), STEPS.count(), room());
 
-        assertThat(series.metrics().get("default"))
-                .containsExactly(new Finding("default", Reason.OK, 0.5, 1, HOST, 0, null), null, null);
-        assertThat(series.apps().get("archiver")).containsOnlyKeys(Reason.OK);
-        assertThat(series.hosts().get(LAG)).containsExactly(0.5f, Float.NaN, 2f);
+        assertThat(series.seriesByMetric().get("default"))
+                .containsExactly(new MetricFinding("default", CheckReason.OK, 0.5, 1, HOST, 0, null), null, null);
+        assertThat(series.checkCountsByApp().get("archiver")).containsOnlyKeys(CheckReason.OK);
+        assertThat(series.seriesByHost().get(LAG)).containsExactly(0.5f, Float.NaN, 2f);
     }
 }

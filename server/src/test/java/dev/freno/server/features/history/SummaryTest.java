@@ -2,46 +2,59 @@ package dev.freno.server.features.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.check.Finding;
-import dev.freno.core.check.Reason;
+import dev.freno.core.check.CheckReason;
+import dev.freno.core.check.MetricFinding;
 import dev.freno.core.reading.FailureKind;
 import java.time.ZoneId;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class SummaryTest {
-    private static final long START = PastNode.millis("08:26:00");
+    private static final long START = SimulatedHistoryNode.parseMillis("08:26:00");
     private static final TimeSteps STEPS = new TimeSteps(START, 10_000, 60);
 
-    private final StoreSeries store = new StoreSeries(STEPS.count(), HistorySegment.newResultBudget(STEPS));
+    private final StoreTimeSeries store =
+            new StoreTimeSeries(STEPS.count(), HistorySegment.newResultSeriesBudget(STEPS));
 
     private void silent(int from, int to) {
         for (int i = from; i < to; i++) {
-            store.add(i, new Finding("default", Reason.PROBE_FAILED, 0, 1, PastNode.R1, 0, FailureKind.TIMEOUT));
+            store.addDataPoint(
+                    i,
+                    new MetricFinding(
+                            "default",
+                            CheckReason.PROBE_FAILED,
+                            0,
+                            1,
+                            SimulatedHistoryNode.R1,
+                            0,
+                            FailureKind.TIMEOUT));
         }
     }
 
     private void behind(int from, int to) {
         for (int i = from; i < to; i++) {
-            store.add(i, new Finding("default", Reason.THRESHOLD_EXCEEDED, 10 * i, 1, PastNode.R3, 0, null));
+            store.addDataPoint(
+                    i,
+                    new MetricFinding(
+                            "default", CheckReason.THRESHOLD_EXCEEDED, 10 * i, 1, SimulatedHistoryNode.R3, 0, null));
         }
     }
 
     private void well(int from, int to) {
         for (int i = from; i < to; i++) {
-            store.add(i, new Finding("default", Reason.OK, 0, 1, PastNode.R3, 0, null));
+            store.addDataPoint(i, new MetricFinding("default", CheckReason.OK, 0, 1, SimulatedHistoryNode.R3, 0, null));
         }
     }
 
     private String text() {
-        ThrottledTimeTally tally = new ThrottledTimeTally(START, STEPS.toMillis(), null);
-        tally.add(STEPS, store);
-        return HistorySummary.of(
+        ThrottledTimeTally tally = new ThrottledTimeTally(START, STEPS.endMillis(), null);
+        tally.accumulate(STEPS, store);
+        return HistorySummary.summarize(
                 "main1",
                 STEPS,
                 store,
                 tally,
-                STEPS.toMillis(),
+                STEPS.endMillis(),
                 ZoneId.of("UTC"),
                 Map.of("slots", "%", "lag", "s")::get);
     }
@@ -99,7 +112,7 @@ class SummaryTest {
     void of_aStoreThatIsWell_doesNotSayThatJobsCouldWrite() {
         well(0, 60);
         for (int i = 0; i < 60; i++) {
-            store.add(i, "archiver", Reason.THRESHOLD_EXCEEDED, 10);
+            store.addDataPoint(i, "archiver", CheckReason.THRESHOLD_EXCEEDED, 10);
         }
         assertThat(text())
                 .isEqualTo("main1 was within its thresholds all the time from 08:26 to 08:36 UTC. Held: archiver for"
@@ -108,7 +121,10 @@ class SummaryTest {
 
     @Test
     void of_aShare_tellsItInPercent() {
-        store.add(3, new Finding("slots", Reason.THRESHOLD_EXCEEDED, 0.6006, 0.5, PastNode.R1, 0, null));
+        store.addDataPoint(
+                3,
+                new MetricFinding(
+                        "slots", CheckReason.THRESHOLD_EXCEEDED, 0.6006, 0.5, SimulatedHistoryNode.R1, 0, null));
 
         assertThat(text()).contains(": 60 % of slots, the threshold is 50 %.");
     }
@@ -116,7 +132,9 @@ class SummaryTest {
     /** "The worst was replica-2 at 03:31: 4.991, the threshold is 0.5." */
     @Test
     void of_aLag_tellsItInSeconds() {
-        store.add(3, new Finding("lag", Reason.THRESHOLD_EXCEEDED, 4.991, 0.5, PastNode.R1, 0, null));
+        store.addDataPoint(
+                3,
+                new MetricFinding("lag", CheckReason.THRESHOLD_EXCEEDED, 4.991, 0.5, SimulatedHistoryNode.R1, 0, null));
 
         assertThat(text()).contains(": 4.99 s of lag, the threshold is 0.50 s.");
     }

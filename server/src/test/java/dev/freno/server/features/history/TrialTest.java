@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.assertj.core.api.Assertions.within;
 
-import dev.freno.core.check.Finding;
-import dev.freno.core.check.Reason;
+import dev.freno.core.check.CheckReason;
+import dev.freno.core.check.MetricFinding;
 import dev.freno.core.reading.FailureKind;
 import dev.freno.core.store.IgnoreRules;
-import dev.freno.core.store.Measure;
 import dev.freno.core.store.MetricSpec;
+import dev.freno.core.store.QuantityKind;
 import dev.freno.core.store.StoreSpec;
-import dev.freno.core.store.StoreSpec.Recovery;
+import dev.freno.core.store.StoreSpec.RecoveryPeriod;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -22,21 +22,22 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class TrialTest {
-    private static final int STEP = History.TEN_SECONDS;
+    private static final int STEP = HistoryRecorder.TEN_SECONDS;
     private static final StoreSpec STORE =
-            new StoreSpec(PastNode.MAIN1, List.of(new MetricSpec("default", 1, 1)), IgnoreRules.NONE);
+            new StoreSpec(SimulatedHistoryNode.MAIN1, List.of(new MetricSpec("default", 1, 1)), IgnoreRules.NONE);
 
     @TempDir
     Path directory;
 
-    private static List<ThrottledApp> held(TimeSteps steps, StoreSeries store, @Nullable ThresholdSimulation trial) {
-        ThrottledTimeTally tally = new ThrottledTimeTally(steps.fromMillis(), steps.toMillis(), trial);
-        tally.add(steps, store);
+    private static List<AppThrottlingStats> held(
+            TimeSteps steps, StoreTimeSeries store, @Nullable ThresholdSimulation trial) {
+        ThrottledTimeTally tally = new ThrottledTimeTally(steps.fromMillis(), steps.endMillis(), trial);
+        tally.accumulate(steps, store);
         return tally.throttledApps();
     }
 
-    private static long millis(List<ThrottledApp> held) {
-        return held.stream().mapToLong(ThrottledApp::millis).sum();
+    private static long millis(List<AppThrottlingStats> held) {
+        return held.stream().mapToLong(AppThrottlingStats::millis).sum();
     }
 
     /** Two nodes see the same lag with thresholds of their own. What was at one is what would have been at the other. */
@@ -45,14 +46,16 @@ class TrialTest {
         // Of six, these two noticed every error put into Trial that any of them did.
         for (int seed : List.of(2, 6)) {
             Random random = new Random(seed);
-            try (PastNode strict = new PastNode(directory.resolve("strict" + seed), "06:00:00");
-                    PastNode mild = new PastNode(directory.resolve("mild" + seed), "06:00:00")) {
+            try (SimulatedHistoryNode strict =
+                            new SimulatedHistoryNode(directory.resolve("strict" + seed), "06:00:00");
+                    SimulatedHistoryNode mild =
+                            new SimulatedHistoryNode(directory.resolve("mild" + seed), "06:00:00")) {
                 strict.threshold = 0.5 + random.nextDouble();
                 mild.threshold = strict.threshold * (1 + 2 * random.nextDouble());
                 int changes = run(strict, mild, random);
-                TimeSteps steps = new TimeSteps(PastNode.millis("06:00:00"), STEP, 360);
-                StoreSeries ofStrict = series(strict, steps);
-                StoreSeries ofMild = series(mild, steps);
+                TimeSteps steps = new TimeSteps(SimulatedHistoryNode.parseMillis("06:00:00"), STEP, 360);
+                StoreTimeSeries ofStrict = series(strict, steps);
+                StoreTimeSeries ofMild = series(mild, steps);
 
                 long wasStrict = millis(held(steps, ofStrict, null));
                 long wasMild = millis(held(steps, ofMild, null));
@@ -65,7 +68,7 @@ class TrialTest {
                         .isCloseTo(wasMild, within((long) changes * STEP));
                 ThresholdSimulation same = trial(strict.threshold);
                 assertThat(held(steps, ofStrict, same)).isEqualTo(held(steps, ofStrict, null));
-                assertThat(same.isInForce()).isTrue();
+                assertThat(same.isThresholdUnchanged()).isTrue();
             }
         }
     }
@@ -74,23 +77,23 @@ class TrialTest {
         return new ThresholdSimulation(STORE.metrics().getFirst(), threshold, STORE);
     }
 
-    private static StoreSeries series(PastNode node, TimeSteps steps) {
-        return node.read(steps).of("mysql/main1");
+    private static StoreTimeSeries series(SimulatedHistoryNode node, TimeSteps steps) {
+        return node.read(steps).seriesOfStore("mysql/main1");
     }
 
     /** An hour in which the lag rises and falls, and an app asks now and then; how often an answer can have changed. */
-    private static int run(PastNode strict, PastNode mild, Random random) {
+    private static int run(SimulatedHistoryNode strict, SimulatedHistoryNode mild, Random random) {
         int changes = 0;
         for (int minute = 0; minute < 60; minute += 2) {
             double lag = random.nextDouble() * 4;
             int rest = 1 + random.nextInt(8);
-            for (PastNode node : List.of(strict, mild)) {
+            for (SimulatedHistoryNode node : List.of(strict, mild)) {
                 node.leads = true;
                 node.lag = lag;
                 int[] second = {0};
-                node.run(minute == 58 ? "07:00:00" : String.format("06:%02d:00", minute + 2), () -> {
+                node.runUntil(minute == 58 ? "07:00:00" : String.format("06:%02d:00", minute + 2), () -> {
                     if (second[0]++ % rest == 0) {
-                        node.ask("archiver", 1);
+                        node.answerChecks("archiver", 1);
                     }
                 });
             }
@@ -100,48 +103,54 @@ class TrialTest {
     }
 
     private final TimeSteps steps = new TimeSteps(0, STEP, 60);
-    private final StoreSeries store = new StoreSeries(steps.count(), HistorySegment.newResultBudget(steps));
+    private final StoreTimeSeries store =
+            new StoreTimeSeries(steps.count(), HistorySegment.newResultSeriesBudget(steps));
 
-    private void ask(int from, int to, Finding finding) {
+    private void ask(int from, int to, MetricFinding finding) {
         for (int i = from; i < to; i++) {
-            store.add(i, finding);
-            store.add(i, "archiver", finding.reason(), 2);
+            store.addDataPoint(i, finding);
+            store.addDataPoint(i, "archiver", finding.reason(), 2);
         }
     }
 
-    private static Finding value(Reason reason, double value) {
-        return new Finding("default", reason, value, 1, PastNode.R3, 0, null);
+    private static MetricFinding value(CheckReason reason, double value) {
+        return new MetricFinding("default", reason, value, 1, SimulatedHistoryNode.R3, 0, null);
     }
 
     @Test
     void trial_ofAHigherThreshold_leavesFailuresAndRulesAsTheyWere() {
-        ask(0, 10, new Finding("default", Reason.PROBE_FAILED, 0, 1, PastNode.R1, 0, FailureKind.TIMEOUT));
-        ask(10, 20, value(Reason.THRESHOLD_EXCEEDED, 3));
+        ask(
+                0,
+                10,
+                new MetricFinding(
+                        "default", CheckReason.PROBE_FAILED, 0, 1, SimulatedHistoryNode.R1, 0, FailureKind.TIMEOUT));
+        ask(10, 20, value(CheckReason.THRESHOLD_EXCEEDED, 3));
         for (int i = 0; i < 60; i++) {
-            store.add(i, "report", Reason.APP_DENIED, 1);
+            store.addDataPoint(i, "report", CheckReason.APP_DENIED, 1);
         }
 
         assertThat(held(steps, store, new ThresholdSimulation(STORE.metrics().getFirst(), 5, STORE)))
-                .extracting(ThrottledApp::app, ThrottledApp::millis, ThrottledApp::hosts)
+                .extracting(AppThrottlingStats::app, AppThrottlingStats::millis, AppThrottlingStats::hosts)
                 .containsExactly(
-                        tuple("report", 60L * STEP, List.of()), tuple("archiver", 10L * STEP, List.of(PastNode.R1)));
+                        tuple("report", 60L * STEP, List.of()),
+                        tuple("archiver", 10L * STEP, List.of(SimulatedHistoryNode.R1)));
     }
 
     @Test
     void trial_ofALowerThreshold_letsExemptAppsGoOn() {
         for (int i = 0; i < 60; i++) {
-            store.add(i, value(Reason.OK, 0.7));
-            store.add(i, "archiver", Reason.OK, 1);
-            store.add(i, "urgent", Reason.EXEMPT, 1);
+            store.addDataPoint(i, value(CheckReason.OK, 0.7));
+            store.addDataPoint(i, "archiver", CheckReason.OK, 1);
+            store.addDataPoint(i, "urgent", CheckReason.EXEMPT, 1);
         }
 
         assertThat(held(steps, store, new ThresholdSimulation(STORE.metrics().getFirst(), 0.5, STORE)))
-                .containsExactly(new ThrottledApp(
+                .containsExactly(new AppThrottlingStats(
                         "archiver",
                         60,
                         0,
-                        Map.of(Reason.THRESHOLD_EXCEEDED, 60L),
-                        List.of(PastNode.R3),
+                        Map.of(CheckReason.THRESHOLD_EXCEEDED, 60L),
+                        List.of(SimulatedHistoryNode.R3),
                         60L * STEP,
                         60L * STEP,
                         0));
@@ -149,11 +158,14 @@ class TrialTest {
 
     @Test
     void trial_ofOneOfTwoMetrics_leavesTheOther() {
-        ask(0, 10, value(Reason.THRESHOLD_EXCEEDED, 3));
+        ask(0, 10, value(CheckReason.THRESHOLD_EXCEEDED, 3));
         for (int i = 5; i < 10; i++) {
-            store.add(i, new Finding("load", Reason.THRESHOLD_EXCEEDED, 200, 100, PastNode.R1, 0, null));
+            store.addDataPoint(
+                    i,
+                    new MetricFinding(
+                            "load", CheckReason.THRESHOLD_EXCEEDED, 200, 100, SimulatedHistoryNode.R1, 0, null));
         }
-        ask(10, 60, value(Reason.OK, 0.2));
+        ask(10, 60, value(CheckReason.OK, 0.2));
 
         assertThat(millis(held(
                         steps, store, new ThresholdSimulation(STORE.metrics().getFirst(), 5, STORE))))
@@ -166,15 +178,15 @@ class TrialTest {
 
     @Test
     void trial_whereAStoreRecovers_goesOnAsItDoes() {
-        ask(0, 10, value(Reason.OK, 0.2));
-        ask(10, 20, value(Reason.OK, 0.8));
-        ask(20, 60, value(Reason.OK, 0.2));
+        ask(0, 10, value(CheckReason.OK, 0.2));
+        ask(10, 20, value(CheckReason.OK, 0.8));
+        ask(20, 60, value(CheckReason.OK, 0.2));
         StoreSpec recovering = new StoreSpec(
-                PastNode.MAIN1,
+                SimulatedHistoryNode.MAIN1,
                 STORE.metrics(),
                 IgnoreRules.NONE,
                 0,
-                new StoreSpec.Policy(List.of(), new Recovery(0.4, 60_000_000_000L), false));
+                new StoreSpec.CheckPolicy(List.of(), new RecoveryPeriod(0.4, 60_000_000_000L), false));
 
         assertThat(millis(held(
                         steps,
@@ -186,38 +198,41 @@ class TrialTest {
     /** "A threshold of 0.5 instead of 1", and "no upper bound", of a metric that never refused a write. */
     @Test
     void trial_ofAMetricThatIsOnlyWatched_isInsteadOfNone() {
-        MetricSpec watched = new MetricSpec("default", 1, 1, Measure.NUMBER, false, MetricSpec.Ask.ALL, true);
+        MetricSpec watched =
+                new MetricSpec("default", 1, 1, QuantityKind.NUMBER, false, MetricSpec.ProbeTarget.ALL, true);
         store.setWatchOnlyMetrics(Set.of("default"));
-        store.add(0, value(Reason.THRESHOLD_EXCEEDED, 3));
-        store.add(0, "archiver", Reason.OK, 1);
+        store.addDataPoint(0, value(CheckReason.THRESHOLD_EXCEEDED, 3));
+        store.addDataPoint(0, "archiver", CheckReason.OK, 1);
         for (double threshold : new double[] {0.5, 1, 2}) {
             ThresholdSimulation trial = new ThresholdSimulation(watched, threshold, STORE);
-            WhatIfResult found = WhatIfResult.of(List.of(), held(steps, store, trial), trial);
+            ThresholdSimulationResult found = ThresholdSimulationResult.of(List.of(), held(steps, store, trial), trial);
 
-            assertThat(found.inForce()).isNull();
-            assertThat(found.bound()).isEqualTo(WhatIfResult.Reliability.UPPER);
-            assertThat(found.text("main1", 3)).startsWith("archiver would have been held for");
+            assertThat(found.lastRecordedThreshold()).isNull();
+            assertThat(found.reliability()).isEqualTo(ThresholdSimulationResult.EstimateReliability.UPPER);
+            assertThat(found.describe("main1", 3)).startsWith("archiver would have been held for");
         }
     }
 
     @Test
     void of_anApp_saysWhatWouldHaveBeen() {
-        ThrottledApp was = new ThrottledApp("archiver", 1, 1, Map.of(), List.of(), 40 * 60_000, 40 * 60_000, 0);
-        ThrottledApp wouldBe = new ThrottledApp(
-                "archiver", 1, 1, Map.of(), List.of(PastNode.R3), (3 * 60 + 10) * 60_000, 22 * 60_000, 0);
+        AppThrottlingStats was =
+                new AppThrottlingStats("archiver", 1, 1, Map.of(), List.of(), 40 * 60_000, 40 * 60_000, 0);
+        AppThrottlingStats wouldBe = new AppThrottlingStats(
+                "archiver", 1, 1, Map.of(), List.of(SimulatedHistoryNode.R3), (3 * 60 + 10) * 60_000, 22 * 60_000, 0);
         ThresholdSimulation trial = new ThresholdSimulation(STORE.metrics().getFirst(), 0.5, STORE);
-        ask(0, 1, value(Reason.OK, 0.7));
+        ask(0, 1, value(CheckReason.OK, 0.7));
         held(steps, store, trial);
 
-        assertThat(WhatIfResult.of(List.of(was), List.of(wouldBe), trial).text("main1", 3))
+        assertThat(ThresholdSimulationResult.of(List.of(was), List.of(wouldBe), trial)
+                        .describe("main1", 3))
                 .isEqualTo(
                         "archiver would have been held for 3 h 10 min instead of 40 min, 22 min at a stretch, because"
                                 + " of main1-r3:3306. That is an upper bound: apps that are held write less, and cause less lag.");
-        assertThat(WhatIfResult.of(
+        assertThat(ThresholdSimulationResult.of(
                                 List.of(was),
                                 List.of(),
                                 new ThresholdSimulation(STORE.metrics().getFirst(), 5, STORE))
-                        .text("main1", 3))
+                        .describe("main1", 3))
                 .isEqualTo("Nothing is known of main1 in this time.");
     }
 }

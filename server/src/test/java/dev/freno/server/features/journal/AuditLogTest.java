@@ -10,10 +10,10 @@ import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.Moment;
 import dev.freno.server.CapturedLog;
 import dev.freno.server.events.Event;
-import dev.freno.server.events.Event.Outcome;
-import dev.freno.server.events.Event.Sender;
-import dev.freno.server.net.Fields;
-import dev.freno.server.net.Worker;
+import dev.freno.server.events.Event.CommandOutcome;
+import dev.freno.server.events.Event.RequestSender;
+import dev.freno.server.net.BackgroundWorker;
+import dev.freno.server.net.JsonFields;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,14 +25,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class AuditLogTest {
-    private static final Sender ANN = new Sender("ann", "203.0.113.9", "10.0.0.1");
+    private static final RequestSender ANN = new RequestSender("ann", "203.0.113.9", "10.0.0.1");
     private static final RuleCommand THROTTLE = new RuleCommand.ThrottleApp(
             "archiver", "main1", 0.5, new Expiry(60_000), Expiry.NEVER, new RuleOrigin("ann", "x", 1_000, "late"));
 
     @TempDir
     private Path directory;
 
-    private final Worker writer = new Worker("freno-past", this::now);
+    private final BackgroundWorker writer = new BackgroundWorker("freno-past", this::now);
     private long seconds;
 
     @AfterEach
@@ -69,12 +69,12 @@ class AuditLogTest {
     void read_whenSomebodyDidSomething_writesALineOfJson() throws Exception {
         assertThat(written(
                         start(false),
-                        new Event.RuleCommanded(THROTTLE, ANN, Outcome.DONE),
+                        new Event.RuleCommandHandled(THROTTLE, ANN, CommandOutcome.DONE),
                         new Event.LeadershipChanged(true),
-                        new Event.RuleCommanded(
-                                new RuleCommand.RecoverHost("db1", RuleOrigin.at(0)),
-                                new Sender(null, "::1", "::1"),
-                                new Outcome.Unknown("no answer")),
+                        new Event.RuleCommandHandled(
+                                new RuleCommand.RecoverHost("db1", RuleOrigin.ofTime(0)),
+                                new RequestSender(null, "::1", "::1"),
+                                new CommandOutcome.Unknown("no answer")),
                         new Event.LoginRefused(ANN, "wrong \"password\"\n"),
                         new Event.RequestRefused(ANN, "GET /throttle-app/x", "needs the level operate"),
                         new Event.ConfigurationReloaded(
@@ -185,11 +185,12 @@ class AuditLogTest {
     @Test
     void line_withHiddenCharacters_hasThemEscaped() throws Exception {
         String name = "a\u2028b\u009bc\u0085d\u202ee\u007ff\udb40\udc41\ud83d\ude00";
-        assertThat(written(start(false), new Event.LoginRefused(new Sender(name, "::1", "::1"), "no")))
+        assertThat(written(start(false), new Event.LoginRefused(new RequestSender(name, "::1", "::1"), "no")))
                 .singleElement()
                 .asString()
                 .contains("\"a\\u2028b\\u009bc\\u0085d\\u202ee\\u007ff\\udb40\\udc41\ud83d\ude00\"")
-                .satisfies(line -> assertThat(Fields.of(line).text("who")).isEqualTo(name));
+                .satisfies(line -> assertThat(JsonFields.parseOrNull(line).getString("who"))
+                        .isEqualTo(name));
     }
 
     /** Commands had no answer while a disk hung, and took effect minutes later. */

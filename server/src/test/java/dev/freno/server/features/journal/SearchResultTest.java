@@ -3,9 +3,9 @@ package dev.freno.server.features.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.freno.server.events.Entry;
-import dev.freno.server.events.Event.Kind;
-import dev.freno.server.events.Event.Topic;
+import dev.freno.server.events.Event.EventKind;
+import dev.freno.server.events.Event.EventTopic;
+import dev.freno.server.events.EventEntry;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 
 /** What several nodes tell becomes one story. */
 class SearchResultTest {
-    private static Entry entry(String node, int second, Kind kind, Topic topic, String host) {
-        return new Entry(
+    private static EventEntry entry(String node, int second, EventKind kind, EventTopic topic, String host) {
+        return new EventEntry(
                 node + "-" + second,
                 Instant.ofEpochSecond(second),
                 kind,
@@ -30,12 +30,12 @@ class SearchResultTest {
                 null);
     }
 
-    private static Entry fails(String node, int second) {
-        return entry(node, second, Kind.FAILING, Topic.HOSTS, "r1");
+    private static EventEntry fails(String node, int second) {
+        return entry(node, second, EventKind.FAILING, EventTopic.HOSTS, "r1");
     }
 
     private static List<String> ids(EventSearchResult found) {
-        return found.entries().stream().map(Entry::id).toList();
+        return found.entries().stream().map(EventEntry::id).toList();
     }
 
     @Test
@@ -49,8 +49,10 @@ class SearchResultTest {
 
     @Test
     void merge_whatEachNodeTellsOfItself_staysAsItIs() {
-        EventSearchResult a = new EventSearchResult(List.of(entry("a", 2, Kind.GROUP, Topic.GROUP, "")), false);
-        EventSearchResult b = new EventSearchResult(List.of(entry("b", 2, Kind.GROUP, Topic.GROUP, "")), false);
+        EventSearchResult a =
+                new EventSearchResult(List.of(entry("a", 2, EventKind.GROUP, EventTopic.GROUP, "")), false);
+        EventSearchResult b =
+                new EventSearchResult(List.of(entry("b", 2, EventKind.GROUP, EventTopic.GROUP, "")), false);
 
         assertThat(EventSearchResult.merge(List.of(a, b), 9).entries()).hasSize(2);
     }
@@ -58,7 +60,7 @@ class SearchResultTest {
     /** After a data directory was copied to the other nodes, each older event was listed once for each node. */
     @Test
     void merge_whatSeveralNodesHaveFromACopy_isToldOnce() {
-        Entry old = entry("a", 2, Kind.GROUP, Topic.GROUP, "");
+        EventEntry old = entry("a", 2, EventKind.GROUP, EventTopic.GROUP, "");
         EventSearchResult each = new EventSearchResult(List.of(old), false);
 
         assertThat(EventSearchResult.merge(List.of(each, each, each), 9).entries())
@@ -73,7 +75,7 @@ class SearchResultTest {
         EventSearchResult merged = EventSearchResult.merge(List.of(a, b), 9);
 
         assertThat(ids(merged)).containsExactly("a-900", "b-850", "a-800");
-        assertThat(merged.more()).isTrue();
+        assertThat(merged.hasMore()).isTrue();
         assertThat(ids(EventSearchResult.merge(List.of(b), 1))).containsExactly("b-850");
     }
 
@@ -83,7 +85,7 @@ class SearchResultTest {
 
     @Test
     void parse_anAnswer_readsWhatItUnderstands() throws IOException {
-        String known = fails("a", 1).json();
+        String known = fails("a", 1).toJson();
         String newer = known.replace("FAILING", "SOMETHING_NEW");
         String withoutText = known.replace("Text", "Words");
         EventSearchResult found = EventSearchResult.parse(

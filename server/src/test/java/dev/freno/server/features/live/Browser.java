@@ -1,7 +1,7 @@
 package dev.freno.server.features.live;
 
+import dev.freno.lab.ChildProcess;
 import dev.freno.lab.Eventually;
-import dev.freno.lab.Program;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -57,7 +57,7 @@ final class Browser implements AutoCloseable {
     }
 
     static boolean isInstalled() {
-        return Program.isInstalled(CHROMIUM);
+        return ChildProcess.isInstalled(CHROMIUM);
     }
 
     static Browser start() {
@@ -73,7 +73,7 @@ final class Browser implements AutoCloseable {
     private void attach() {
         JsonNode targets = Eventually.eventually(
                 "a page",
-                Eventually.LIMIT,
+                Eventually.DEFAULT_TIMEOUT,
                 () -> call("Target.getTargets", Map.of()).get("targetInfos"),
                 all -> all.valueStream().anyMatch(Browser::isPage));
         String page = targets.valueStream()
@@ -111,7 +111,8 @@ final class Browser implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return answer.orTimeout(Eventually.LIMIT.toSeconds(), TimeUnit.SECONDS).join();
+        return answer.orTimeout(Eventually.DEFAULT_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                .join();
     }
 
     /** Messages end with a zero byte. */
@@ -124,7 +125,7 @@ final class Browser implements AutoCloseable {
                 for (int i = 0; i < length; i++) {
                     if (buffer[i] == 0) {
                         message.write(buffer, from, i - from);
-                        take(JSON.readTree(message.toByteArray()));
+                        handleMessage(JSON.readTree(message.toByteArray()));
                         message.reset();
                         from = i + 1;
                     }
@@ -136,7 +137,7 @@ final class Browser implements AutoCloseable {
         }
     }
 
-    private void take(JsonNode message) {
+    private void handleMessage(JsonNode message) {
         if (message.has("id")) {
             CompletableFuture<JsonNode> answer =
                     Objects.requireNonNull(answers.remove(message.get("id").asInt()));
@@ -158,7 +159,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** All that the page has written to the console, by errors and violations of its policy above all. */
-    List<String> problems() {
+    List<String> consoleMessages() {
         return problems;
     }
 
@@ -167,21 +168,21 @@ final class Browser implements AutoCloseable {
         return this;
     }
 
-    Browser size(int width, int height) {
+    Browser resize(int width, int height) {
         call(
                 "Emulation.setDeviceMetricsOverride",
                 Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", width < 600));
         return this;
     }
 
-    /** Goes to an empty page, and forgets all {@link #problems()}. */
-    void leave() {
+    /** Goes to an empty page, and forgets all {@link #consoleMessages()}. */
+    void openBlankPage() {
         open("about:blank");
         problems.clear();
     }
 
     /** Light or dark, as the system would say. */
-    Browser scheme(String scheme) {
+    Browser setColorScheme(String scheme) {
         call(
                 "Emulation.setEmulatedMedia",
                 Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", scheme))));
@@ -206,13 +207,13 @@ final class Browser implements AutoCloseable {
     }
 
     /** Waits until the elements that match say this. */
-    void await(String selector, String text) {
-        Eventually.eventually(selector, Eventually.LIMIT, () -> text(selector), said -> said.contains(text));
+    void awaitText(String selector, String text) {
+        Eventually.eventually(selector, Eventually.DEFAULT_TIMEOUT, () -> text(selector), said -> said.contains(text));
     }
 
     /** Clicks with the mouse on the first element that matches and says this, as soon as it is there. */
     void click(String selector, String text) {
-        await(selector, text);
+        awaitText(selector, text);
         JsonNode at = eval("""
             (() => {
               const found = [...document.querySelectorAll(%s)].find(one => one.checkVisibility() && one.innerText.includes(%s))
@@ -244,7 +245,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** Keeps what the page looks like, for people to look at. */
-    void photograph(String name) {
+    void saveScreenshot(String name) {
         String image = call("Page.captureScreenshot", Map.of("format", "png", "optimizeForSpeed", true))
                 .get("data")
                 .asString();
@@ -262,7 +263,7 @@ final class Browser implements AutoCloseable {
         try {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly().waitFor();
-            Eventually.eventually(Eventually.LIMIT, this::deleteProfile);
+            Eventually.eventually(Eventually.DEFAULT_TIMEOUT, this::deleteProfile);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

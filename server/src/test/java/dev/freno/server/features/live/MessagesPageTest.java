@@ -2,11 +2,11 @@ package dev.freno.server.features.live;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.check.Reason;
-import dev.freno.core.reading.Cause;
+import dev.freno.core.check.CheckReason;
 import dev.freno.core.reading.FailureKind;
-import dev.freno.server.http.check.Advice;
-import dev.freno.server.http.check.VerdictText;
+import dev.freno.core.reading.KnownProblem;
+import dev.freno.server.http.check.RefusalAdvice;
+import dev.freno.server.http.check.VerdictFormatter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -30,13 +30,15 @@ class MessagesPageTest {
     private static String reasons() {
         return row("`Message`, and `Reason`", "cause", "what to do")
                 + "|---|---|---|\n"
-                + Arrays.stream(Reason.values())
-                        .filter(reason -> !Advice.of(reason).cause().isEmpty())
+                + Arrays.stream(CheckReason.values())
+                        .filter(reason -> !RefusalAdvice.of(reason).cause().isEmpty())
                         .map(reason -> row(
-                                (reason == Reason.THRESHOLD_AHEAD ? "… s and growing" : VerdictText.of(reason)) + ", `"
-                                        + reason + "`",
-                                Advice.of(reason).cause(),
-                                Advice.of(reason).remedy()))
+                                (reason == CheckReason.THRESHOLD_AHEAD
+                                                ? "… s and growing"
+                                                : VerdictFormatter.messageFor(reason))
+                                        + ", `" + reason + "`",
+                                RefusalAdvice.of(reason).cause(),
+                                RefusalAdvice.of(reason).remedy()))
                         .collect(Collectors.joining());
     }
 
@@ -45,18 +47,18 @@ class MessagesPageTest {
                 + "|---|---|---|---|\n"
                 + Arrays.stream(FailureKind.values())
                         .map(failure -> row(
-                                failure.text(),
-                                StoreRenderer.describeFailure(failure),
-                                Advice.of(failure).cause(),
-                                Advice.of(failure).remedy()))
+                                failure.description(),
+                                StoreJsonRenderer.describeFailure(failure),
+                                RefusalAdvice.of(failure).cause(),
+                                RefusalAdvice.of(failure).remedy()))
                         .collect(Collectors.joining());
     }
 
     private static String causes() {
         return row("what is wrong", "what to do")
                 + "|---|---|\n"
-                + Arrays.stream(Cause.values())
-                        .map(cause -> row(cause.sentence(), cause.remedy()))
+                + Arrays.stream(KnownProblem.values())
+                        .map(cause -> row(cause.description(), cause.remedy()))
                         .collect(Collectors.joining());
     }
 

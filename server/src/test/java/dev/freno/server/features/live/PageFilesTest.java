@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.server.config.AccessLevel;
 import dev.freno.server.config.AccessSettings;
-import dev.freno.server.http.RawHttp.Response;
+import dev.freno.server.http.RawHttpClient.Response;
 import dev.freno.server.http.TestNode;
 import java.io.IOException;
 import java.net.URI;
@@ -105,7 +105,7 @@ class PageFilesTest {
     @Test
     void page_whereNobodyMayDoAnything_isShown() throws Exception {
         try (TestNode closed = new TestNode()) {
-            closed.access.apply(AccessSettings.everybodyMay(AccessLevel.OPEN));
+            closed.access.applySettings(AccessSettings.withAnonymousLevel(AccessLevel.OPEN));
 
             assertThat(closed.get("/").status()).isEqualTo(200);
             assertThat(closed.get("/page/app.js").status()).isEqualTo(200);

@@ -1,13 +1,13 @@
 package dev.freno.server.features.live;
 
 import static dev.freno.lab.Eventually.eventually;
-import static dev.freno.server.LocalNode.cluster;
+import static dev.freno.server.LocalNode.clusterJson;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.lab.Heartbeat;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.SharedLab;
-import dev.freno.server.CheckWatch;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.PrimaryHeartbeatWriter;
+import dev.freno.lab.SharedTestCluster;
+import dev.freno.server.CheckPoller;
 import dev.freno.server.LocalGroup;
 import dev.freno.server.LocalNode;
 import dev.freno.server.access.Credentials;
@@ -33,8 +33,8 @@ import org.junit.jupiter.api.condition.EnabledIf;
 /** The page in a real browser, before a real node that watches real replication. */
 @EnabledIf("dev.freno.server.features.live.Browser#isInstalled")
 class PageIT {
-    private static final String KEYS =
-            LocalNode.PATIENT + ", \"MetricQuery\": \"" + Heartbeat.LAG_QUERY + "\", \"ThrottleThreshold\": 1";
+    private static final String KEYS = LocalNode.PATIENT + ", \"MetricQuery\": \"" + PrimaryHeartbeatWriter.LAG_QUERY
+            + "\", \"ThrottleThreshold\": 1";
     private static final String LONG_NAME = "nightly-purge:orders";
     private static final Path AXE = Path.of("src", "test", "resources", "axe", "axe.min.js");
     private static final String VIOLATIONS = """
@@ -77,17 +77,17 @@ class PageIT {
 
     private static Browser browser;
 
-    private final LabCluster lab = SharedLab.reset();
+    private final MariaDbCluster lab = SharedTestCluster.reset();
 
     @BeforeAll
     static void start() {
-        browser = Browser.start().size(1280, 860);
+        browser = Browser.start().resize(1280, 860);
     }
 
     @AfterEach
     void leave() {
-        browser.leave();
-        SharedLab.reset();
+        browser.openBlankPage();
+        SharedTestCluster.reset();
     }
 
     @AfterAll
@@ -97,16 +97,17 @@ class PageIT {
         }
     }
 
-    private LocalNode.Prepared configured() {
+    private LocalNode.PreparedNode configured() {
         return configured("");
     }
 
-    private LocalNode.Prepared configured(String keys) {
+    private LocalNode.PreparedNode configured(String keys) {
         return LocalNode.prepareWith(
                 lab,
                 keys,
-                cluster("main1", KEYS, lab.replica(0).address(), lab.replica(1).address()),
-                cluster("billing", KEYS, lab.replica(1).address()));
+                clusterJson(
+                        "main1", KEYS, lab.replica(0).address(), lab.replica(1).address()),
+                clusterJson("billing", KEYS, lab.replica(1).address()));
     }
 
     private void open(LocalNode node, String view) {
@@ -121,19 +122,19 @@ class PageIT {
      * Keeps pictures of the view, which says this in such an element, and has axe look at names, contrast and order.
      */
     private void inspect(String name, String selector, String text) throws IOException {
-        browser.scheme("dark").await(selector, text);
-        browser.photograph(name + "-dark");
+        browser.setColorScheme("dark").awaitText(selector, text);
+        browser.saveScreenshot(name + "-dark");
         assertAccessible(name + ", dark", "");
-        browser.scheme("light").await(selector, text);
-        browser.photograph(name + "-light");
+        browser.setColorScheme("light").awaitText(selector, text);
+        browser.saveScreenshot(name + "-light");
         assertAccessible(name + ", light", RULES_OF_COLOURS);
         for (int width : List.of(1920, 800, 390, 1280)) {
-            browser.size(width, 860);
+            browser.resize(width, 860);
             if (!name.startsWith("docs")) {
                 awaitNoCollisions(name + ", " + width + " wide");
             }
             if (width != 1280) {
-                browser.photograph(name + "-" + width);
+                browser.saveScreenshot(name + "-" + width);
             }
         }
     }
@@ -165,11 +166,11 @@ class PageIT {
         String check = "/check/archiver/mysql/main1";
         try (LocalNode node = configured().start();
                 HttpClient waiter = HttpClient.newHttpClient();
-                CheckWatch archiver = CheckWatch.of(node.port(), check)) {
+                CheckPoller archiver = CheckPoller.start(node.port(), check)) {
             node.awaitCheck("main1", 200);
             node.awaitCheck("billing", 200);
             open(node, "");
-            browser.await("h1", "Both stores take writes");
+            browser.awaitText("h1", "Both stores take writes");
             // The curves of few stores were 225 px wide on an empty screen.
             assertThat(browser.eval("[...document.querySelectorAll('.cell canvas')]"
                                     + ".reduce((sum, one) => sum + one.clientWidth, 0)"
@@ -177,61 +178,62 @@ class PageIT {
                             .asDouble())
                     .isGreaterThan(0.95);
             inspect("well");
-            node.await("/check/" + LONG_NAME + "/mysql/main1", 200);
+            node.awaitStatus("/check/" + LONG_NAME + "/mysql/main1", 200);
 
-            lab.stallReplica(0);
-            browser.await("h1", "1 of 2 stores refuses writes");
-            browser.await("li.trouble", lab.replica(0).address() + " is");
-            browser.await("li.trouble", "1 app waits: archiver");
+            lab.stopReplicaSqlThread(0);
+            browser.awaitText("h1", "1 of 2 stores refuses writes");
+            browser.awaitText("li.trouble", lab.replica(0).address() + " is");
+            browser.awaitText("li.trouble", "1 app waits: archiver");
             // An app whose check waits was shown when the check was answered, which may take a minute.
             CompletableFuture<?> waits = waiter.sendAsync(
                     HttpRequest.newBuilder(URI.create(
                                     "http://127.0.0.1:" + node.port() + "/check/backfill/mysql/main1?wait=60"))
                             .build(),
                     BodyHandlers.discarding());
-            browser.await("li.trouble", "2 apps wait: ");
-            browser.await("li.trouble", "backfill");
+            browser.awaitText("li.trouble", "2 apps wait: ");
+            browser.awaitText("li.trouble", "backfill");
             assertThat(waits).isNotDone();
             // That wait ends after a minute, and a busy machine may need longer for what follows.
-            try (var _ = CheckWatch.of(node.port(), "/check/backfill/mysql/main1")) {
+            try (var _ = CheckPoller.start(node.port(), "/check/backfill/mysql/main1")) {
                 inspect("trouble");
                 letGoOn(node, check);
             }
             browser.click("li.trouble a", "main1");
-            browser.await(".verdict", "Has refused writes");
-            browser.await(".told", "main1 refused writes for");
+            browser.awaitText(".verdict", "Has refused writes");
+            browser.awaitText(".told", "main1 refused writes for");
             inspect("store", ".lane", LONG_NAME);
             tryThreshold();
             browser.click("header a", "Stores");
-            lab.heal(0);
-            browser.await("h1", "Both stores take writes");
+            lab.repairReplica(0);
+            browser.awaitText("h1", "Both stores take writes");
 
             throttle("archiver", "the index is built");
-            browser.await("#result", "archiver is throttled");
+            browser.awaitText("#result", "archiver is throttled");
             assertThat(node.get(check).status()).isEqualTo(417);
-            browser.await(".byhand", "the index is built");
+            browser.awaitText(".byhand", "the index is built");
             // The store looked free, and nobody saw whom the rule held.
-            browser.await(".byhand", "It waits now");
-            browser.await(".cell .hand", "");
+            browser.awaitText(".byhand", "It waits now");
+            browser.awaitText(".cell .hand", "");
             inspect("throttled");
             browser.click(".cell", "main1");
-            browser.await(".rules", "archiver is throttled everywhere: it waits now");
+            browser.awaitText(".rules", "archiver is throttled everywhere: it waits now");
             inspect("throttled-store", ".lane", "Who asks");
             browser.click("header a", "Stores");
             browser.click(".byhand a", "archiver");
             browser.click("button", "Release");
             browser.click("dialog button", "Release");
-            browser.await("#result", "archiver is no longer throttled");
-            node.await(check, 200);
+            browser.awaitText("#result", "archiver is no longer throttled");
+            node.awaitStatus(check, 200);
             inspect("app");
 
             browser.click("header a", "Events");
-            browser.await("ol.events", "main1 refuses writes: " + lab.replica(0).address());
-            browser.await("ol.events", "archiver is throttled");
-            browser.await("ol.events", "archiver is no longer throttled");
+            browser.awaitText(
+                    "ol.events", "main1 refuses writes: " + lab.replica(0).address());
+            browser.awaitText("ol.events", "archiver is throttled");
+            browser.awaitText("ol.events", "archiver is no longer throttled");
             inspect("events");
             assertThat(archiver).isNotNull();
-            assertThat(browser.problems()).isEmpty();
+            assertThat(browser.consoleMessages()).isEmpty();
         }
     }
 
@@ -255,17 +257,17 @@ class PageIT {
             assertThat(before).contains("0.5");
 
             open(node, "");
-            browser.await(".byhand", "OrdersSlow");
+            browser.awaitText(".byhand", "OrdersSlow");
             throttle("archiver", "a try");
-            browser.await("#result", "archiver is throttled");
+            browser.awaitText("#result", "archiver is throttled");
             browser.click("#result button", "Undo");
             eventually("the throttle is undone", LocalNode.SOON, () -> operatorRule(node), before::equals);
 
-            browser.await(".byhand", "OrdersSlow");
+            browser.awaitText(".byhand", "OrdersSlow");
             browser.click(".byhand a", "archiver");
             browser.click("button", "Release");
             browser.click("dialog button", "Release");
-            browser.await("#result", "archiver is no longer throttled");
+            browser.awaitText("#result", "archiver is no longer throttled");
             browser.click("#result button", "Undo");
             eventually("the release is undone", LocalNode.SOON, () -> operatorRule(node), before::equals);
         }
@@ -287,14 +289,14 @@ class PageIT {
         browser.eval("document.querySelector('.grip').focus()");
         browser.press("ArrowRight");
         browser.press("ArrowRight");
-        browser.await(".trial", "With a threshold of 1.1\u00a0s instead of 1\u00a0s:");
-        browser.await(".trial", "archiver would have been held for");
-        browser.await(".trial", "That is no upper bound");
-        browser.await(".trial", "because of " + lab.replica(0).address());
+        browser.awaitText(".trial", "With a threshold of 1.1\u00a0s instead of 1\u00a0s:");
+        browser.awaitText(".trial", "archiver would have been held for");
+        browser.awaitText(".trial", "That is no upper bound");
+        browser.awaitText(".trial", "because of " + lab.replica(0).address());
         // Another colour scheme would begin the view anew, without the trial.
         assertAccessible("trial", "");
         awaitNoCollisions("trial");
-        browser.photograph("trial");
+        browser.saveScreenshot("trial");
         browser.click(".trial button", "Back to 1\u00a0s");
         eventually(
                 "the trial is over",
@@ -308,22 +310,22 @@ class PageIT {
         browser.type("archiver");
         browser.eval("document.querySelector('dialog [name=reason]').focus()");
         browser.type("invoices are due");
-        browser.await("dialog output", "archiver may write to main1 until");
-        browser.await("dialog output", "gets even older data, and backfill may wait longer.");
+        browser.awaitText("dialog output", "archiver may write to main1 until");
+        browser.awaitText("dialog output", "gets even older data, and backfill may wait longer.");
         inspect("exempt-dialog");
         browser.press("Enter");
-        browser.await("#result", "archiver is exempt on main1");
+        browser.awaitText("#result", "archiver is exempt on main1");
         assertThat(node.get(check).status()).isEqualTo(200);
         assertThat(node.get("/check/backfill/mysql/main1").status()).isEqualTo(429);
-        browser.await(".byhand", "archiver may write although main1 is behind");
-        browser.await(".byhand", "invoices are due");
+        browser.awaitText(".byhand", "archiver may write although main1 is behind");
+        browser.awaitText(".byhand", "invoices are due");
         inspect("exempt");
         browser.click(".cell", "main1");
-        browser.await(".rules", "archiver may write although main1 is behind");
+        browser.awaitText(".rules", "archiver may write although main1 is behind");
         inspect("exempt-store", ".lane", "Who asks");
         browser.click(".rules button", "End");
         browser.click("dialog button", "Have it wait");
-        browser.await("#result", "archiver is no longer exempt on main1");
+        browser.awaitText("#result", "archiver is no longer exempt on main1");
         assertThat(node.get(check).status()).isEqualTo(429);
         browser.click("header a", "Stores");
     }
@@ -332,12 +334,12 @@ class PageIT {
     private void throttle(String app, String why) throws IOException {
         browser.click("button", "Throttle an app");
         // Half was chosen, so that somebody who only pressed Enter had not stopped the app.
-        browser.await("dialog", "Refuses all checks of the app");
+        browser.awaitText("dialog", "Refuses all checks of the app");
         browser.eval("document.querySelector('dialog [name=app]').focus()");
         browser.type(app);
         browser.eval("document.querySelector('dialog [name=reason]').focus()");
         browser.type(why);
-        browser.await("dialog output", "Refuses all checks of archiver on all stores until");
+        browser.awaitText("dialog output", "Refuses all checks of archiver on all stores until");
         inspect("dialog");
         browser.press("Enter");
     }
@@ -345,8 +347,8 @@ class PageIT {
     @Test
     void page_atAFollower_goesOnWhenTheLeaderIsGone() throws IOException {
         try (LocalGroup group = LocalGroup.start(3, this::configured)) {
-            LocalNode leader = group.leader();
-            LocalNode follower = group.others(leader).getFirst();
+            LocalNode leader = group.awaitLeader();
+            LocalNode follower = group.nodesOtherThan(leader).getFirst();
             follower.awaitCheck("main1", 200);
             open(follower, "#/group");
             awaitLeader(group, "3 of 3 nodes well, ");
@@ -354,29 +356,29 @@ class PageIT {
 
             group.stop(leader);
             awaitLeader(group, "");
-            browser.await("ol.events", "leads");
+            browser.awaitText("ol.events", "leads");
             browser.click("header a", "Stores");
-            browser.await("h1", "Both stores take writes");
+            browser.awaitText("h1", "Both stores take writes");
             throttle("archiver", "the leader has changed");
-            browser.await("#result", "archiver is throttled");
-            follower.await("/check/archiver/mysql/main1", 417);
+            browser.awaitText("#result", "archiver is throttled");
+            follower.awaitStatus("/check/archiver/mysql/main1", 417);
 
             // Nodes that were dead were said to follow, and stores to take writes.
-            LocalNode other = group.others(follower).getFirst();
+            LocalNode other = group.nodesOtherThan(follower).getFirst();
             String gone = name(other);
             group.stop(other);
-            browser.await("#banner", "Nobody has led since");
-            browser.await("#banner", gone);
-            browser.await("h1", "No app may write just now");
+            browser.awaitText("#banner", "Nobody has led since");
+            browser.awaitText("#banner", gone);
+            browser.awaitText("h1", "No app may write just now");
             inspect("nobody-leads", "#banner", "not answer");
             browser.click(".cell", "main1");
-            browser.await(".verdict", "No app may write while nobody leads.");
+            browser.awaitText(".verdict", "No app may write while nobody leads.");
             browser.click("header a", "Group");
-            browser.await("tbody", "Does not answer, since");
-            browser.await("tbody", "Waits for a leader");
+            browser.awaitText("tbody", "Does not answer, since");
+            browser.awaitText("tbody", "Waits for a leader");
             assertThat(browser.text("tbody")).doesNotContain("Follows");
             inspect("nobody-leads-group", "#banner", "not answer");
-            assertThat(browser.problems()).isEmpty();
+            assertThat(browser.consoleMessages()).isEmpty();
         }
     }
 
@@ -384,7 +386,7 @@ class PageIT {
     private static void awaitLeader(LocalGroup group, String before) {
         eventually(
                 LocalNode.SOON,
-                () -> assertThat(browser.text("h1")).contains(before + name(group.leader()) + " leads"));
+                () -> assertThat(browser.text("h1")).contains(before + name(group.awaitLeader()) + " leads"));
     }
 
     @Test
@@ -411,14 +413,14 @@ class PageIT {
     /** The first screen offered only to let an app go on, while freno status had the remedy. */
     @Test
     void overview_whenAReplicaHasStopped_showsTheAdvice() {
-        String store = cluster(
+        String store = clusterJson(
                 "main1",
                 "\"MetricQuery\": \"lag\", \"ThrottleThreshold\": 1",
                 lab.replica(0).address());
         try (LocalNode node = LocalNode.prepareWith(lab, "", store).start()) {
-            lab.stallReplica(0);
+            lab.stopReplicaSqlThread(0);
             open(node, "");
-            browser.await("li.trouble .advice", "freno skip-host");
+            browser.awaitText("li.trouble .advice", "freno skip-host");
         }
     }
 
@@ -427,7 +429,7 @@ class PageIT {
     void typedTimes_areTheLastOnesThatFit() {
         try (LocalNode node = configured().start()) {
             open(node, "");
-            browser.await("h1", "stores");
+            browser.awaitText("h1", "stores");
             String ranges = browser.eval("""
                 import('/page/words.js').then(({ typedRange }) => {
                   const at = time => Date.parse(`2026-01-${time}`), now = at('02T03:10:25'), lately = [now - 6 * 3_600_000, now]
@@ -462,11 +464,11 @@ class PageIT {
             node.get("/throttle-app/archiver?store_name=billing");
             node.get("/check/archiver/mysql/main1");
             open(node, "");
-            browser.await(".byhand", "Archiver waits now");
+            browser.awaitText(".byhand", "Archiver waits now");
             browser.click("header a", "Apps");
-            browser.await(".app", "Is throttled on billing");
-            browser.await(".app", "Is throttled everywhere by the rule for all");
-            assertThat(browser.problems()).isEmpty();
+            browser.awaitText(".app", "Is throttled on billing");
+            browser.awaitText(".app", "Is throttled everywhere by the rule for all");
+            assertThat(browser.consoleMessages()).isEmpty();
         }
     }
 
@@ -475,7 +477,7 @@ class PageIT {
     void events_ofOtherDays_haveTheirDay() {
         try (LocalNode node = configured().start()) {
             open(node, "");
-            browser.await("h1", "stores");
+            browser.awaitText("h1", "stores");
             String shown = browser.eval("""
                 import('/page/events.js').then(({ showEvents }) => {
                   const all = document.createElement('ol'), now = Date.now()
@@ -494,10 +496,10 @@ class PageIT {
             node.awaitCheck("main1", 200);
             Instant now = Instant.now();
             open(node, "#/store/mysql/main1?from=%s&to=%s".formatted(now.minusSeconds(900), now.plusSeconds(600)));
-            browser.await(".told", "main1");
-            lab.stallReplica(0);
-            browser.await(".told", "The worst was " + lab.replica(0).address());
-            assertThat(browser.problems()).isEmpty();
+            browser.awaitText(".told", "main1");
+            lab.stopReplicaSqlThread(0);
+            browser.awaitText(".told", "The worst was " + lab.replica(0).address());
+            assertThat(browser.consoleMessages()).isEmpty();
         }
     }
 
@@ -514,15 +516,15 @@ class PageIT {
         try (LocalNode node = configured(keys).start()) {
             node.awaitCheck("main1", 200);
             open(node, "#/store/mysql/main1");
-            browser.await("h1", "Log in to see the stores");
+            browser.awaitText("h1", "Log in to see the stores");
             inspect("login");
             logIn("ops", "guessed");
-            browser.await("[role=alert]", "Wrong name, password or token.");
+            browser.awaitText("[role=alert]", "Wrong name, password or token.");
             logIn("ops", token);
-            browser.await("h1", "main1");
-            browser.await("footer", "You are ops.");
-            browser.await("button", "Throttle an app");
-            assertThat(browser.problems()).allMatch(problem -> problem.contains("401"));
+            browser.awaitText("h1", "main1");
+            browser.awaitText("footer", "You are ops.");
+            browser.awaitText("button", "Throttle an app");
+            assertThat(browser.consoleMessages()).allMatch(problem -> problem.contains("401"));
         }
     }
 
@@ -539,12 +541,12 @@ class PageIT {
         try (LocalNode node = configured("\"Anonymous\": \"observe\"").start()) {
             node.awaitCheck("main1", 200);
             open(node, "#/store/mysql/main1");
-            browser.await("footer", "You may look.");
-            browser.await("tbody", lab.replica(0).address());
+            browser.awaitText("footer", "You may look.");
+            browser.awaitText("tbody", lab.replica(0).address());
             assertThat(browser.text("main button")).doesNotContain("Throttle", "Skip");
             browser.click("footer a", "log in");
-            browser.await("h1", "Log in to change something");
-            assertThat(browser.problems()).isEmpty();
+            browser.awaitText("h1", "Log in to change something");
+            assertThat(browser.consoleMessages()).isEmpty();
         }
     }
 
@@ -554,22 +556,22 @@ class PageIT {
         try (LocalNode node = configured().start()) {
             open(node, "");
             // The footer moves when the stores come.
-            browser.await("h1", "stores");
+            browser.awaitText("h1", "stores");
             browser.click("footer a", "Documentation");
-            browser.await("article", "May this app write to this store now?");
+            browser.awaitText("article", "May this app write to this store now?");
             inspect("docs", "article", "freno");
             browser.press("/");
             browser.type("in an emergency");
-            browser.await("#found a", "In an emergency");
+            browser.awaitText("#found a", "In an emergency");
             inspect("docs-found", "#found", "In an emergency");
             browser.press("ArrowDown");
             browser.press("Enter");
-            browser.await("h1", "Three nodes");
+            browser.awaitText("h1", "Three nodes");
             assertThat(browser.eval("location.hash").asString()).isEqualTo("#in-an-emergency");
             inspect("docs-groups", "article", "emergency");
             browser.click("header a", "Stores of this node");
-            browser.await("h1", "stores");
-            assertThat(browser.problems()).isEmpty();
+            browser.awaitText("h1", "stores");
+            assertThat(browser.consoleMessages()).isEmpty();
         }
     }
 }

@@ -36,8 +36,8 @@ class PageTextIT {
 
     private static void inspect(Browser browser, String name) {
         for (int width : List.of(1280, 420)) {
-            browser.size(width, 860);
-            browser.photograph("text-" + name + "-" + width);
+            browser.resize(width, 860);
+            browser.saveScreenshot("text-" + name + "-" + width);
             eventually(
                     name + ", " + width + " wide, has all in its place",
                     LocalNode.SOON,
@@ -55,8 +55,8 @@ class PageTextIT {
         try (LocalNode node = LocalNode.prepareWith("", """
                         "MySQL": {"User": "u", "Password": "p", "ThrottleThreshold": 1, "Clusters": {%s, %s}}
                         """.formatted(
-                                        LocalNode.cluster(LONG_STORE, "", "127.0.0.1:1"),
-                                        LocalNode.cluster("main1", "", "127.0.0.1:1")))
+                                        LocalNode.clusterJson(LONG_STORE, "", "127.0.0.1:1"),
+                                        LocalNode.clusterJson("main1", "", "127.0.0.1:1")))
                         .start();
                 Browser browser = Browser.start()) {
             for (String app : new String[] {"rtl\u202eabc", "\u200b", LONG_WORD.substring(0, 120)}) {
@@ -68,25 +68,25 @@ class PageTextIT {
                         .isEqualTo(200);
             }
             browser.open("http://127.0.0.1:" + node.port() + "/");
-            browser.await(".byhand", "rtl?abc");
+            browser.awaitText(".byhand", "rtl?abc");
             inspect(browser, "overview");
             browser.click("button", "Throttle an app");
-            browser.await("dialog", "Refuse");
+            browser.awaitText("dialog", "Refuse");
             inspect(browser, "dialog");
             browser.press("Escape");
             browser.click("header a", "Apps");
-            browser.await("main", "rtl?abc");
+            browser.awaitText("main", "rtl?abc");
             inspect(browser, "apps");
             browser.click(".name a", "rtl?abc");
-            browser.await("h1", "rtl?abc");
+            browser.awaitText("h1", "rtl?abc");
             inspect(browser, "app");
             browser.click("header a", "Events");
-            browser.await("ol.events", "rtl?abc");
+            browser.awaitText("ol.events", "rtl?abc");
             inspect(browser, "events");
             browser.open("http://127.0.0.1:" + node.port() + "/#/store/mysql/" + LONG_STORE);
-            browser.await("h1", "shard-orders");
+            browser.awaitText("h1", "shard-orders");
             inspect(browser, "store");
-            assertThat(browser.problems()).isEmpty();
+            assertThat(browser.consoleMessages()).isEmpty();
         }
     }
 }

@@ -47,16 +47,16 @@ class SilentNodePageIT {
     void page_whenTheNodeTellsNothingNew_saysSinceWhen(boolean sendsEmptyLines) throws IOException {
         HttpServer node = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-                Browser browser = Browser.start().size(1280, 860)) {
+                Browser browser = Browser.start().resize(1280, 860)) {
             node.setExecutor(threads);
             node.createContext("/", SilentNodePageIT::sendFile);
             node.createContext("/events/stream", exchange -> stream(exchange, sendsEmptyLines));
             node.start();
             browser.open("http://127.0.0.1:" + node.getAddress().getPort() + "/");
-            browser.await("h1", "main1 takes writes");
-            browser.await("#banner", "No news from n1 for ");
-            browser.await("h1", "main1 took writes");
-            browser.photograph("silent-node-" + sendsEmptyLines);
+            browser.awaitText("h1", "main1 takes writes");
+            browser.awaitText("#banner", "No news from n1 for ");
+            browser.awaitText("h1", "main1 took writes");
+            browser.saveScreenshot("silent-node-" + sendsEmptyLines);
             assertThat(browser.text("#self")).doesNotContain("leads");
             over.countDown();
         } finally {

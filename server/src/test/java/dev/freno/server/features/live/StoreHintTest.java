@@ -3,15 +3,15 @@ package dev.freno.server.features.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Note;
 import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
-import dev.freno.server.sources.StoreInventory.InventoryState;
+import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
 import dev.freno.server.stores.check.LiveStore;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -26,9 +26,9 @@ class StoreHintTest {
     private static @Nullable String hint(Reading reading, @Nullable String warning) {
         LiveStore store = new LiveStore(new StoreSpec(
                 new StoreKey("mysql", "main"), List.of(new MetricSpec("default", 1, 1_000_000_000)), IgnoreRules.NONE));
-        store.hostsChanged(List.of(HOST), NOW);
-        store.accept(HOST, 0, reading, NOW);
-        return StoreRenderer.findWarning(store.report(new InventoryState("HAProxy", 1, 0L, warning, null)), NOW);
+        store.setHosts(List.of(HOST), NOW);
+        store.recordReading(HOST, 0, reading, NOW);
+        return StoreJsonRenderer.findWarning(store.report(new DiscoveryStatus("HAProxy", 1, 0L, warning, null)), NOW);
     }
 
     @Test
@@ -42,7 +42,7 @@ class StoreHintTest {
 
     @Test
     void hint_ofALagThatNobodyCanProve_saysWhoseWordItIs() {
-        assertThat(hint(new Reading.Value(0, 0, true, Note.of("the replica itself says: why")), null))
+        assertThat(hint(new Reading.Value(0, 0, true, ReadingExplanation.of("the replica itself says: why")), null))
                 .isEqualTo("its lag is what the replica itself says: why");
     }
 }

@@ -2,24 +2,24 @@ package dev.freno.server.features.live;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.check.Reason;
+import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.StoreState;
-import dev.freno.core.reading.Cause;
 import dev.freno.core.reading.HostStatus;
-import dev.freno.core.reading.Note;
+import dev.freno.core.reading.KnownProblem;
 import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.core.store.Measure;
 import dev.freno.core.store.MetricSpec;
+import dev.freno.core.store.QuantityKind;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
 import dev.freno.server.ApiDescription;
-import dev.freno.server.net.Fields;
-import dev.freno.server.sources.StoreInventory.InventoryState;
+import dev.freno.server.net.JsonFields;
+import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
 import dev.freno.server.stores.check.LiveStore;
-import dev.freno.server.stores.check.Stores;
+import dev.freno.server.stores.check.StoreRegistry;
 import dev.freno.server.stores.report.StoreReport;
 import java.io.IOException;
 import java.io.InputStream;
@@ -42,15 +42,16 @@ class StoreLookTest {
     private static final Moment NOW = new Moment(1_000, 1);
 
     /** Two metrics, of which the second one is above its threshold. */
-    private static Fields shown(boolean watchAll, @Nullable InstanceKey readOnlyPrimary) {
+    private static JsonFields shown(boolean watchAll, @Nullable InstanceKey readOnlyPrimary) {
         List<MetricSpec> metrics = List.of(
-                new MetricSpec("lag", 1, 1_000_000, Measure.SECONDS, false, MetricSpec.Ask.ALL, watchAll),
-                new MetricSpec("threads", 5, 1_000_000, Measure.NUMBER, false, MetricSpec.Ask.ALL, watchAll));
+                new MetricSpec("lag", 1, 1_000_000, QuantityKind.SECONDS, false, MetricSpec.ProbeTarget.ALL, watchAll),
+                new MetricSpec(
+                        "threads", 5, 1_000_000, QuantityKind.NUMBER, false, MetricSpec.ProbeTarget.ALL, watchAll));
         LiveStore store = new LiveStore(new StoreSpec(new StoreKey("mysql", "main"), metrics, IgnoreRules.NONE));
-        store.hostsChanged(List.of(HOST), NOW);
-        store.accept(HOST, 0, Reading.measured(2, 0), NOW);
-        store.accept(HOST, 1, Reading.measured(20, 0), NOW);
-        StoreReport report = store.report(new InventoryState("static list", 1, 0L, null, null));
+        store.setHosts(List.of(HOST), NOW);
+        store.recordReading(HOST, 0, Reading.ofMeasurement(2, 0), NOW);
+        store.recordReading(HOST, 1, Reading.ofMeasurement(20, 0), NOW);
+        StoreReport report = store.report(new DiscoveryStatus("static list", 1, 0L, null, null));
         StoreState state = new StoreState(report.state().spec(), report.state().aggregates(), readOnlyPrimary);
         return shown(new StoreReport(state, report.hosts(), false, report.inventory(), List.of(), Map.of()));
     }
@@ -60,15 +61,15 @@ class StoreLookTest {
     void put_whenAllHostsAreSkipped_saysThatNoneCounts() {
         LiveStore store = new LiveStore(new StoreSpec(
                 new StoreKey("mysql", "main"), List.of(new MetricSpec("lag", 1, 1_000_000)), IgnoreRules.NONE));
-        store.hostsChanged(List.of(HOST), NOW);
-        store.statusesChanged((_, _) -> HostStatus.SKIPPED, NOW);
-        assertThat(shown(store.report(new InventoryState("static list", 1, 0L, null, null)))
-                        .text("Failure"))
+        store.setHosts(List.of(HOST), NOW);
+        store.updateHostStatuses((_, _) -> HostStatus.SKIPPED, NOW);
+        assertThat(shown(store.report(new DiscoveryStatus("static list", 1, 0L, null, null)))
+                        .getString("Failure"))
                 .contains("each is skipped");
     }
 
     private static ApiDescription api() {
-        try (InputStream file = StoreRenderer.class.getResourceAsStream("/dev/freno/site/pages/openapi.json")) {
+        try (InputStream file = StoreJsonRenderer.class.getResourceAsStream("/dev/freno/site/pages/openapi.json")) {
             return new ApiDescription(new String(Objects.requireNonNull(file).readAllBytes(), StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -76,33 +77,35 @@ class StoreLookTest {
     }
 
     /** It must have nothing that the list of routes does not describe. */
-    private static Fields shown(StoreReport report) {
-        LiveSnapshot snapshot = new LiveSnapshot(1);
-        snapshot.beginVersion(1);
-        StoreRenderer.put(snapshot, report, "main", List.of(), List.of(), new LoadHistory(1), NOW);
+    private static JsonFields shown(StoreReport report) {
+        WebPageSnapshot snapshot = new WebPageSnapshot(1);
+        snapshot.beginNextVersion(1);
+        StoreJsonRenderer.render(snapshot, report, "main", List.of(), List.of(), new StoreLoadHistory(1), NOW);
         String answer = snapshot.changesSince(null).json() + ",\"Id\":\"1\"}";
-        assertThat(api().surprises("/now", "get", 200, answer)).isEmpty();
-        return Objects.requireNonNull(Fields.of(answer)).all("Stores").getFirst();
+        assertThat(api().findSchemaViolations("/now", "get", 200, answer)).isEmpty();
+        return Objects.requireNonNull(JsonFields.parseOrNull(answer))
+                .getObjects("Stores")
+                .getFirst();
     }
 
     /** While a primary was read-only, no store of the node could be shown, and open pages kept the last state. */
     @Test
     void put_whenThePrimaryIsReadOnly_saysSo() {
-        Fields store = shown(false, PRIMARY);
-        assertThat(store.text("Reason")).isEqualTo("READ_ONLY");
-        assertThat(store.text("Host")).isEqualTo("primary:3306");
-        assertThat(store.text("Failure")).isEqualTo("is read-only");
-        assertThat(store.text("Metric")).isEqualTo("threads");
-        assertThat(store.all("Hosts")).hasSize(1);
+        JsonFields store = shown(false, PRIMARY);
+        assertThat(store.getString("Reason")).isEqualTo("READ_ONLY");
+        assertThat(store.getString("Host")).isEqualTo("primary:3306");
+        assertThat(store.getString("Failure")).isEqualTo("is read-only");
+        assertThat(store.getString("Metric")).isEqualTo("threads");
+        assertThat(store.getObjects("Hosts")).hasSize(1);
     }
 
     /** The same happened where all metrics are only watched and the first one is above its threshold. */
     @Test
     void put_whenAllMetricsAreOnlyWatched_showsTheFirst() {
-        Fields store = shown(true, null);
-        assertThat(store.text("Reason")).isEqualTo("OK");
-        assertThat(store.text("Metric")).isEqualTo("lag");
-        assertThat(store.number("Load")).as("it never refuses writes").isZero();
+        JsonFields store = shown(true, null);
+        assertThat(store.getString("Reason")).isEqualTo("OK");
+        assertThat(store.getString("Metric")).isEqualTo("lag");
+        assertThat(store.getNumber("Load")).as("it never refuses writes").isZero();
     }
 
     /** "Wait" was the advice for a replica whose applier a duplicate key had stopped. */
@@ -110,15 +113,16 @@ class StoreLookTest {
     void hint_whenTheCauseIsKnown_isWhatToDoAboutIt() {
         LiveStore store = new LiveStore(new StoreSpec(
                 new StoreKey("mysql", "main"), List.of(new MetricSpec("lag", 1, 1_000_000)), IgnoreRules.NONE));
-        store.hostsChanged(List.of(HOST), NOW);
-        Note why = new Note("applier running: No, last error: Duplicate entry", Cause.APPLIER_STOPPED);
-        store.accept(HOST, 0, new Reading.Value(40, 0, false, why), NOW);
-        assertThat(shown(store.report(new InventoryState("static list", 1, 0L, null, null)))
-                        .text("Hint"))
+        store.setHosts(List.of(HOST), NOW);
+        ReadingExplanation why = new ReadingExplanation(
+                "applier running: No, last error: Duplicate entry", KnownProblem.APPLIER_STOPPED);
+        store.recordReading(HOST, 0, new Reading.Value(40, 0, false, why), NOW);
+        assertThat(shown(store.report(new DiscoveryStatus("static list", 1, 0L, null, null)))
+                        .getString("Hint"))
                 .contains("'start replica'");
-        store.accept(HOST, 0, new Reading.Value(0.1, 0, false, why), NOW);
-        assertThat(shown(store.report(new InventoryState("static list", 1, 0L, null, null)))
-                        .text("Hint"))
+        store.recordReading(HOST, 0, new Reading.Value(0.1, 0, false, why), NOW);
+        assertThat(shown(store.report(new DiscoveryStatus("static list", 1, 0L, null, null)))
+                        .getString("Hint"))
                 .as("while it is not behind")
                 .isEmpty();
     }
@@ -131,18 +135,27 @@ class StoreLookTest {
                 new StoreKey("postgresql", "main"),
                 List.of(
                         new MetricSpec("lag", 1, 1_000_000),
-                        new MetricSpec("slots", 80, 1_000_000, Measure.NUMBER, false, MetricSpec.Ask.FOLLOWERS, false)),
+                        new MetricSpec(
+                                "slots",
+                                80,
+                                1_000_000,
+                                QuantityKind.NUMBER,
+                                false,
+                                MetricSpec.ProbeTarget.FOLLOWERS,
+                                false)),
                 IgnoreRules.NONE));
-        store.hostsChanged(List.of(HOST, slot), NOW);
-        store.statusesChanged(
+        store.setHosts(List.of(HOST, slot), NOW);
+        store.updateHostStatuses(
                 (metric, host) ->
                         metric.name().equals("slots") == host.equals(slot) ? HostStatus.COUNTED : HostStatus.IGNORED,
                 NOW);
-        store.accept(HOST, 0, Reading.measured(0.1, 0), NOW);
-        store.accept(slot, 1, Reading.measured(90, 0), NOW);
-        Fields shown = shown(store.report(new InventoryState("static list", 1, 0L, null, null)));
-        assertThat(shown.text("Metric")).isEqualTo("slots");
-        assertThat(shown.all("Followers")).extracting(host -> host.text("Name")).contains(HOST.toString());
+        store.recordReading(HOST, 0, Reading.ofMeasurement(0.1, 0), NOW);
+        store.recordReading(slot, 1, Reading.ofMeasurement(90, 0), NOW);
+        JsonFields shown = shown(store.report(new DiscoveryStatus("static list", 1, 0L, null, null)));
+        assertThat(shown.getString("Metric")).isEqualTo("slots");
+        assertThat(shown.getObjects("Followers"))
+                .extracting(host -> host.getString("Name"))
+                .contains(HOST.toString());
     }
 
     /** While a metric of the primary was nearest to its threshold, all replicas were missing. */
@@ -150,18 +163,19 @@ class StoreLookTest {
     @ValueSource(ints = {0, 1})
     void put_whenAMetricOfThePrimaryDecides_showsTheReplicasToo(int placeOfLag) {
         MetricSpec lag = new MetricSpec("lag", 1, 1_000_000);
-        MetricSpec busy = new MetricSpec("busy", 40, 1_000_000, Measure.NUMBER, false, MetricSpec.Ask.PRIMARY);
+        MetricSpec busy =
+                new MetricSpec("busy", 40, 1_000_000, QuantityKind.NUMBER, false, MetricSpec.ProbeTarget.PRIMARY);
         LiveStore store = new LiveStore(new StoreSpec(
                 new StoreKey("mysql", "main"),
                 placeOfLag == 0 ? List.of(lag, busy) : List.of(busy, lag),
                 IgnoreRules.NONE));
-        store.hostsChanged(List.of(HOST), NOW);
-        store.accept(HOST, placeOfLag, Reading.measured(0.1, 0), NOW);
-        store.accept(HOST, 1 - placeOfLag, Reading.measured(90, 0), NOW);
-        Fields shown = shown(store.report(new InventoryState("static list", 1, 0L, null, null)));
-        assertThat(shown.text("Metric")).isEqualTo("busy");
-        assertThat(shown.all("Followers"))
-                .extracting(host -> host.number("Value"))
+        store.setHosts(List.of(HOST), NOW);
+        store.recordReading(HOST, placeOfLag, Reading.ofMeasurement(0.1, 0), NOW);
+        store.recordReading(HOST, 1 - placeOfLag, Reading.ofMeasurement(90, 0), NOW);
+        JsonFields shown = shown(store.report(new DiscoveryStatus("static list", 1, 0L, null, null)));
+        assertThat(shown.getString("Metric")).isEqualTo("busy");
+        assertThat(shown.getObjects("Followers"))
+                .extracting(host -> host.getNumber("Value"))
                 .containsExactly(0.1);
     }
 
@@ -171,17 +185,17 @@ class StoreLookTest {
         InstanceKey other = new InstanceKey("replica2", 3306);
         LiveStore store = new LiveStore(new StoreSpec(
                 new StoreKey("mysql", "main"),
-                List.of(new MetricSpec("lag", 1, 10, Measure.AGE, false)),
+                List.of(new MetricSpec("lag", 1, 10, QuantityKind.AGE, false)),
                 IgnoreRules.NONE));
-        store.hostsChanged(List.of(HOST, other), NOW);
-        store.accept(HOST, 0, Reading.measured(0.2, 0), NOW);
-        store.accept(other, 0, Reading.measured(0.1, 500), NOW);
-        StoreReport report = store.report(new InventoryState("static list", 1, 0L, null, null));
-        assertThat(shown(report).text("Reason")).isEqualTo("STALE");
-        Fields shown =
+        store.setHosts(List.of(HOST, other), NOW);
+        store.recordReading(HOST, 0, Reading.ofMeasurement(0.2, 0), NOW);
+        store.recordReading(other, 0, Reading.ofMeasurement(0.1, 500), NOW);
+        StoreReport report = store.report(new DiscoveryStatus("static list", 1, 0L, null, null));
+        assertThat(shown(report).getString("Reason")).isEqualTo("STALE");
+        JsonFields shown =
                 shown(new StoreReport(report.state(), report.hosts(), true, report.inventory(), List.of(), Map.of()));
-        assertThat(shown.text("Reason")).isEqualTo("OK");
-        assertThat(shown.number("Value")).isEqualTo(0.2);
+        assertThat(shown.getString("Reason")).isEqualTo("OK");
+        assertThat(shown.getNumber("Value")).isEqualTo(0.2);
     }
 
     /**
@@ -198,22 +212,23 @@ class StoreLookTest {
                 List.of(lag),
                 IgnoreRules.NONE,
                 0,
-                new StoreSpec.Policy(List.of(required), null, false)));
+                new StoreSpec.CheckPolicy(List.of(required), null, false)));
         for (double value : new double[] {0, 2}) {
-            other.hostsChanged(List.of(HOST), NOW);
-            other.accept(HOST, 0, Reading.measured(value, 0), NOW);
-            store.hostsChanged(List.of(HOST), NOW);
-            store.accept(HOST, 0, Reading.measured(0, 0), NOW);
-            StoreReport report = store.report(new InventoryState("static list", 1, 0L, null, null));
-            Fields shown = shown(new StoreReport(
+            other.setHosts(List.of(HOST), NOW);
+            other.recordReading(HOST, 0, Reading.ofMeasurement(value, 0), NOW);
+            store.setHosts(List.of(HOST), NOW);
+            store.recordReading(HOST, 0, Reading.ofMeasurement(0, 0), NOW);
+            StoreReport report = store.report(new DiscoveryStatus("static list", 1, 0L, null, null));
+            JsonFields shown = shown(new StoreReport(
                     report.state(),
                     report.hosts(),
                     false,
                     report.inventory(),
                     List.of(),
                     Map.of(required, other.state())));
-            assertThat(shown.text("Reason")).isEqualTo(value == 0 ? "OK" : "THRESHOLD_EXCEEDED");
-            assertThat(shown.text("Failure")).isEqualTo(value == 0 ? "" : "it requires main, which refuses writes");
+            assertThat(shown.getString("Reason")).isEqualTo(value == 0 ? "OK" : "THRESHOLD_EXCEEDED");
+            assertThat(shown.getString("Failure"))
+                    .isEqualTo(value == 0 ? "" : "it requires main, which refuses writes");
         }
     }
 
@@ -223,14 +238,14 @@ class StoreLookTest {
         StoreKey main = new StoreKey("mysql", "main");
         LiveStore store = new LiveStore(new StoreSpec(
                 main, List.of(new MetricSpec("lag", 1, Duration.ofSeconds(5).toNanos())), IgnoreRules.NONE));
-        store.hostsChanged(List.of(HOST), NOW);
-        store.accept(HOST, 0, Reading.measured(0, 0), NOW);
-        Stores stores = new Stores(Set.of("mysql"), List.of(store));
-        stores.respect((key, nowNanos) -> false);
-        assertThat(stores.verdict(store, NOW).reason()).isEqualTo(Reason.SHARE_DOMAIN);
+        store.setHosts(List.of(HOST), NOW);
+        store.recordReading(HOST, 0, Reading.ofMeasurement(0, 0), NOW);
+        StoreRegistry stores = new StoreRegistry(Set.of("mysql"), List.of(store));
+        stores.setSharedHealth((key, nowNanos) -> false);
+        assertThat(stores.evaluateStore(store, NOW).reason()).isEqualTo(CheckReason.SHARE_DOMAIN);
 
-        StoreReport report = store.report(new InventoryState("static list", 1, 0L, null, null));
-        Fields shown = shown(new StoreReport(
+        StoreReport report = store.report(new DiscoveryStatus("static list", 1, 0L, null, null));
+        JsonFields shown = shown(new StoreReport(
                 report.state(),
                 report.hosts(),
                 false,
@@ -243,8 +258,8 @@ class StoreLookTest {
                 null,
                 null,
                 Set.of()));
-        assertThat(shown.text("Reason")).isEqualTo("SHARE_DOMAIN");
-        assertThat(shown.text("Failure")).isEqualTo("another group of the share domain reports it as unhealthy");
-        assertThat(shown.text("Host")).isEmpty();
+        assertThat(shown.getString("Reason")).isEqualTo("SHARE_DOMAIN");
+        assertThat(shown.getString("Failure")).isEqualTo("another group of the share domain reports it as unhealthy");
+        assertThat(shown.getString("Host")).isEmpty();
     }
 }

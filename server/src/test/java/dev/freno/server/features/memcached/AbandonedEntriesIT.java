@@ -2,7 +2,7 @@ package dev.freno.server.features.memcached;
 
 import dev.freno.lab.Eventually;
 import dev.freno.lab.Memcached;
-import dev.freno.server.stores.check.Stores;
+import dev.freno.server.stores.check.StoreRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -35,9 +35,9 @@ class AbandonedEntriesIT {
     /** The writer stands still after its write, as the thread of a killed or frozen process does. */
     @Test
     void entry_whenItsNodeIsNotHeardOfAgain_expiresBeforeTheValueIsStale() {
-        TestStore store = TestStore.of("s").joined().reads(0.25, 0);
+        TestStore store = TestStore.of("s").joined().recordValue(0.25, 0);
         AtomicLong millis = new AtomicLong();
-        Stores served = TestStore.served(store);
+        StoreRegistry served = TestStore.served(store);
         MemcacheWriter writer = new MemcacheWriter(
                 new MemcacheSettings(List.of(memcached.address()), "freno"),
                 memcached.address(),
@@ -46,11 +46,11 @@ class AbandonedEntriesIT {
                 MemcacheSocket::connect,
                 () -> true,
                 () -> TestStore.at(millis.get()));
-        writer.tick();
-        long lastMillis = TestStore.FRESHNESS_MILLIS - PublishableValue.LIFETIME.toMillis();
+        writer.runPublishCycle();
+        long lastMillis = TestStore.FRESHNESS_MILLIS - MemcacheStoreValue.LIFETIME.toMillis();
         Eventually.eventually("entry", SOON, () -> {
             millis.set(Math.min(lastMillis, millis.get() + 20));
-            writer.tick();
+            writer.runPublishCycle();
             return memcached.get(KEY).isPresent();
         });
         Eventually.eventually("expiry", SOON, () -> memcached.get(KEY), Optional::isEmpty);

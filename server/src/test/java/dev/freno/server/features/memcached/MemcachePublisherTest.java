@@ -3,12 +3,12 @@ package dev.freno.server.features.memcached;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.time.Moment;
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import dev.freno.lab.Eventually;
 import dev.freno.server.CapturedLog;
-import dev.freno.server.counters.Numbers;
-import dev.freno.server.features.memcached.MemcacheSocket.WriteCommand;
-import dev.freno.server.stores.check.Stores;
+import dev.freno.server.counters.CollectedMetrics;
+import dev.freno.server.features.memcached.MemcacheSocket.MemcacheCommand;
+import dev.freno.server.stores.check.StoreRegistry;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
@@ -25,14 +25,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ResourceLock("log of MemcacheWriter")
 class MemcachePublisherTest {
     private static final long START = System.nanoTime();
-    private static final Moments MOMENTS = () -> new Moment(System.nanoTime() - START, System.currentTimeMillis());
+    private static final TimeSource MOMENTS = () -> new Moment(System.nanoTime() - START, System.currentTimeMillis());
 
     private final CountDownLatch letGo = new CountDownLatch(1);
     private final Map<String, String> entries = new ConcurrentHashMap<>();
 
     private MemcachePublisher publisher(
-            List<String> servers, List<TestStore> stores, MemcacheSocket.Connector connector) {
-        Stores served = TestStore.served(stores.toArray(TestStore[]::new));
+            List<String> servers, List<TestStore> stores, MemcacheSocket.MemcacheConnector connector) {
+        StoreRegistry served = TestStore.served(stores.toArray(TestStore[]::new));
         return new MemcachePublisher(
                 new MemcacheSettings(servers, "freno"),
                 served,
@@ -45,7 +45,7 @@ class MemcachePublisherTest {
     private MemcacheSocket remembering() {
         return new MemcacheSocket(new Socket()) {
             @Override
-            void execute(List<WriteCommand> batch) {
+            void executeBatch(List<MemcacheCommand> batch) {
                 batch.forEach(write -> entries.compute(write.key(), (key, before) -> write.value()));
             }
 
@@ -56,7 +56,7 @@ class MemcachePublisherTest {
 
     private static TestStore fresh(String name) {
         TestStore store = TestStore.withFreshness(name, Duration.ofMinutes(10)).joined();
-        return store.reads(1, MOMENTS.now().nanos() / TestStore.MILLI);
+        return store.recordValue(1, MOMENTS.now().nanos() / TestStore.MILLI);
     }
 
     /** The checksums were computed by another program; the first key's is the check value of CRC-32/ISO-HDLC. */
@@ -72,7 +72,7 @@ class MemcachePublisherTest {
     })
     void serverOf_anyKey_isItsChecksumModuloTheServers(String key, long checksum) {
         for (int servers = 1; servers <= 7; servers++) {
-            assertThat(MemcacheWriter.serverIndexOf(key, servers)).isEqualTo((int) (checksum % servers));
+            assertThat(MemcacheWriter.serverIndexForKey(key, servers)).isEqualTo((int) (checksum % servers));
         }
     }
 
@@ -90,7 +90,7 @@ class MemcachePublisherTest {
     @Test
     void publisher_whenOneServerHangs_servesTheOthersAndCloses() {
         CountDownLatch hangs = new CountDownLatch(1);
-        MemcacheSocket.Connector connector = (server, attempt) -> {
+        MemcacheSocket.MemcacheConnector connector = (server, attempt) -> {
             if (server.host().equals("hung")) {
                 hangs.countDown();
                 try {
@@ -129,7 +129,7 @@ class MemcachePublisherTest {
             publisher.start();
             Eventually.eventually(
                     "entries", () -> entries.keySet().containsAll(Set.of("freno/mysql/main1", "freno/mysql/main2")));
-            assertThat(Numbers.of(publisher::addMetrics)).isNotEmpty();
+            assertThat(CollectedMetrics.collect(publisher::addMetrics)).isNotEmpty();
         }
     }
 

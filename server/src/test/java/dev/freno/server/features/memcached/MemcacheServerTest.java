@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.time.Moment;
 import dev.freno.server.CapturedLog;
-import dev.freno.server.counters.Numbers;
-import dev.freno.server.features.memcached.MemcacheSocket.WriteCommand;
-import dev.freno.server.stores.check.Stores;
+import dev.freno.server.counters.CollectedMetrics;
+import dev.freno.server.features.memcached.MemcacheSocket.MemcacheCommand;
+import dev.freno.server.stores.check.StoreRegistry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +24,7 @@ class MemcacheServerTest {
     private static final long TICK = MemcacheWriter.TICK.toMillis();
     private static final long RETRY = MemcacheWriter.RETRY.toMillis();
 
-    private final ScriptedServer server = new ScriptedServer();
+    private final FakeMemcached server = new FakeMemcached();
     private boolean isLeading = true;
     private Moment now = at(0);
     private final TestStore store = TestStore.of("s").joined();
@@ -32,7 +32,7 @@ class MemcacheServerTest {
     private final MemcacheWriter feed = feed(store, other);
 
     private MemcacheWriter feed(TestStore... stores) {
-        Stores served = TestStore.served(stores);
+        StoreRegistry served = TestStore.served(stores);
         return new MemcacheWriter(
                 new MemcacheSettings(List.of("mc:11211"), "freno"),
                 "mc:11211",
@@ -43,25 +43,25 @@ class MemcacheServerTest {
                 () -> now);
     }
 
-    private static WriteCommand put(long atMillis, String decimals) {
-        return new WriteCommand(KEY, (EPOCH + atMillis) + ":" + decimals);
+    private static MemcacheCommand put(long atMillis, String decimals) {
+        return new MemcacheCommand(KEY, (EPOCH + atMillis) + ":" + decimals);
     }
 
-    private static WriteCommand delete(String key) {
-        return new WriteCommand(key, null);
+    private static MemcacheCommand delete(String key) {
+        return new MemcacheCommand(key, null);
     }
 
-    private static boolean isDelete(WriteCommand write) {
+    private static boolean isDelete(MemcacheCommand write) {
         return write.value() == null;
     }
 
-    private static boolean isPut(WriteCommand write) {
+    private static boolean isPut(MemcacheCommand write) {
         return write.value() != null;
     }
 
     private void tick(MemcacheWriter which, long millis) {
         now = at(millis);
-        which.tick();
+        which.runPublishCycle();
     }
 
     private void tick(long millis) {
@@ -70,14 +70,14 @@ class MemcacheServerTest {
 
     /** Connects at 0, and publishes 0.25 of the first store, read at 0, at 1; before, the second, without value, is deleted. */
     private void publishFirst() {
-        store.reads(0.25, 0);
+        store.recordValue(0.25, 0);
         tick(0);
         tick(1);
         server.takeBatches();
     }
 
     private double meter(String name) {
-        return Numbers.of(feed::addTo).entrySet().stream()
+        return CollectedMetrics.collect(feed::addMetricsTo).entrySet().stream()
                 .filter(number -> number.getKey().matches("freno_memcache_" + name + "(_total)?\\..*"))
                 .mapToDouble(Map.Entry::getValue)
                 .sum();
@@ -85,7 +85,7 @@ class MemcacheServerTest {
 
     @Test
     void tick_whenConnected_deletesFirstAndThenWritesTheTimeAndTheValue() {
-        store.reads(0.25, 7);
+        store.recordValue(0.25, 7);
         tick(10);
         assertThat(server.takeBatches()).containsExactly(List.of(delete(KEY), delete(OTHER)));
         tick(20);
@@ -101,7 +101,7 @@ class MemcacheServerTest {
         publishFirst();
         tick(TICK);
         assertThat(server.takeWrites()).contains(put(0, "0.250000"));
-        store.reads(0.25, TICK);
+        store.recordValue(0.25, TICK);
         tick(2 * TICK);
         assertThat(server.takeWrites()).contains(put(TICK, "0.250000"));
     }
@@ -109,7 +109,7 @@ class MemcacheServerTest {
     @Test
     void tick_whenTheValueHasChanged_writesAtOnce() {
         publishFirst();
-        store.reads(1234567.1234565, 2);
+        store.recordValue(1234567.1234565, 2);
         tick(2);
         assertThat(server.takeWrites()).contains(put(2, "1234567.123457"));
     }
@@ -117,7 +117,7 @@ class MemcacheServerTest {
     @Test
     void tick_whenTheProbeFails_deletesAtOnceAndAgainWhileAnOlderEntryMayTurnUp() {
         publishFirst();
-        store.fails(0, 2);
+        store.recordFailure(0, 2);
         tick(2);
         assertThat(server.takeWrites()).contains(delete(KEY));
         assertThat(server.entries()).isEmpty();
@@ -133,7 +133,7 @@ class MemcacheServerTest {
     @Test
     void tick_whenTheValueGrowsOld_stopsWritingInTimeAndDeletesWhenItIsStale() {
         publishFirst();
-        long last = FRESHNESS_MILLIS - PublishableValue.LIFETIME.toMillis();
+        long last = FRESHNESS_MILLIS - MemcacheStoreValue.LIFETIME.toMillis();
         tick(last);
         assertThat(server.takeWrites()).contains(put(0, "0.250000"));
         tick(last + TICK);
@@ -145,7 +145,7 @@ class MemcacheServerTest {
     @Test
     void tick_whenAChangedValueComesLate_deletesTheFormerOne() {
         publishFirst();
-        store.reads(9, 2);
+        store.recordValue(9, 2);
         tick(2 + FRESHNESS_MILLIS / 2);
         assertThat(server.takeWrites()).contains(delete(KEY)).noneMatch(MemcacheServerTest::isPut);
     }
@@ -158,7 +158,7 @@ class MemcacheServerTest {
         assertThat(server.takeBatches()).containsExactly(List.of(delete(KEY), delete(OTHER)));
         tick(3 + TICK);
         assertThat(server.takeBatches()).isEmpty();
-        assertThat(server.open()).isZero();
+        assertThat(server.openConnections()).isZero();
         assertThat(meter("connected")).isZero();
         assertThat(meter("entries")).isZero();
     }
@@ -168,20 +168,20 @@ class MemcacheServerTest {
         isLeading = false;
         tick(0);
         feed.deleteEntriesAndDisconnect();
-        assertThat(server.attempts()).isZero();
+        assertThat(server.connectAttempts()).isZero();
     }
 
     /** D48: in the original an older value could win, because each was written by a task of its own. */
     @Test
     void tick_afterAServerWasAway_neverWritesAnOlderValue() {
         publishFirst();
-        store.reads(1, 2);
+        store.recordValue(1, 2);
         server.failAfter(0);
         tick(2);
-        assertThat(server.open()).isZero();
-        store.reads(2, 3);
+        assertThat(server.openConnections()).isZero();
+        store.recordValue(2, 3);
         tick(3);
-        store.reads(3, RETRY);
+        store.recordValue(3, RETRY);
         server.takeBatches();
         tick(2 + RETRY);
         tick(3 + RETRY);
@@ -195,7 +195,7 @@ class MemcacheServerTest {
     void tick_afterAServerWasAway_deletesWhatFailedMeanwhile() {
         publishFirst();
         server.failAfter(0);
-        store.fails(0, 2);
+        store.recordFailure(0, 2);
         tick(2);
         assertThat(server.entries()).containsKey(KEY);
         tick(2 + RETRY);
@@ -207,17 +207,17 @@ class MemcacheServerTest {
 
     @Test
     void tick_whenAServerIsDown_triesAgainInTimeAndSaysSoOnce() {
-        server.refuse(true);
+        server.refuseConnections(true);
         try (CapturedLog log = new CapturedLog(MemcacheWriter.class)) {
             for (long millis = 0; millis < 10 * RETRY; millis += 10) {
                 tick(millis);
             }
-            assertThat(server.attempts()).isEqualTo(10);
+            assertThat(server.connectAttempts()).isEqualTo(10);
             assertThat(log.lines())
                     .containsExactly("WARN memcached mc:11211: refused; the values of 2 stores are missing there,"
                             + " trying again every 500 ms");
             assertThat(meter("failures")).isEqualTo(10);
-            server.refuse(false);
+            server.refuseConnections(false);
             tick(10 * RETRY);
             tick(10 * RETRY + 10);
             assertThat(log.lines()).hasSize(2).last().asString().startsWith("INFO memcached mc:11211: connected");
@@ -226,13 +226,13 @@ class MemcacheServerTest {
 
     @Test
     void tick_whenAServerAcceptsAndDoesNotAnswer_givesItNoValues() {
-        store.reads(1, 0);
+        store.recordValue(1, 0);
         for (int attempt = 0; attempt < 3; attempt++) {
             server.failAfter(0);
             tick(attempt * RETRY);
         }
         assertThat(server.takeWrites()).isNotEmpty().allMatch(MemcacheServerTest::isDelete);
-        assertThat(server.open()).isZero();
+        assertThat(server.openConnections()).isZero();
     }
 
     @Test
@@ -244,7 +244,7 @@ class MemcacheServerTest {
         tick(many, 0);
         server.takeBatches();
         tick(many, 10);
-        List<List<WriteCommand>> batches = server.takeBatches();
+        List<List<MemcacheCommand>> batches = server.takeBatches();
         assertThat(batches).hasSize(3).allMatch(batch -> batch.size() <= MemcacheWriter.MAX_BATCH);
         assertThat(batches.stream().flatMap(List::stream))
                 .hasSize(1_200)
@@ -260,11 +260,11 @@ class MemcacheServerTest {
         tick(many, 0);
         server.takeBatches();
         server.onBatch(() -> {
-            stores.forEach(each -> each.fails(0, 2));
+            stores.forEach(each -> each.recordFailure(0, 2));
             now = at(400);
         });
         tick(many, 1);
-        List<List<WriteCommand>> batches = server.takeBatches();
+        List<List<MemcacheCommand>> batches = server.takeBatches();
         assertThat(batches).hasSize(2);
         assertThat(batches.getFirst()).allMatch(MemcacheServerTest::isPut);
         assertThat(batches.getLast()).isNotEmpty().allMatch(MemcacheServerTest::isDelete);
@@ -282,7 +282,7 @@ class MemcacheServerTest {
 
     private static List<TestStore> fresh(int count) {
         return IntStream.range(0, count)
-                .mapToObj(i -> TestStore.of("m" + i).joined().reads(1, 0))
+                .mapToObj(i -> TestStore.of("m" + i).joined().recordValue(1, 0))
                 .toList();
     }
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.Memcached;
-import dev.freno.server.features.memcached.MemcacheSocket.WriteCommand;
+import dev.freno.server.features.memcached.MemcacheSocket.MemcacheCommand;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -29,9 +29,9 @@ import org.junit.jupiter.api.condition.EnabledIf;
 class MemcacheSocketIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final String KEY = "freno/mysql/s";
-    private static final List<WriteCommand> REMOVAL = List.of(new WriteCommand(KEY, null));
+    private static final List<MemcacheCommand> REMOVAL = List.of(new MemcacheCommand(KEY, null));
 
-    private final MemcacheSocket.Connector connector = MemcacheSocket::connect;
+    private final MemcacheSocket.MemcacheConnector connector = MemcacheSocket::connect;
     private Memcached memcached;
     private InstanceKey server;
 
@@ -50,16 +50,16 @@ class MemcacheSocketIT {
 
     @Test
     void execute_ofALargeBatch_hasAllDoneWhenItReturns() throws IOException {
-        List<WriteCommand> puts = largest("1700000000000:1.000000");
-        List<WriteCommand> removals = largest(null);
+        List<MemcacheCommand> puts = largest("1700000000000:1.000000");
+        List<MemcacheCommand> removals = largest(null);
         try (MemcacheSocket connection = MemcacheSocket.connect(server, 0)) {
-            connection.execute(puts);
-            connection.execute(removals);
-            for (WriteCommand removal : removals) {
+            connection.executeBatch(puts);
+            connection.executeBatch(removals);
+            for (MemcacheCommand removal : removals) {
                 assertThat(memcached.get(removal.key())).isEmpty();
             }
             Eventually.eventually("all there", SOON, () -> {
-                connection.execute(puts);
+                connection.executeBatch(puts);
                 return puts.stream().allMatch(put -> memcached.get(put.key()).isPresent());
             });
         }
@@ -68,7 +68,7 @@ class MemcacheSocketIT {
     @Test
     void connect_toANameOfLocalhost_isMade() throws IOException {
         try (MemcacheSocket connection = MemcacheSocket.connect(new InstanceKey("localhost", memcached.port()), 0)) {
-            connection.execute(List.of(new WriteCommand(KEY, null)));
+            connection.executeBatch(List.of(new MemcacheCommand(KEY, null)));
         }
     }
 
@@ -83,29 +83,29 @@ class MemcacheSocketIT {
     /** Writing has no time limit of its own, and must not need one. */
     @Test
     void execute_whenTheServerIsFrozen_failsInTime() throws IOException {
-        memcached.freeze();
-        for (List<WriteCommand> batch : List.of(REMOVAL, largest("1700000000000:1.000000"))) {
+        memcached.freezeProcess();
+        for (List<MemcacheCommand> batch : List.of(REMOVAL, largest("1700000000000:1.000000"))) {
             try (MemcacheSocket connection = connector.connect(server, 0)) {
                 long began = System.nanoTime();
-                assertThatThrownBy(() -> connection.execute(batch))
+                assertThatThrownBy(() -> connection.executeBatch(batch))
                         .isInstanceOf(IOException.class)
                         .hasMessage("no answer within 500 ms");
                 assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(Duration.ofSeconds(30));
             }
         }
-        memcached.thaw();
+        memcached.resumeProcess();
     }
 
-    private static List<WriteCommand> largest(@Nullable String value) {
+    private static List<MemcacheCommand> largest(@Nullable String value) {
         return IntStream.range(0, MemcacheWriter.MAX_BATCH)
-                .mapToObj(i -> new WriteCommand("k".repeat(240) + i, value))
+                .mapToObj(i -> new MemcacheCommand("k".repeat(240) + i, value))
                 .toList();
     }
 
     private void connectAndClose(int times) throws IOException {
         for (int i = 0; i < times; i++) {
             try (MemcacheSocket connection = connector.connect(server, i)) {
-                connection.execute(REMOVAL);
+                connection.executeBatch(REMOVAL);
             }
         }
     }
@@ -124,7 +124,7 @@ class MemcacheSocketIT {
 
     private void connectAndRemove(InstanceKey address) throws IOException {
         try (MemcacheSocket connection = connector.connect(address, 0)) {
-            connection.execute(REMOVAL);
+            connection.executeBatch(REMOVAL);
         }
     }
 

@@ -1,14 +1,14 @@
 package dev.freno.server.features.memcached;
 
 import static dev.freno.server.LocalNode.FRESHNESS_NANOS;
-import static dev.freno.server.LocalNode.cluster;
+import static dev.freno.server.LocalNode.clusterJson;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FreePorts;
-import dev.freno.lab.LabCluster;
+import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.Memcached;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.SharedTestCluster;
 import dev.freno.server.LocalNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -39,11 +39,11 @@ class MemcachedIT {
     private static final String OTHER = storeOn(1);
     private static final List<String> LOST = List.of(storeOn(2), storeOn(3));
     private static final String UNKNOWN = "no-such-host.invalid:11211";
-    private static final String DEAD = "127.0.0.1:" + FreePorts.next();
+    private static final String DEAD = "127.0.0.1:" + FreePorts.allocate();
     private static final long SLACK_MILLIS = 500;
     private static final int MANY = 300;
 
-    private static LabCluster lab;
+    private static MariaDbCluster lab;
     private static Memcached first;
     private static Memcached second;
     private static LocalNode node;
@@ -77,7 +77,7 @@ class MemcachedIT {
 
     @BeforeAll
     static void start() {
-        lab = SharedLab.reset();
+        lab = SharedTestCluster.reset();
         first = new Memcached();
         second = new Memcached();
         node = node();
@@ -94,30 +94,30 @@ class MemcachedIT {
                         lab,
                         "\"Anonymous\": \"%s\", \"MemcachePath\": \"here\", \"MemcacheServers\": [\"%s\", \"%s\", \"%s\", \"%s\"]"
                                 .formatted(everybodyMay, first.address(), second.address(), UNKNOWN, DEAD),
-                        cluster(STEADY, quarter, replica),
-                        cluster(OTHER, "\"MetricQuery\": \"select 7.5\"", replica),
-                        cluster(LOST.get(0), quarter, replica),
-                        cluster(LOST.get(1), quarter, replica))
+                        clusterJson(STEADY, quarter, replica),
+                        clusterJson(OTHER, "\"MetricQuery\": \"select 7.5\"", replica),
+                        clusterJson(LOST.get(0), quarter, replica),
+                        clusterJson(LOST.get(1), quarter, replica))
                 .start();
     }
 
     @BeforeEach
     void awaitEntries() {
-        lab = SharedLab.reset();
+        lab = SharedTestCluster.reset();
         awaitEntry(first, STEADY);
         awaitEntry(second, OTHER);
     }
 
     @AfterEach
     void heal() {
-        SharedLab.reset();
+        SharedTestCluster.reset();
     }
 
     @AfterAll
     static void stop() {
         if (node != null) {
             node.close();
-            assertThat(node.deaths()).isEmpty();
+            assertThat(node.fatalErrors()).isEmpty();
             assertNoThreadsAreLeft();
             first.close();
             second.close();
@@ -138,7 +138,7 @@ class MemcachedIT {
 
     private static Entry awaitEntry(Memcached server, String store) {
         return Eventually.eventually(
-                        "entry of " + store + ", log: " + server.log(),
+                        "entry of " + store + ", log: " + server.logTail(),
                         LocalNode.SOON,
                         () -> read(server, store),
                         Optional::isPresent)
@@ -205,7 +205,7 @@ class MemcachedIT {
     /** D1: in the original, memcached kept getting new entries for a hung server. */
     @Test
     void entry_whenTheStoreTurnsStale_vanishesInTimeAndComesBack() {
-        lab.freeze(0);
+        lab.freezeReplica(0);
         long oldest = 0;
         long deadline = System.nanoTime() + LocalNode.SOON.toNanos();
         while (node.check(STEADY).status() == 200 && System.nanoTime() < deadline) {
@@ -220,7 +220,7 @@ class MemcachedIT {
         for (int i = 0; i < MANY; i++) {
             assertThat(read(first, STEADY)).isEmpty();
         }
-        lab.healAll();
+        lab.repairAllServers();
         awaitEntry(first, STEADY);
     }
 
@@ -236,7 +236,7 @@ class MemcachedIT {
 
     @Test
     void memcached_whenFrozen_disturbsNobodyAndIsWrittenAgain() {
-        first.freeze();
+        first.freezeProcess();
         long frozen = System.currentTimeMillis();
         try {
             Eventually.eventually("failures", LocalNode.SOON, () -> memcacheVar(first.address(), "failures") > 3);
@@ -244,7 +244,7 @@ class MemcachedIT {
             node.awaitCheck(STEADY, 200);
             assertThat(connectionsTo(first.port())).isLessThan(10);
         } finally {
-            first.thaw();
+            first.resumeProcess();
         }
         long thawed = System.currentTimeMillis();
         awaitNewEntry(first, STEADY, thawed);
@@ -283,12 +283,12 @@ class MemcachedIT {
             node = node();
         }
         awaitEntry(first, STEADY);
-        first.freeze();
+        first.freezeProcess();
         try {
             node.close();
             assertThat(read(second, OTHER)).isEmpty();
         } finally {
-            first.thaw();
+            first.resumeProcess();
             node = node();
         }
         awaitEntry(first, STEADY);

@@ -5,29 +5,29 @@ import static dev.freno.server.features.memcached.TestStore.MILLI;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.server.stores.check.Checker;
-import dev.freno.server.stores.check.Stores;
+import dev.freno.server.stores.check.StoreRegistry;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class PublicationTest {
-    private static final long LIFETIME_MILLIS = PublishableValue.LIFETIME.toMillis();
+    private static final long LIFETIME_MILLIS = MemcacheStoreValue.LIFETIME.toMillis();
 
-    private static PublishableValue value(double value, long atNanos) {
-        return new PublishableValue(value, atNanos, false);
+    private static MemcacheStoreValue value(double value, long atNanos) {
+        return new MemcacheStoreValue(value, atNanos, false);
     }
 
-    private static PublishableValue late(double value, long atNanos) {
-        return new PublishableValue(value, atNanos, true);
+    private static MemcacheStoreValue late(double value, long atNanos) {
+        return new MemcacheStoreValue(value, atNanos, true);
     }
 
-    private static @Nullable PublishableValue of(TestStore store, long nowMillis) {
+    private static @Nullable MemcacheStoreValue of(TestStore store, long nowMillis) {
         return of(nowMillis, store);
     }
 
     /** The first of these stores. */
-    private static @Nullable PublishableValue of(long nowMillis, TestStore... served) {
-        Stores stores = TestStore.served(served);
-        return PublishableValue.of(served[0].live(), stores, TestStore.checker(stores), TestStore.at(nowMillis));
+    private static @Nullable MemcacheStoreValue of(long nowMillis, TestStore... served) {
+        StoreRegistry stores = TestStore.served(served);
+        return MemcacheStoreValue.of(served[0].live(), stores, TestStore.checker(stores), TestStore.at(nowMillis));
     }
 
     @Test
@@ -35,19 +35,19 @@ class PublicationTest {
         TestStore store = TestStore.of("s");
         assertThat(of(store, 0)).isNull();
         assertThat(of(store.joined(), 0)).isNull();
-        assertThat(of(store.reads(1, 5).hostsLeave(6), 6)).isNull();
+        assertThat(of(store.recordValue(1, 5).removeHosts(6), 6)).isNull();
     }
 
     @Test
     void of_aFreshValue_isThatValueWhateverItsThreshold() {
-        assertThat(of(TestStore.of("s").joined().reads(0.25, 10), 60)).isEqualTo(value(0.25, 10 * MILLI));
-        assertThat(of(TestStore.of("s").joined().reads(7.5, 10), 60)).isEqualTo(value(7.5, 10 * MILLI));
+        assertThat(of(TestStore.of("s").joined().recordValue(0.25, 10), 60)).isEqualTo(value(0.25, 10 * MILLI));
+        assertThat(of(TestStore.of("s").joined().recordValue(7.5, 10), 60)).isEqualTo(value(7.5, 10 * MILLI));
     }
 
     /** D1: the original went on to publish the last value of a hung server, each time as if it were new. */
     @Test
     void of_aValue_endsWhenAnEntryCouldOutliveIt() {
-        TestStore store = TestStore.of("s").joined().reads(2, 0);
+        TestStore store = TestStore.of("s").joined().recordValue(2, 0);
         assertThat(of(store, FRESHNESS_MILLIS - LIFETIME_MILLIS)).isEqualTo(value(2, 0));
         assertThat(of(store, FRESHNESS_MILLIS - LIFETIME_MILLIS + 1)).isEqualTo(late(2, 0));
         assertThat(of(store, FRESHNESS_MILLIS)).isEqualTo(late(2, 0));
@@ -58,86 +58,91 @@ class PublicationTest {
     @Test
     void of_whatIsNoNumber_isNone() {
         for (double nonsense : new double[] {Double.NaN, Double.POSITIVE_INFINITY, Double.NEGATIVE_INFINITY, -2}) {
-            TestStore store = TestStore.of("s").joined().reads(1, 0).reads(nonsense, 10);
+            TestStore store = TestStore.of("s").joined().recordValue(1, 0).recordValue(nonsense, 10);
             assertThat(of(store, 20)).as("%s", nonsense).isNull();
         }
     }
 
     @Test
     void of_aProbeThatFails_isNone() {
-        assertThat(of(TestStore.of("s").joined().reads(1, 0).fails(0, 10), 10)).isNull();
+        assertThat(of(TestStore.of("s").joined().recordValue(1, 0).recordFailure(0, 10), 10))
+                .isNull();
     }
 
     @Test
     void of_severalMetrics_isTheFirstWhileAllOthersAreGood() {
-        TestStore store = new TestStore("s", "lag", "load").joined().reads(0, 7, 100);
+        TestStore store = new TestStore("s", "lag", "load").joined().recordValue(0, 7, 100);
         assertThat(of(store, 100)).isNull();
-        assertThat(of(store.reads(1, 5, 50), 100)).isEqualTo(value(7, 100 * MILLI));
+        assertThat(of(store.recordValue(1, 5, 50), 100)).isEqualTo(value(7, 100 * MILLI));
         assertThat(of(store, 50 + FRESHNESS_MILLIS - LIFETIME_MILLIS + 1)).isEqualTo(late(7, 100 * MILLI));
         assertThat(of(store, 51 + FRESHNESS_MILLIS)).isNull();
-        assertThat(of(store.reads(1, 5.5, 110), 120)).isNull();
-        assertThat(of(store.fails(1, 120), 120)).isNull();
+        assertThat(of(store.recordValue(1, 5.5, 110), 120)).isNull();
+        assertThat(of(store.recordFailure(1, 120), 120)).isNull();
     }
 
     /** A metric that is only watched, as PostgreSQL's oldest snapshot, deleted the entry while checks were allowed. */
     @Test
     void of_aMetricThatIsOnlyWatched_doesNotMatter() {
-        TestStore store = TestStore.foreseeing("s").joined().reads(1, 100).reads(1, 600, 100);
+        TestStore store =
+                TestStore.withForesight("s").joined().recordValue(1, 100).recordValue(1, 600, 100);
         assertThat(of(store, 100)).isEqualTo(value(1, 100 * MILLI));
-        assertThat(of(store.fails(1, 110), 120)).isEqualTo(value(1, 100 * MILLI));
+        assertThat(of(store.recordFailure(1, 110), 120)).isEqualTo(value(1, 100 * MILLI));
     }
 
     /** The entry showed a low value while checks were refused because the lag was about to pass the threshold. */
     @Test
     void of_aLagThatGrowsTooFast_isNone() {
-        TestStore store = TestStore.foreseeing("s").joined().reads(0.1, 0).reads(0.1, 100);
+        TestStore store =
+                TestStore.withForesight("s").joined().recordValue(0.1, 0).recordValue(0.1, 100);
         assertThat(of(store, 100)).isEqualTo(value(0.1, 100 * MILLI));
-        assertThat(of(store.reads(1.2, 1_300), 1_300)).isNull();
+        assertThat(of(store.recordValue(1.2, 1_300), 1_300)).isNull();
     }
 
     /** The entry was there while checks were refused because another leader of the share domain found the store unhealthy. */
     @Test
     void of_aStoreThatAnotherLeaderFindsUnhealthy_isNoneWhateverItsValue() {
         for (double value : new double[] {1, 7}) {
-            TestStore store = TestStore.of("s").joined().reads(value, 10);
-            Stores stores = TestStore.served(store);
+            TestStore store = TestStore.of("s").joined().recordValue(value, 10);
+            StoreRegistry stores = TestStore.served(store);
             Checker checker = TestStore.checker(stores);
-            stores.respect((key, nowNanos) -> false);
-            assertThat(PublishableValue.of(store.live(), stores, checker, TestStore.at(10)))
+            stores.setSharedHealth((key, nowNanos) -> false);
+            assertThat(MemcacheStoreValue.of(store.live(), stores, checker, TestStore.at(10)))
                     .isNull();
         }
     }
 
-    private static @Nullable PublishableValue of(TestStore store, TestStore required, long nowMillis) {
+    private static @Nullable MemcacheStoreValue of(TestStore store, TestStore required, long nowMillis) {
         return of(nowMillis, store, required);
     }
 
     /** Readers see one value, and no other store: it must not outlive the good state of those that count as well. */
     @Test
     void of_aStoreThatRequiresAnother_isThereWhileThatOneIsGood() {
-        TestStore store = TestStore.requiring("orders", "primary").joined().reads(1, 100);
-        TestStore primary = TestStore.of("primary").joined().reads(5, 50);
+        TestStore store = TestStore.requiring("orders", "primary").joined().recordValue(1, 100);
+        TestStore primary = TestStore.of("primary").joined().recordValue(5, 50);
         assertThat(of(store, primary, 100)).isEqualTo(value(1, 100 * MILLI));
         assertThat(of(store, primary, 50 + FRESHNESS_MILLIS - LIFETIME_MILLIS + 1))
                 .isEqualTo(late(1, 100 * MILLI));
-        assertThat(of(store, primary.reads(5.5, 110), 120)).isNull();
-        assertThat(of(store, primary.reads(1, 130).fails(0, 140), 150)).isNull();
+        assertThat(of(store, primary.recordValue(5.5, 110), 120)).isNull();
+        assertThat(of(store, primary.recordValue(1, 130).recordFailure(0, 140), 150))
+                .isNull();
         assertThat(of(store, 150)).as("it is not served").isNull();
     }
 
     /** A value above the threshold stayed while a required store refused writes: apps with a higher threshold of their own wrote. */
     @Test
     void of_aHighValueOfAStoreThatRequiresAnother_isNoneWhileThatOneRefusesWrites() {
-        TestStore store = TestStore.requiring("orders", "primary").joined().reads(7, 20);
-        TestStore recovers = TestStore.recovering("primary").joined().reads(1, 10);
+        TestStore store = TestStore.requiring("orders", "primary").joined().recordValue(7, 20);
+        TestStore recovers = TestStore.withRecovery("primary").joined().recordValue(1, 10);
         assertThat(of(store, recovers, 20)).isEqualTo(value(7, 20 * MILLI));
-        assertThat(of(store, recovers.reads(7, 20).reads(1, 20), 20)).isNull();
+        assertThat(of(store, recovers.recordValue(7, 20).recordValue(1, 20), 20))
+                .isNull();
     }
 
     @Test
     void of_aStoreThatRecovers_isNoneWhileItsValueLooksGood() {
-        TestStore store = TestStore.recovering("s").joined().reads(7, 10);
+        TestStore store = TestStore.withRecovery("s").joined().recordValue(7, 10);
         assertThat(of(store, 10)).isEqualTo(value(7, 10 * MILLI));
-        assertThat(of(store.reads(1, 20), 20)).isNull();
+        assertThat(of(store.recordValue(1, 20), 20)).isNull();
     }
 }

@@ -4,16 +4,16 @@ import dev.freno.core.reading.FailureKind;
 import dev.freno.core.reading.Reading;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.core.store.Measure;
 import dev.freno.core.store.MetricSpec;
-import dev.freno.core.store.MetricSpec.Ask;
+import dev.freno.core.store.MetricSpec.ProbeTarget;
+import dev.freno.core.store.QuantityKind;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
 import dev.freno.server.http.FakeGroup;
 import dev.freno.server.stores.check.Checker;
 import dev.freno.server.stores.check.LiveStore;
-import dev.freno.server.stores.check.Stores;
+import dev.freno.server.stores.check.StoreRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -34,10 +34,10 @@ final class TestStore {
     }
 
     private TestStore(String name, long freshnessNanos, String... metrics) {
-        this(name, freshnessNanos, StoreSpec.Policy.NONE, metrics);
+        this(name, freshnessNanos, StoreSpec.CheckPolicy.NONE, metrics);
     }
 
-    private TestStore(String name, long freshnessNanos, StoreSpec.Policy policy, String... metrics) {
+    private TestStore(String name, long freshnessNanos, StoreSpec.CheckPolicy policy, String... metrics) {
         this(
                 name,
                 policy,
@@ -46,7 +46,7 @@ final class TestStore {
                         .toList());
     }
 
-    private TestStore(String name, StoreSpec.Policy policy, List<MetricSpec> metrics) {
+    private TestStore(String name, StoreSpec.CheckPolicy policy, List<MetricSpec> metrics) {
         live = new LiveStore(new StoreSpec(new StoreKey("mysql", name), metrics, IgnoreRules.NONE, 0, policy));
     }
 
@@ -55,25 +55,25 @@ final class TestStore {
     }
 
     /** Its lag refuses writes when it is about to pass the threshold; a second metric is only watched. */
-    static TestStore foreseeing(String name) {
+    static TestStore withForesight(String name) {
         long freshnessNanos = FRESHNESS_MILLIS * MILLI;
         return new TestStore(
                 name,
-                StoreSpec.Policy.NONE,
+                StoreSpec.CheckPolicy.NONE,
                 List.of(
-                        new MetricSpec("lag", 5, freshnessNanos, Measure.AGE, true),
-                        new MetricSpec("snapshot", 5, freshnessNanos, Measure.AGE, false, Ask.ALL, true)));
+                        new MetricSpec("lag", 5, freshnessNanos, QuantityKind.AGE, true),
+                        new MetricSpec("snapshot", 5, freshnessNanos, QuantityKind.AGE, false, ProbeTarget.ALL, true)));
     }
 
     static TestStore requiring(String name, String other) {
-        StoreSpec.Policy policy = new StoreSpec.Policy(List.of(new StoreKey("mysql", other)), null, false);
+        StoreSpec.CheckPolicy policy = new StoreSpec.CheckPolicy(List.of(new StoreKey("mysql", other)), null, false);
         return new TestStore(name, FRESHNESS_MILLIS * MILLI, policy, "default");
     }
 
     /** One that is good again a second after it was too high. */
-    static TestStore recovering(String name) {
-        StoreSpec.Policy policy = new StoreSpec.Policy(
-                List.of(), new StoreSpec.Recovery(5, Duration.ofSeconds(1).toNanos()), false);
+    static TestStore withRecovery(String name) {
+        StoreSpec.CheckPolicy policy = new StoreSpec.CheckPolicy(
+                List.of(), new StoreSpec.RecoveryPeriod(5, Duration.ofSeconds(1).toNanos()), false);
         return new TestStore(name, FRESHNESS_MILLIS * MILLI, policy, "default");
     }
 
@@ -91,36 +91,37 @@ final class TestStore {
     }
 
     /** Of a group without rules. */
-    static Checker checker(Stores stores) {
+    static Checker checker(StoreRegistry stores) {
         return new Checker(stores, new FakeGroup(), () -> at(0), () -> 0);
     }
 
-    static Stores served(TestStore... stores) {
-        return new Stores(
+    static StoreRegistry served(TestStore... stores) {
+        return new StoreRegistry(
                 Set.of("mysql"), Stream.of(stores).map(TestStore::live).toList());
     }
 
     TestStore joined() {
-        live.hostsChanged(List.of(HOST), at(0));
+        live.setHosts(List.of(HOST), at(0));
         return this;
     }
 
-    TestStore reads(double value, long atMillis) {
-        return reads(0, value, atMillis);
+    TestStore recordValue(double value, long atMillis) {
+        return recordValue(0, value, atMillis);
     }
 
-    TestStore reads(int metric, double value, long atMillis) {
-        live.accept(HOST, metric, Reading.measured(value, atMillis * MILLI), at(atMillis));
+    TestStore recordValue(int metric, double value, long atMillis) {
+        live.recordReading(HOST, metric, Reading.ofMeasurement(value, atMillis * MILLI), at(atMillis));
         return this;
     }
 
-    TestStore fails(int metric, long atMillis) {
-        live.accept(HOST, metric, new Reading.Failure(FailureKind.TIMEOUT, "late", atMillis * MILLI), at(atMillis));
+    TestStore recordFailure(int metric, long atMillis) {
+        live.recordReading(
+                HOST, metric, new Reading.Failure(FailureKind.TIMEOUT, "late", atMillis * MILLI), at(atMillis));
         return this;
     }
 
-    TestStore hostsLeave(long atMillis) {
-        live.hostsChanged(List.of(), at(atMillis));
+    TestStore removeHosts(long atMillis) {
+        live.setHosts(List.of(), at(atMillis));
         return this;
     }
 }

@@ -3,7 +3,7 @@ package dev.freno.server.features.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.server.Features;
-import dev.freno.server.features.FeatureType;
+import dev.freno.server.features.FeatureFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 
 /** {@code docs/metrics.md} and the node say the same. */
 class MetricCatalogTest {
-    static final MetricCatalog CATALOG =
-            new MetricCatalog(Features.ALL.stream().map(FeatureType::metrics).toList());
+    static final MetricCatalog CATALOG = new MetricCatalog(
+            Features.ALL.stream().map(FeatureFactory::metricDefinitions).toList());
     private static final Path PAGE = Path.of("..", "docs", "metrics.md");
     private static final String BEGIN = "<!-- begin: rendered from MetricCatalog -->\n";
     private static final String END = "<!-- end: rendered from MetricCatalog -->\n";
@@ -26,7 +26,7 @@ class MetricCatalogTest {
     private static String rendered() {
         StringBuilder page =
                 new StringBuilder("\n## The most important metrics\n\n| name | labels | meaning |\n|---|---|---|\n");
-        for (MetricCatalog.Metric metric : CATALOG.metrics()) {
+        for (MetricCatalog.MetricDefinition metric : CATALOG.metrics()) {
             if (SHOWN.matcher(metric.name()).matches()) {
                 page.append(row("`" + metric.name() + "`", String.join(", ", metric.labels()), metric.meaning()));
             }

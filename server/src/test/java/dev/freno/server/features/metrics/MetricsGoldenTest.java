@@ -1,8 +1,8 @@
 package dev.freno.server.features.metrics;
 
 import dev.freno.core.reading.FailureKind;
-import dev.freno.server.counters.Counters;
-import dev.freno.server.http.Golden;
+import dev.freno.server.counters.NodeCounters;
+import dev.freno.server.http.GoldenFiles;
 import dev.freno.server.http.TestNode;
 import java.time.Duration;
 import java.util.List;
@@ -37,21 +37,21 @@ class MetricsGoldenTest {
             for (String target : TARGETS) {
                 node.get(target);
             }
-            node.counters.health().tick(node.moments.now());
+            node.counters.healthMonitor().checkAllStores(node.moments.now());
             for (int i = 1; i <= 4; i++) {
-                node.counters.probes().succeeded(i * 1_000_000L);
+                node.counters.probeMeters().countSuccess(i * 1_000_000L);
             }
-            node.counters.probes().failed(FailureKind.QUERY);
-            node.counters.probes().failed(FailureKind.TIMEOUT);
-            node.counters.hostChecks().answered(404);
-            node.counters.hostChecks().skipped(7);
-            node.counters.reloads().add(Counters.Reload.APPLIED, 1);
-            node.counters.leadershipChanged();
+            node.counters.probeMeters().countFailure(FailureKind.QUERY);
+            node.counters.probeMeters().countFailure(FailureKind.TIMEOUT);
+            node.counters.hostCheckMeters().countAnswered(404);
+            node.counters.hostCheckMeters().countSkipped(7);
+            node.counters.reloadCounts().add(NodeCounters.ReloadResult.APPLIED, 1);
+            node.counters.countLeadershipChange();
             node.moments.advance(Duration.ofSeconds(2));
-            node.stores.collect(node.moments.now());
+            node.stores.feedFreshReadings(node.moments.now());
 
-            Golden.assertMatches("metrics.txt", metrics(node));
-            Golden.assertMatches("debug-vars.txt", debugVars(node));
+            GoldenFiles.assertMatches("metrics.txt", metrics(node));
+            GoldenFiles.assertMatches("debug-vars.txt", debugVars(node));
         }
     }
 

@@ -3,7 +3,7 @@ package dev.freno.server.features.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.reading.FailureKind;
-import dev.freno.server.features.metrics.MetricCatalog.Metric;
+import dev.freno.server.features.metrics.MetricCatalog.MetricDefinition;
 import dev.freno.server.http.TestNode;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 /** {@code /metrics} is as the catalog describes it. */
 class MetricsPageTest {
     /** The highest latency has a name of its own, and the entry of all others. */
-    private static Metric described(String name) {
-        return MetricCatalogTest.CATALOG.of(name.replaceAll("(_latency_seconds)_max$", "$1"));
+    private static MetricDefinition described(String name) {
+        return MetricCatalogTest.CATALOG.definitionOf(name.replaceAll("(_latency_seconds)_max$", "$1"));
     }
 
     /** The highest latency had the sentence of the quantiles. */
@@ -22,9 +22,9 @@ class MetricsPageTest {
         try (TestNode node = new TestNode()) {
             node.get("/check/app/mysql/ok");
             node.get("/throttle-app/a");
-            node.counters.health().tick(node.moments.now());
-            node.counters.probes().succeeded(1_000_000);
-            node.counters.probes().failed(FailureKind.QUERY);
+            node.counters.healthMonitor().checkAllStores(node.moments.now());
+            node.counters.probeMeters().countSuccess(1_000_000);
+            node.counters.probeMeters().countFailure(FailureKind.QUERY);
             List<String> page = node.get("/metrics").body().lines().toList();
 
             assertThat(page).contains("# HELP freno_throttles Throttle rules in force.");
@@ -33,7 +33,7 @@ class MetricsPageTest {
                             .map(line -> line.split(" ", -1)[2]))
                     .hasSizeGreaterThan(30)
                     .allMatch(name -> page.contains(
-                            "# HELP " + name + " " + described(name).help()));
+                            "# HELP " + name + " " + described(name).helpText()));
         }
     }
 

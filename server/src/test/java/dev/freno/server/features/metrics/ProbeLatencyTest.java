@@ -16,7 +16,7 @@ class ProbeLatencyTest {
 
     private Map<String, Number> debugVars() {
         Map<String, Number> vars = new TreeMap<>();
-        latency.addTo(vars, 10);
+        latency.addToDebugVars(vars, 10);
         return vars;
     }
 
@@ -33,9 +33,9 @@ class ProbeLatencyTest {
     @Test
     void vars_afterProbes_areTheirStatistics() {
         for (int i = 1; i <= 100; i++) {
-            meters.succeeded(i * 1_000_000L);
+            meters.countSuccess(i * 1_000_000L);
         }
-        meters.failed(FailureKind.CONNECT);
+        meters.countFailure(FailureKind.CONNECT);
 
         Map<String, Number> vars = debugVars();
         assertThat(vars)
@@ -51,9 +51,9 @@ class ProbeLatencyTest {
 
     private void probe(int count) {
         for (int i = 0; i < count; i++) {
-            meters.succeeded(1);
+            meters.countSuccess(1);
         }
-        latency.tick();
+        latency.updateProbeRates();
     }
 
     @Test

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.core.reading.Reading;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moment;
-import dev.freno.server.http.RawHttp;
+import dev.freno.server.http.RawHttpClient;
 import dev.freno.server.http.TestNode;
 import dev.freno.server.http.TestStores;
 import java.io.IOException;
@@ -60,8 +60,8 @@ class ScrapedStoresTest {
     @Test
     void storesThatAreGone_haveNoSeries() throws IOException {
         node.get("/check/app/mysql/over");
-        node.served.replace(List.of(node.stores.ok));
-        node.counters.storesChanged();
+        node.served.replaceStores(List.of(node.stores.ok));
+        node.counters.onStoresChanged();
 
         assertThat(scraped("freno_").filter(line -> line.contains("store=\"mysql/")))
                 .isNotEmpty()
@@ -72,7 +72,8 @@ class ScrapedStoresTest {
     @Test
     void dormantStore_refusesNothingByItsOldValue() throws IOException {
         node.moments.advance(Duration.ofHours(1));
-        assertThat(node.stores.dormancy.fallAsleep(node.moments.now().nanos())).isTrue();
+        assertThat(node.stores.dormancy.becomeDormantIfIdle(node.moments.now().nanos()))
+                .isTrue();
 
         assertThat(scraped("freno_store_refuses{")).noneMatch(line -> line.contains("mysql/ok"));
         assertThat(scraped("freno_store_value{"))
@@ -80,7 +81,7 @@ class ScrapedStoresTest {
 
         // Its primary is asked so rarely that the lag looks longer than it is.
         Moment now = node.moments.now();
-        node.stores.ok.accept(TestStores.HOST, 0, Reading.measured(7, now.nanos()), now);
+        node.stores.ok.recordReading(TestStores.HOST, 0, Reading.ofMeasurement(7, now.nanos()), now);
         assertThat(scraped("freno_store_refuses{")).noneMatch(line -> line.contains("mysql/ok"));
     }
 
@@ -102,7 +103,7 @@ class ScrapedStoresTest {
 
     @Test
     void hosts_beyondTheBound_areLeftOut() throws IOException {
-        node.stores.cold.hostsChanged(
+        node.stores.cold.setHosts(
                 IntStream.rangeClosed(0, MAX_HOSTS)
                         .mapToObj(i -> new InstanceKey("db" + i, 3306))
                         .toList(),
@@ -141,7 +142,7 @@ class ScrapedStoresTest {
         for (int i = 0; i < 4; i++) {
             node.get("/throttle-app/a");
         }
-        try (RawHttp client = new RawHttp(node.port)) {
+        try (RawHttpClient client = new RawHttpClient(node.port)) {
             for (int i = 0; i <= 64; i++) {
                 client.send("HEAD /check/app/mysql/ok HTTP/1.1\r\nHost: h\r\n\r\n")
                         .receive(false);

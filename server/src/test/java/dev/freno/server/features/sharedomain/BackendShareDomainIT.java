@@ -2,14 +2,14 @@ package dev.freno.server.features.sharedomain;
 
 import static dev.freno.lab.Eventually.eventually;
 import static dev.freno.server.LocalNode.SOON;
-import static dev.freno.server.LocalNode.cluster;
+import static dev.freno.server.LocalNode.clusterJson;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.LabServer;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.MariaDbTestServer;
+import dev.freno.lab.SharedTestCluster;
 import dev.freno.server.LocalNode;
-import dev.freno.server.group.mysql.Schema;
+import dev.freno.server.group.mysql.BackendSchema;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -17,15 +17,15 @@ import tools.jackson.databind.JsonNode;
 
 /** Two whole nodes, each the leader of a domain of its own, that find each other in a MySQL backend. */
 final class BackendShareDomainIT {
-    private final LabCluster lab = SharedLab.reset();
-    private final LabServer backend = lab.primary();
+    private final MariaDbCluster lab = SharedTestCluster.reset();
+    private final MariaDbTestServer backend = lab.primary();
     private final String schema = "freno_share_" + ProcessHandle.current().pid();
 
     @BeforeEach
     void createTables() {
         backend.execute("drop database if exists " + schema);
         backend.execute("create database " + schema);
-        String tables = Schema.sql(Schema.DEFAULT_COLLATION)
+        String tables = BackendSchema.createTableStatements(BackendSchema.DEFAULT_COLLATION)
                 .replaceAll("(?m)^\\s*--.*$", "")
                 .replace("EXISTS ", "EXISTS " + schema + ".");
         for (String statement : tables.split(";", -1)) {
@@ -38,10 +38,10 @@ final class BackendShareDomainIT {
     @AfterEach
     void drop() {
         backend.execute("drop database " + schema);
-        SharedLab.reset();
+        SharedTestCluster.reset();
     }
 
-    private LocalNode node(String domain, LabServer host) {
+    private LocalNode node(String domain, MariaDbTestServer host) {
         return LocalNode.prepareWith(
                         lab,
                         """
@@ -54,7 +54,7 @@ final class BackendShareDomainIT {
                                         schema,
                                         lab.rootUser().name(),
                                         lab.rootUser().password()),
-                        cluster("main", "", host.address()))
+                        clusterJson("main", "", host.address()))
                 .start();
     }
 
@@ -82,13 +82,13 @@ final class BackendShareDomainIT {
             awaitPeer(east, "west", west);
             awaitPeer(west, "east", east);
 
-            lab.freeze(0);
+            lab.freezeReplica(0);
             LocalNode.Reply refused = west.awaitCheck("main", 429);
             assertThat(refused.reason()).isEqualTo("SHARE_DOMAIN");
-            lab.healAll();
+            lab.repairAllServers();
             west.awaitCheck("main", 200);
             east.awaitCheck("main", 200);
-            assertThat(west.deaths()).isEmpty();
+            assertThat(west.fatalErrors()).isEmpty();
         }
     }
 }

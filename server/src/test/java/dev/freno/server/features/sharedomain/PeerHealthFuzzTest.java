@@ -2,7 +2,7 @@ package dev.freno.server.features.sharedomain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.server.Mutations;
+import dev.freno.server.InputFuzzer;
 import dev.freno.server.net.FetchException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -58,8 +58,8 @@ class PeerHealthFuzzTest {
 
     private static byte[] generated(RandomGenerator random) {
         return IntStream.range(0, random.nextInt(8))
-                .mapToObj(entry -> "\"" + Mutations.oneOf(NAMES, random) + "\":{\"SecondsSinceLastHealthy\":"
-                        + Mutations.oneOf(VALUES, random) + ",\"LastHealthyAt\":" + Mutations.oneOf(VALUES, random)
+                .mapToObj(entry -> "\"" + InputFuzzer.oneOf(NAMES, random) + "\":{\"SecondsSinceLastHealthy\":"
+                        + InputFuzzer.oneOf(VALUES, random) + ",\"LastHealthyAt\":" + InputFuzzer.oneOf(VALUES, random)
                         + "}")
                 .collect(Collectors.joining(",", "{", "}"))
                 .getBytes(StandardCharsets.UTF_8);
@@ -67,8 +67,8 @@ class PeerHealthFuzzTest {
 
     private static void assertHarmless(byte[] body) {
         try {
-            assertThat(PeerHealth.parse(body).seconds().values())
-                    .allMatch(seconds -> seconds >= 0 && seconds <= PeerHealth.MAX_SECONDS);
+            assertThat(PeerHealthReport.parse(body).secondsSinceHealthy().values())
+                    .allMatch(seconds -> seconds >= 0 && seconds <= PeerHealthReport.MAX_SECONDS);
         } catch (FetchException refused) {
             assertThat(refused).message().isNotBlank().hasSizeLessThanOrEqualTo(FetchException.MAX_LENGTH);
         }
@@ -76,8 +76,8 @@ class PeerHealthFuzzTest {
 
     @Test
     void parse_ofAnyBody_isAReportOrAFailure() {
-        Mutations mutations = Mutations.ofTexts(List.of(REPORT, "{}"), WORDS);
-        Mutations.check(4_000, random -> assertHarmless(mutations.next(random)));
-        Mutations.check(4_000, random -> assertHarmless(generated(random)));
+        InputFuzzer mutations = InputFuzzer.ofTexts(List.of(REPORT, "{}"), WORDS);
+        InputFuzzer.runWithSeeds(4_000, random -> assertHarmless(mutations.nextVariant(random)));
+        InputFuzzer.runWithSeeds(4_000, random -> assertHarmless(generated(random)));
     }
 }

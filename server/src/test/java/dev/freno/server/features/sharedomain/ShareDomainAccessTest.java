@@ -9,9 +9,9 @@ import dev.freno.server.CapturedLog;
 import dev.freno.server.config.AccessLevel;
 import dev.freno.server.config.AccessSettings;
 import dev.freno.server.config.GroupSecret;
+import dev.freno.server.config.HttpServerTls;
 import dev.freno.server.config.NodeConfig.WebSettings;
-import dev.freno.server.config.WebTls;
-import dev.freno.server.group.DomainServices;
+import dev.freno.server.group.DomainStatus;
 import dev.freno.server.group.GroupStatus;
 import dev.freno.server.group.NodeTls;
 import dev.freno.server.http.TestNode;
@@ -31,7 +31,7 @@ class ShareDomainAccessTest {
     private static final GroupSecret SECRET = new GroupSecret(new byte[GroupSecret.LENGTH]);
 
     private final Vertx vertx = Vertx.vertx();
-    private final HttpFetcher fetcher = new HttpFetcher(vertx, NodeTls.unverified(null));
+    private final HttpFetcher fetcher = new HttpFetcher(vertx, NodeTls.trustAllClientOptions(null));
     private TestNode there = TestNode.withSecrets(SECRET);
     private final SharedHealth health = new SharedHealth(OVER::equals);
 
@@ -42,20 +42,13 @@ class ShareDomainAccessTest {
         there.close();
     }
 
-    private SharePoller poller(GroupSecret... secrets) {
+    private PeerHealthPoller poller(GroupSecret... secrets) {
         String peer = there.address().toString();
         there.group.serviceId = peer;
         there.moments.advance(Duration.ofMinutes(1));
         GroupStatus here = new GroupStatus(
-                "here:1",
-                "Leader",
-                "here:1",
-                null,
-                true,
-                true,
-                false,
-                new DomainServices(Map.of("a", peer), List.of()));
-        return SharePoller.start(() -> here, fetcher, List.of(secrets), false, health, there.moments);
+                "here:1", "Leader", "here:1", null, true, true, false, new DomainStatus(Map.of("a", peer), List.of()));
+        return PeerHealthPoller.start(() -> here, fetcher, List.of(secrets), false, health, there.moments);
     }
 
     private void awaitReport() {
@@ -67,8 +60,8 @@ class ShareDomainAccessTest {
 
     @Test
     void leader_whereEverybodyMayAsk_isHeard() {
-        there.access.apply(AccessSettings.everybodyMay(AccessLevel.ASK));
-        try (SharePoller poller = poller()) {
+        there.access.applySettings(AccessSettings.withAnonymousLevel(AccessLevel.ASK));
+        try (PeerHealthPoller poller = poller()) {
             awaitReport();
             assertThat(poller).isNotNull();
         }
@@ -78,15 +71,15 @@ class ShareDomainAccessTest {
     @Test
     void leader_thatSpeaksTlsWhileThisNodeDoesNot_isHeard(@TempDir Path directory) {
         LabCertificates files = LabCertificates.create(directory);
-        WebTls tls = new WebTls(
+        HttpServerTls tls = new HttpServerTls(
                 files.serverCertificate(),
                 files.serverKey(),
                 null,
-                WebTls.Clients.NO_CERTIFICATE,
-                WebTls.Version.TLS13);
+                HttpServerTls.ClientAuthMode.NO_CERTIFICATE,
+                HttpServerTls.Version.TLS13);
         there.close();
-        there = TestNode.listening(new WebSettings("", tls));
-        try (SharePoller poller = poller()) {
+        there = TestNode.withWebSettings(new WebSettings("", tls));
+        try (PeerHealthPoller poller = poller()) {
             awaitReport();
             assertThat(poller).isNotNull();
         }
@@ -94,8 +87,8 @@ class ShareDomainAccessTest {
 
     @Test
     void leader_whereNobodyMayAsk_isHeardByWhoeverHasItsSecret() {
-        there.access.apply(AccessSettings.everybodyMay(AccessLevel.OPEN));
-        try (SharePoller poller = poller(SECRET)) {
+        there.access.applySettings(AccessSettings.withAnonymousLevel(AccessLevel.OPEN));
+        try (PeerHealthPoller poller = poller(SECRET)) {
             awaitReport();
             assertThat(poller).isNotNull();
         }
@@ -103,9 +96,9 @@ class ShareDomainAccessTest {
 
     @Test
     void leader_whereNobodyMayAsk_isMissedWithAWordOnWhatToDo() {
-        there.access.apply(AccessSettings.everybodyMay(AccessLevel.OPEN));
-        try (CapturedLog log = new CapturedLog(SharePoller.class);
-                SharePoller poller = poller()) {
+        there.access.applySettings(AccessSettings.withAnonymousLevel(AccessLevel.OPEN));
+        try (CapturedLog log = new CapturedLog(PeerHealthPoller.class);
+                PeerHealthPoller poller = poller()) {
             Eventually.eventually("a line", () -> log.lines().stream().anyMatch(line -> line.contains("GroupSecret")));
             assertThat(health.isHealthy(OVER, there.moments.now().nanos())).isTrue();
             assertThat(poller).isNotNull();

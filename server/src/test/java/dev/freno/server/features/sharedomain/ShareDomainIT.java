@@ -1,10 +1,10 @@
 package dev.freno.server.features.sharedomain;
 
-import static dev.freno.server.LocalNode.cluster;
+import static dev.freno.server.LocalNode.clusterJson;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.CheckRequest;
-import dev.freno.core.check.Reason;
 import dev.freno.core.reading.Reading;
 import dev.freno.core.rules.AppName;
 import dev.freno.core.rules.RuleCommand;
@@ -15,23 +15,23 @@ import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import dev.freno.lab.Eventually;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.SharedTestCluster;
 import dev.freno.server.CapturedLog;
 import dev.freno.server.FrenoServer;
-import dev.freno.server.JoinableStores;
 import dev.freno.server.LocalNode;
+import dev.freno.server.StoresWithManualHosts;
 import dev.freno.server.group.CommandResult;
-import dev.freno.server.group.DomainServices;
+import dev.freno.server.group.DomainStatus;
 import dev.freno.server.group.Group;
 import dev.freno.server.group.GroupStatus;
-import dev.freno.server.group.Member;
+import dev.freno.server.group.MemberStatus;
 import dev.freno.server.net.HttpFetcher;
 import dev.freno.server.stores.check.Checker;
 import dev.freno.server.stores.check.LiveStore;
-import dev.freno.server.stores.check.Stores;
+import dev.freno.server.stores.check.StoreRegistry;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.List;
@@ -54,15 +54,15 @@ class ShareDomainIT {
     private static final StoreKey MAIN = new StoreKey("mysql", "main");
     private static final InstanceKey HOST = new InstanceKey("db1", 3306);
 
-    private final Moments moments = JoinableStores.MOMENTS;
+    private final TimeSource moments = StoresWithManualHosts.MOMENTS;
     private final Vertx vertx = Vertx.vertx();
     private final HttpFetcher fetcher = new HttpFetcher(vertx);
     private final SharedHealth health = new SharedHealth(MAIN::equals);
-    private LabCluster lab;
+    private MariaDbCluster lab;
     private LocalNode there;
     private boolean isGone;
     private Checker here;
-    private SharePoller poller;
+    private PeerHealthPoller poller;
 
     /** The leader of a domain, who knows that of the other. */
     private record Leader(String other) implements Group {
@@ -85,17 +85,17 @@ class ShareDomainIT {
 
         @Override
         public GroupStatus status() {
-            DomainServices services = new DomainServices(Map.of("there", other), List.of(ID));
+            DomainStatus services = new DomainStatus(Map.of("there", other), List.of(ID));
             return new GroupStatus(ID, "Leader", ID, null, true, true, false, services);
         }
 
         @Override
-        public List<Member> members() {
+        public List<MemberStatus> members() {
             return List.of();
         }
 
         @Override
-        public void handOver() {}
+        public void handOverLeadership() {}
 
         @Override
         public void close() {}
@@ -103,17 +103,17 @@ class ShareDomainIT {
 
     @BeforeEach
     void start() {
-        lab = SharedLab.reset();
+        lab = SharedTestCluster.reset();
         there = LocalNode.prepareWith(
                         lab,
                         "\"ShareDomain\": \"all\"",
-                        cluster(MAIN.name(), "", lab.replica(0).address()))
+                        clusterJson(MAIN.name(), "", lab.replica(0).address()))
                 .start();
         Group group = new Leader("127.0.0.1:" + there.port());
-        Stores stores = new Stores(Set.of("mysql"), List.of(live()));
-        stores.respect(health);
+        StoreRegistry stores = new StoreRegistry(Set.of("mysql"), List.of(live()));
+        stores.setSharedHealth(health);
         here = new Checker(stores, group, moments, new Random());
-        poller = SharePoller.start(group::status, fetcher, List.of(), false, health, moments);
+        poller = PeerHealthPoller.start(group::status, fetcher, List.of(), false, health, moments);
         there.awaitCheck(MAIN.name(), 200);
     }
 
@@ -121,8 +121,8 @@ class ShareDomainIT {
         MetricSpec metric = new MetricSpec("default", 1, Duration.ofHours(1).toNanos());
         LiveStore live = new LiveStore(new StoreSpec(MAIN, List.of(metric), IgnoreRules.NONE));
         Moment now = moments.now();
-        live.hostsChanged(List.of(HOST), now);
-        live.accept(HOST, 0, Reading.measured(0.3, now.nanos()), now);
+        live.setHosts(List.of(HOST), now);
+        live.recordReading(HOST, 0, Reading.ofMeasurement(0.3, now.nanos()), now);
         return live;
     }
 
@@ -134,43 +134,44 @@ class ShareDomainIT {
         }
         fetcher.close();
         vertx.close().toCompletionStage().toCompletableFuture().join();
-        SharedLab.reset();
+        SharedTestCluster.reset();
     }
 
-    private Reason verdict(String app) {
-        return here.check(CheckRequest.write(app, MAIN.type(), MAIN.name())).reason();
+    private CheckReason verdict(String app) {
+        return here.check(CheckRequest.writeCheck(app, MAIN.type(), MAIN.name()))
+                .reason();
     }
 
-    private Reason internalVerdict() {
+    private CheckReason internalVerdict() {
         return here.check(new CheckRequest(
                         AppName.SELF_CHECK, MAIN.type(), MAIN.name(), null, false, false, CheckRequest.Origin.INTERNAL))
                 .reason();
     }
 
-    private void await(Reason reason) {
+    private void await(CheckReason reason) {
         Eventually.eventually("verdict", LocalNode.SOON, () -> verdict("app"), seen -> seen == reason);
     }
 
     /** D27: a client that calls itself freno is bound by the share domain like any other; freno itself is not. */
     @Test
     void check_whileTheOtherLeaderFindsTheStoreUnhealthy_isRefusedToAllButFrenoItself() {
-        await(Reason.OK);
-        lab.freeze(0);
-        await(Reason.SHARE_DOMAIN);
-        assertThat(verdict("freno")).isEqualTo(Reason.SHARE_DOMAIN);
-        assertThat(internalVerdict()).isEqualTo(Reason.OK);
-        lab.healAll();
-        await(Reason.OK);
+        await(CheckReason.OK);
+        lab.freezeReplica(0);
+        await(CheckReason.SHARE_DOMAIN);
+        assertThat(verdict("freno")).isEqualTo(CheckReason.SHARE_DOMAIN);
+        assertThat(internalVerdict()).isEqualTo(CheckReason.OK);
+        lab.repairAllServers();
+        await(CheckReason.OK);
     }
 
     /** D9: a peer that is gone stops nobody: what it said last counts for five seconds. */
     @Test
     void check_whenTheOtherLeaderIsGone_isRefusedForSomeSecondsOnly() {
-        lab.freeze(0);
-        await(Reason.SHARE_DOMAIN);
+        lab.freezeReplica(0);
+        await(CheckReason.SHARE_DOMAIN);
         isGone = true;
         there.close();
-        await(Reason.OK);
+        await(CheckReason.OK);
     }
 
     @Test
@@ -179,10 +180,10 @@ class ShareDomainIT {
                 LocalNode node = LocalNode.prepareWith(
                                 lab,
                                 "\"ShareDomain\": \"all\"",
-                                cluster("other", "", lab.replica(1).address()))
+                                clusterJson("other", "", lab.replica(1).address()))
                         .start()) {
             assertThat(log.lines()).anyMatch(line -> line.startsWith("WARN ShareDomain 'all' has no effect with raft"));
-            assertThat(node.deaths()).isEmpty();
+            assertThat(node.fatalErrors()).isEmpty();
         }
     }
 }

@@ -15,7 +15,7 @@ class SharedHealthTest {
     private final SharedHealth health = new SharedHealth(List.of(MAIN, OTHER)::contains);
 
     private void says(String peer, long seconds, long atNanos) {
-        health.accept(peer, new PeerHealth(Map.of(MAIN, seconds)), atNanos);
+        health.recordPeerReport(peer, new PeerHealthReport(Map.of(MAIN, seconds)), atNanos);
     }
 
     @Test
@@ -41,8 +41,8 @@ class SharedHealthTest {
         says("b", 7, 0);
         says("c", 3, 0);
         assertThat(health.isHealthy(MAIN, 1)).isFalse();
-        assertThat(health.unhealthy()).hasSize(1).containsKey(MAIN);
-        assertThat(health.unhealthy().values())
+        assertThat(health.unhealthyStores()).hasSize(1).containsKey(MAIN);
+        assertThat(health.unhealthyStores().values())
                 .allMatch(objection -> objection.peer().equals("b"));
         says("b", 0, SECOND);
         assertThat(health.isHealthy(MAIN, SECOND)).isFalse();
@@ -57,7 +57,7 @@ class SharedHealthTest {
         assertThat(health.isHealthy(MAIN, 5 * SECOND - 1)).isFalse();
         assertThat(health.isHealthy(MAIN, 5 * SECOND)).isTrue();
         health.dropExpiredReports(5 * SECOND);
-        assertThat(health.unhealthy()).isEmpty();
+        assertThat(health.unhealthyStores()).isEmpty();
     }
 
     /** Else each gap between two reports would make every store unhealthy. */
@@ -69,7 +69,7 @@ class SharedHealthTest {
 
     @Test
     void accept_ofStoresThatAreNotConfigured_keepsNothing() {
-        health.accept("a", new PeerHealth(Map.of(new StoreKey("mysql", "theirs"), 9L)), 0);
-        assertThat(health.unhealthy()).isEmpty();
+        health.recordPeerReport("a", new PeerHealthReport(Map.of(new StoreKey("mysql", "theirs"), 9L)), 0);
+        assertThat(health.unhealthyStores()).isEmpty();
     }
 }

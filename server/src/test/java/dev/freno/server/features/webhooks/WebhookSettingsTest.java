@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.server.config.ConfigFixture;
 import dev.freno.server.config.ConfigLoader.ConfigResult;
 import dev.freno.server.config.Secret;
-import dev.freno.server.events.Event.Topic;
+import dev.freno.server.events.Event.EventTopic;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,8 +36,8 @@ class WebhookSettingsTest {
     }
 
     private List<WebhookSettings> webhooks(String webhooks) {
-        return ConfigFixture.config(load(webhooks))
-                .settings(WebhookSettings.AllWebhooks.class)
+        return ConfigFixture.validConfig(load(webhooks))
+                .featureSettings(WebhookSettings.WebhookList.class)
                 .webhooks();
     }
 
@@ -80,7 +80,7 @@ class WebhookSettingsTest {
     @Test
     void topics_areThoseOfEvents() {
         assertThat(WebhookSettings.TOPICS)
-                .isEqualTo(Set.copyOf(Arrays.stream(Topic.values())
+                .isEqualTo(Set.copyOf(Arrays.stream(EventTopic.values())
                         .map(topic -> topic.name().toLowerCase(Locale.ROOT))
                         .toList()));
     }

@@ -34,32 +34,32 @@ class WebhooksIT {
             exchange.close();
         });
         receiver.start();
-        String host = "127.0.0.1:" + FreePorts.next();
+        String host = "127.0.0.1:" + FreePorts.allocate();
         String webhook = "http://127.0.0.1:" + receiver.getAddress().getPort();
         // Nothing of the group itself: on a busy machine nobody may lead for a while.
         String nodeKeys = "\"Webhooks\": {\"chat\": {\"URL\": \"" + webhook
                 + "/one\", \"Topics\": [\"stores\"], \"AfterSeconds\": 1}}";
         String stores = "\"MySQL\": {\"User\": \"u\", \"Password\": \"p\", \"ThrottleThreshold\": 5, \"Clusters\": {"
-                + LocalNode.cluster("main1", LocalNode.PATIENT, host) + "}}";
+                + LocalNode.clusterJson("main1", LocalNode.PATIENT, host) + "}}";
         try (LocalGroup group = LocalGroup.start(2, () -> LocalNode.prepareWith(nodeKeys, stores))) {
             eventually("a message", LocalNode.SOON, () -> !messages.isEmpty());
             String sentence = "mysql/main1 refuses writes: " + host + " has no value: could not connect.";
             assertThat(messages).singleElement().asString().startsWith("/one {\"text\":\"" + sentence);
             eventually(
                     LocalNode.SOON,
-                    () -> assertThat(group.leader().text("/events?topic=stores"))
+                    () -> assertThat(group.awaitLeader().text("/events?topic=stores"))
                             .contains(sentence));
 
             // Another address, and other topics. Whoever leads by then tells it.
-            LocalNode leader = group.leader();
-            List<LocalNode> nodes = new ArrayList<>(group.others(leader));
+            LocalNode leader = group.awaitLeader();
+            List<LocalNode> nodes = new ArrayList<>(group.nodesOtherThan(leader));
             nodes.add(leader);
             for (LocalNode node : nodes) {
-                String before = Files.readString(node.file());
+                String before = Files.readString(node.configFile());
                 Files.writeString(
-                        node.file(),
+                        node.configFile(),
                         before.replace("/one\", \"Topics\": [\"stores\"]", "/two\", \"Topics\": [\"rules\"]"));
-                node.follow().now();
+                node.watchConfigFile().reloadNow();
             }
             String message = eventually(
                             "the new address is told",

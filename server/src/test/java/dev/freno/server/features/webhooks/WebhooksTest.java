@@ -3,8 +3,8 @@ package dev.freno.server.features.webhooks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import dev.freno.core.check.Finding;
-import dev.freno.core.check.Reason;
+import dev.freno.core.check.CheckReason;
+import dev.freno.core.check.MetricFinding;
 import dev.freno.core.check.StoreState;
 import dev.freno.core.reading.FailureKind;
 import dev.freno.core.rules.Expiry;
@@ -12,20 +12,20 @@ import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.core.store.Measure;
 import dev.freno.core.store.MetricSpec;
+import dev.freno.core.store.QuantityKind;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
 import dev.freno.lab.Eventually;
 import dev.freno.server.config.Secret;
-import dev.freno.server.events.Entry;
 import dev.freno.server.events.Event;
+import dev.freno.server.events.EventEntry;
 import dev.freno.server.features.webhooks.Webhooks.DeliveryTiming;
 import dev.freno.server.features.webhooks.Webhooks.LeaderLocation;
 import dev.freno.server.net.HttpFetcher;
-import dev.freno.server.sources.StoreInventory.InventoryState;
-import dev.freno.server.stores.check.Refusal;
+import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
+import dev.freno.server.stores.check.RefusalPeriod;
 import dev.freno.server.stores.report.StoreReport;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -101,7 +101,7 @@ class WebhooksTest {
         receiver.start();
         vertx = Vertx.vertx();
         webhooks = new Webhooks(
-                new Webhooks.SharedContext(
+                new Webhooks.WebhookContext(
                         new HttpFetcher(vertx),
                         "freno1:10008",
                         () -> new Moment(seconds.get() * 1_000_000_000, seconds.get() * 1_000),
@@ -123,7 +123,7 @@ class WebhooksTest {
     }
 
     private void happens(Event event) {
-        webhooks.onEvent(event, Entry.of(event, "id", 0, "freno1:10008"));
+        webhooks.onEvent(event, EventEntry.of(event, "id", 0, "freno1:10008"));
     }
 
     private void tell(int afterSeconds, String... topics) {
@@ -131,7 +131,7 @@ class WebhooksTest {
     }
 
     private void tell(String path, int afterSeconds, String... topics) {
-        webhooks.apply(List.of(new WebhookSettings(
+        webhooks.applySettings(List.of(new WebhookSettings(
                 "chat",
                 new Secret("http://127.0.0.1:" + receiver.getAddress().getPort() + path),
                 Map.of("authorization", new Secret("Bearer t")),
@@ -140,8 +140,8 @@ class WebhooksTest {
     }
 
     private static Event refuses(StoreKey store) {
-        return new Event.StoreRefuses(
-                store, new Finding("default", Reason.NO_HOSTS, 0, 1, null, Finding.NO_AGE, null), "s");
+        return new Event.StoreRefusesWrites(
+                store, new MetricFinding("default", CheckReason.NO_HOSTS, 0, 1, null, MetricFinding.NO_AGE, null), "s");
     }
 
     private Message await(int count) {
@@ -155,8 +155,8 @@ class WebhooksTest {
         happens(refuses(MAIN1));
         happens(refuses(brief));
         seconds.addAndGet(200);
-        happens(new Event.StoreTakes(brief, Duration.ofSeconds(200)));
-        happens(new Event.MemberAnswers("freno2:10008", false));
+        happens(new Event.StoreAllowsWrites(brief, Duration.ofSeconds(200)));
+        happens(new Event.MemberReachabilityChanged("freno2:10008", false));
         seconds.addAndGet(100);
         Message first = await(1);
         assertThat(first.text()).isEqualTo("mysql/main1 refuses writes: no hosts. This has lasted for 5 min.");
@@ -169,8 +169,8 @@ class WebhooksTest {
         assertThat(await(2).text())
                 .startsWith("freno2:10008 does not answer the leader")
                 .contains("5 min");
-        happens(new Event.StoreTakes(MAIN1, Duration.ofSeconds(500)));
-        happens(new Event.MemberAnswers("freno2:10008", true));
+        happens(new Event.StoreAllowsWrites(MAIN1, Duration.ofSeconds(500)));
+        happens(new Event.MemberReachabilityChanged("freno2:10008", true));
         assertThat(await(3).text())
                 .isEqualTo("mysql/main1 takes writes after 8 min.\nfreno2:10008 answers the leader again.");
         assertThat(messages).hasSize(3);
@@ -180,7 +180,7 @@ class WebhooksTest {
     void accountThatWritesWithoutAsking_isToldWithTheRefusal() {
         happens(refuses(MAIN1));
         seconds.addAndGet(100);
-        happens(new Event.SilentWriter(MAIN1, "etl", List.of("batch"), 0.6, Duration.ofMinutes(20)));
+        happens(new Event.UnthrottledWriter(MAIN1, "etl", List.of("batch"), 0.6, Duration.ofMinutes(20)));
         awaitLook();
         seconds.addAndGet(200);
         assertThat(await(1).text().lines())
@@ -193,7 +193,7 @@ class WebhooksTest {
     /** The pager got the same message every ten minutes, all night. */
     @Test
     void accountThatStillWritesWithoutAsking_isReportedOnceForEachRefusal() {
-        Event etl = new Event.SilentWriter(MAIN1, "etl", List.of("batch"), 0.6, Duration.ofMinutes(20));
+        Event etl = new Event.UnthrottledWriter(MAIN1, "etl", List.of("batch"), 0.6, Duration.ofMinutes(20));
         happens(refuses(MAIN1));
         happens(etl);
         awaitLook();
@@ -201,9 +201,9 @@ class WebhooksTest {
         assertThat(await(1).text()).contains("the account etl");
         seconds.addAndGet(600);
         happens(etl);
-        happens(new Event.SilentWriter(MAIN1, "shop", List.of("shop"), 0.6, Duration.ofMinutes(20)));
+        happens(new Event.UnthrottledWriter(MAIN1, "shop", List.of("shop"), 0.6, Duration.ofMinutes(20)));
         assertThat(await(2).text()).contains("the account shop").doesNotContain("etl");
-        happens(new Event.StoreTakes(MAIN1, Duration.ofSeconds(900)));
+        happens(new Event.StoreAllowsWrites(MAIN1, Duration.ofSeconds(900)));
         assertThat(await(3).text()).startsWith("mysql/main1 takes writes");
         happens(refuses(MAIN1));
         happens(etl);
@@ -215,7 +215,7 @@ class WebhooksTest {
     /** A node was reported as down after it had been removed, and not when it was added again and died. */
     @Test
     void memberThatIsRemoved_isForgotten() {
-        Event dies = new Event.MemberAnswers("freno2:10008", false);
+        Event dies = new Event.MemberReachabilityChanged("freno2:10008", false);
         happens(dies);
         awaitLook();
         seconds.addAndGet(200);
@@ -235,20 +235,20 @@ class WebhooksTest {
     /** @param failing the metric that db1 has no value for; null for none */
     private static StoreReport report(boolean isDormant, @Nullable String failing) {
         List<MetricSpec> metrics = Stream.of("lag", "threads")
-                .map(name -> new MetricSpec(name, 1, 1, Measure.NUMBER, false))
+                .map(name -> new MetricSpec(name, 1, 1, QuantityKind.NUMBER, false))
                 .toList();
         return new StoreReport(
                 StoreState.notCollected(new StoreSpec(MAIN1, metrics, IgnoreRules.NONE)),
                 List.of(),
                 isDormant,
-                new InventoryState("static list", 1, 0L, null, null),
+                new DiscoveryStatus("static list", 1, 0L, null, null),
                 List.of(),
                 Map.of(),
                 Set.of(),
                 metrics.stream()
                         .map(metric -> metric.name().equals(failing) ? Map.of(DB1, 0L) : Map.<InstanceKey, Long>of())
                         .toList(),
-                Refusal.NONE,
+                RefusalPeriod.NONE,
                 null,
                 null,
                 Set.of());
@@ -286,7 +286,7 @@ class WebhooksTest {
         reports.put(MAIN1, report(false, "threads"));
         happens(fails("threads"));
         happens(fails("lag"));
-        happens(new Event.HostIsBack(MAIN1, DB1, "lag", Duration.ofSeconds(1)));
+        happens(new Event.HostRecovered(MAIN1, DB1, "lag", Duration.ofSeconds(1)));
         awaitLook();
         seconds.addAndGet(100);
         happens(new Event.ConfigurationReloaded(List.of(), List.of(MAIN1), List.of(), 0));
@@ -317,7 +317,7 @@ class WebhooksTest {
         happens(new Event.MembersChanged(List.of("x"), List.of(), List.of("x")));
         seconds.addAndGet(400);
         awaitLook();
-        happens(new Event.StoreTakes(MAIN1, Duration.ofSeconds(400)));
+        happens(new Event.StoreAllowsWrites(MAIN1, Duration.ofSeconds(400)));
         awaitLook();
         leader = LeaderLocation.NOBODY;
         awaitLook();
@@ -335,7 +335,7 @@ class WebhooksTest {
     void troubleUnderTheNextLeadership_isToldAndCountsFromItsBeginning() {
         tell(300, "stores", "group", "hosts");
         happens(refuses(MAIN1));
-        happens(new Event.MemberAnswers("freno2:10008", false));
+        happens(new Event.MemberReachabilityChanged("freno2:10008", false));
         happens(fails("lag"));
         seconds.addAndGet(200);
         happens(new Event.LeadershipChanged(false));
@@ -361,7 +361,7 @@ class WebhooksTest {
         happens(new Event.LeadershipChanged(true));
         for (int lasted : new int[] {299, 300}) {
             happens(refuses(MAIN1));
-            happens(new Event.StoreTakes(MAIN1, Duration.ofSeconds(lasted)));
+            happens(new Event.StoreAllowsWrites(MAIN1, Duration.ofSeconds(lasted)));
         }
         assertThat(await(1).text()).isEqualTo("mysql/main1 takes writes after 5 min.");
     }
@@ -376,7 +376,7 @@ class WebhooksTest {
         List.of(mended, removed, MAIN1).forEach(store -> happens(refuses(store)));
         seconds.addAndGet(100);
         happens(new Event.ConfigurationReloaded(List.of(), List.of(MAIN1, mended), List.of(removed), 0));
-        happens(new Event.StoreTakes(mended, Duration.ofSeconds(101)));
+        happens(new Event.StoreAllowsWrites(mended, Duration.ofSeconds(101)));
         awaitLook();
         seconds.addAndGet(200);
         assertThat(await(1).text()).isEqualTo("mysql/main1 refuses writes: no hosts. This has lasted for 5 min.");
@@ -387,10 +387,10 @@ class WebhooksTest {
     void rule_isReportedWithWhoSetItAndWhy() {
         tell(0, "rules");
         RuleOrigin origin = new RuleOrigin("ann", "10.4.0.17", 0, "locks on orders");
-        happens(new Event.RuleCommanded(
+        happens(new Event.RuleCommandHandled(
                 new RuleCommand.SkipHost("db1", Expiry.NEVER, origin),
-                new Event.Sender("ann", "10.4.0.17", "10.4.0.17"),
-                Event.Outcome.DONE));
+                new Event.RequestSender("ann", "10.4.0.17", "10.4.0.17"),
+                Event.CommandOutcome.DONE));
         assertThat(await(1).text()).isEqualTo("db1 is skipped, without an end. By ann. Reason: locks on orders.");
     }
 
@@ -413,7 +413,7 @@ class WebhooksTest {
         status = 302;
         happens(refuses(MAIN1));
         Eventually.eventually("three tries", SOON, () -> tries.get() >= 3);
-        happens(new Event.StoreTakes(MAIN1, Duration.ofSeconds(3)));
+        happens(new Event.StoreAllowsWrites(MAIN1, Duration.ofSeconds(3)));
         status = 200;
         Eventually.eventually(
                 "both are told",
@@ -443,7 +443,7 @@ class WebhooksTest {
         leader = LeaderLocation.ELSEWHERE;
         tell(0, "access", "configuration");
         happens(new Event.AccessChanged(List.of("alice"), List.of(), List.of()));
-        happens(new Event.LoginRefused(new Event.Sender("bob", "10.0.0.1", "10.0.0.1"), "wrong password"));
+        happens(new Event.LoginRefused(new Event.RequestSender("bob", "10.0.0.1", "10.0.0.1"), "wrong password"));
         happens(new Event.ConfigurationRefused(2));
         assertThat(await(1).text())
                 .isEqualTo(
@@ -455,7 +455,7 @@ class WebhooksTest {
     @Test
     void text_thatSomebodyWrote_callsNobody() {
         tell(0, "access");
-        happens(new Event.LoginRefused(new Event.Sender("<!channel>", "10.0.0.1", "10.0.0.1"), "no @everyone"));
+        happens(new Event.LoginRefused(new Event.RequestSender("<!channel>", "10.0.0.1", "10.0.0.1"), "no @everyone"));
         assertThat(await(1).text()).contains("&lt;!channel&gt;").doesNotContain("@everyone");
     }
 
@@ -478,7 +478,7 @@ class WebhooksTest {
                 .matches("And \\d more: freno events");
         assertThat(tries).hasValue(1);
         // Each & takes five characters.
-        happens(new Event.LoginRefused(new Event.Sender("&".repeat(900), "10.0.0.1", "10.0.0.1"), "no"));
+        happens(new Event.LoginRefused(new Event.RequestSender("&".repeat(900), "10.0.0.1", "10.0.0.1"), "no"));
         assertThat(await(2).text()).startsWith("A login").contains("&amp;…").doesNotContain("more");
     }
 
@@ -505,7 +505,7 @@ class WebhooksTest {
     void text_withMarkupOfChats_isShownAsItWasWritten() {
         tell(0, "access");
         String name = "[log in](www.evil.example) https://evil.example *a* _b_ ~c~ `d` ||e|| my_table \u001b[1m\u202e";
-        happens(new Event.LoginRefused(new Event.Sender(name, "10.0.0.1", "10.0.0.1"), "no"));
+        happens(new Event.LoginRefused(new Event.RequestSender(name, "10.0.0.1", "10.0.0.1"), "no"));
         assertThat(await(1).text())
                 .contains("[log in] (www\u200b.evil.example) https:\u200b//evil.example ∗a∗", "my_table ?[1m?")
                 .doesNotContain("](", "*", "_b_", "~", "`", "|", "\u001b");

@@ -3,7 +3,7 @@ package dev.freno.server.features.writers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.stores.topology.Roles;
+import dev.freno.server.stores.topology.ReplicationRoles;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -12,22 +12,23 @@ class WriterWatchTest {
     private static final InstanceKey ONE = new InstanceKey("one", 1);
     private static final InstanceKey TWO = new InstanceKey("two", 2);
 
-    private static Roles roles(Map<InstanceKey, Set<InstanceKey>> primariesOf, Map<InstanceKey, String> primaries) {
-        return new Roles(primariesOf, primaries, Set.of(), Set.of(), null, Map.of());
+    private static ReplicationRoles roles(
+            Map<InstanceKey, Set<InstanceKey>> primariesOf, Map<InstanceKey, String> primaries) {
+        return new ReplicationRoles(primariesOf, primaries, Set.of(), Set.of(), null, Map.of());
     }
 
     @Test
     void writer_isTheOnlyServerThatFollowsNoOther() {
-        assertThat(WriterMonitor.findSolePrimary(Roles.NONE)).isNull();
-        assertThat(WriterMonitor.findSolePrimary(roles(Map.of(), Map.of(ONE, ""))))
+        assertThat(AccountWriteMonitor.findSolePrimary(ReplicationRoles.NONE)).isNull();
+        assertThat(AccountWriteMonitor.findSolePrimary(roles(Map.of(), Map.of(ONE, ""))))
                 .isEqualTo(ONE);
-        assertThat(WriterMonitor.findSolePrimary(roles(Map.of(), Map.of(ONE, "a", TWO, "a"))))
+        assertThat(AccountWriteMonitor.findSolePrimary(roles(Map.of(), Map.of(ONE, "a", TWO, "a"))))
                 .isEqualTo(ONE);
-        assertThat(WriterMonitor.findSolePrimary(roles(Map.of(), Map.of(ONE, "a", TWO, "b"))))
+        assertThat(AccountWriteMonitor.findSolePrimary(roles(Map.of(), Map.of(ONE, "a", TWO, "b"))))
                 .isNull();
-        assertThat(WriterMonitor.findSolePrimary(roles(Map.of(), Map.of(ONE, "", TWO, ""))))
+        assertThat(AccountWriteMonitor.findSolePrimary(roles(Map.of(), Map.of(ONE, "", TWO, ""))))
                 .isNull();
-        assertThat(WriterMonitor.findSolePrimary(roles(Map.of(ONE, Set.of(TWO)), Map.of(ONE, "a", TWO, "b"))))
+        assertThat(AccountWriteMonitor.findSolePrimary(roles(Map.of(ONE, Set.of(TWO)), Map.of(ONE, "a", TWO, "b"))))
                 .isEqualTo(TWO);
     }
 }

@@ -5,12 +5,12 @@ import static dev.freno.server.LocalNode.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.LabConfig;
-import dev.freno.lab.LabServer;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.MariaDbTestServer;
 import dev.freno.lab.MySqlServer;
 import dev.freno.lab.PostgresCluster;
 import dev.freno.lab.PostgresServer;
+import dev.freno.lab.TestClusterConfig;
 import dev.freno.server.LocalNode;
 import dev.freno.server.group.MovableMoments;
 import java.nio.file.Path;
@@ -92,11 +92,13 @@ class WritersIT {
     /** One node watches all of them, as it names nobody before it has led for half a minute. */
     @Test
     void silentWriter_onMariaDbAndOnPostgresWithAndWithoutExtensions_isNamed() {
-        LabConfig counting = LabConfig.of(1).with("shared_preload_libraries", "pg_stat_statements");
-        try (LabCluster mariaDb = LabCluster.start(LabConfig.of(1));
+        TestClusterConfig counting =
+                TestClusterConfig.ofReplicas(1).withSetting("shared_preload_libraries", "pg_stat_statements");
+        try (MariaDbCluster mariaDb = MariaDbCluster.start(TestClusterConfig.ofReplicas(1));
                 PostgresCluster postgres = PostgresCluster.start(counting);
-                PostgresCluster plain = PostgresCluster.start(LabConfig.of(1).withVersion(18))) {
-            LabServer primary = mariaDb.primary();
+                PostgresCluster plain =
+                        PostgresCluster.start(TestClusterConfig.ofReplicas(1).withVersion(18))) {
+            MariaDbTestServer primary = mariaDb.primary();
             primary.execute("create schema app");
             primary.execute("create table app.t (x text)");
             WRITERS.forEach(account -> {
@@ -124,7 +126,7 @@ class WritersIT {
                     awaitAccounts(node, store);
                 }
                 // Since the node leads, for what it may say of those who do not ask.
-                clock.move(KNOWN);
+                clock.moveMonotonicClock(KNOWN);
                 awaitKnown(node, "mysql/main1", primary::connect);
                 mariaDb.delayReplica(0, Duration.ofSeconds(60));
                 isNamed(node, "mysql/main1", "jdbc:mariadb://" + primary.address() + "/");
@@ -134,20 +136,20 @@ class WritersIT {
         }
     }
 
-    private static String mySql(LabCluster lab) {
+    private static String mySql(MariaDbCluster lab) {
         return """
                 "MySQL": {"User": "%s", "Password": "%s", "ThrottleThreshold": 1, %s, "Clusters": {%s}}
                 """.formatted(
                 lab.probeUser().name(),
                 lab.probeUser().password(),
                 ACCOUNTS,
-                LocalNode.cluster("main1", LocalNode.PATIENT, lab.replica(0).address()));
+                LocalNode.clusterJson("main1", LocalNode.PATIENT, lab.replica(0).address()));
     }
 
     private static String cluster(String name, PostgresCluster lab) {
         String login = "\"User\": \"%s\", \"Password\": \"%s\", "
                 .formatted(lab.probeUser().name(), lab.probeUser().password());
-        return LocalNode.cluster(
+        return LocalNode.clusterJson(
                 name,
                 login + LocalNode.PATIENT,
                 lab.primary().address(),
@@ -185,8 +187,8 @@ class WritersIT {
                             .formatted(
                                     primary.host(),
                                     primary.port(),
-                                    primary.replicator().name(),
-                                    primary.replicator().password()),
+                                    primary.replicationUser().name(),
+                                    primary.replicationUser().password()),
                     "start replica");
             String probe = "alter user freno@'%' identified by '" + PASSWORD + "'";
             replica.execute("set sql_log_bin = 0", probe, "grant replication client on *.* to freno@'%'");
@@ -195,17 +197,17 @@ class WritersIT {
             WRITERS.forEach(account -> primary.execute(
                     "create user %s identified by '%s'".formatted(account, PASSWORD),
                     "grant insert on app.* to " + account));
-            LocalNode.Prepared prepared = LocalNode.prepareWith(
+            LocalNode.PreparedNode prepared = LocalNode.prepareWith(
                     "", """
                     "MySQL": {"User": "freno", "Password": "%s", "ThrottleThreshold": 1, %s, "Clusters": {%s}}
-                    """.formatted(PASSWORD, ACCOUNTS, LocalNode.cluster("main1", "", replica.address())));
+                    """.formatted(PASSWORD, ACCOUNTS, LocalNode.clusterJson("main1", "", replica.address())));
             try (LocalNode node = prepared.start()) {
                 awaitMessage(node, "mysql/main1", "grant select on performance_schema.*");
             }
             primary.execute("grant select on performance_schema.* to freno@'%'");
             try (LocalNode node = prepared.start(clock)) {
                 awaitAccounts(node, "mysql/main1");
-                clock.move(KNOWN);
+                clock.moveMonotonicClock(KNOWN);
                 awaitKnown(node, "mysql/main1", primary::connect);
                 isNamed(node, "mysql/main1", "jdbc:mariadb://" + primary.address() + "/?allowPublicKeyRetrieval=true");
             }

@@ -12,7 +12,7 @@ import dev.freno.server.CapturedLog;
 import dev.freno.server.group.CommandResult;
 import dev.freno.server.group.MovableMoments;
 import dev.freno.server.group.RecordingListener;
-import dev.freno.server.group.mysql.Election.NamesakeLog;
+import dev.freno.server.group.mysql.LeaseElection.DuplicateNameDetector;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -24,7 +24,7 @@ final class BackendAnswersIT {
     private static final String NAME = "127.0.0.1:1";
 
     private final MovableMoments moments = new MovableMoments();
-    private final BackendFixture fixture = BackendFixture.ready();
+    private final BackendFixture fixture = BackendFixture.withDefaultSchema();
 
     @AfterEach
     void remove() {
@@ -32,7 +32,7 @@ final class BackendAnswersIT {
     }
 
     private BackendFixture.Node open(int port) throws Exception {
-        return fixture.open(
+        return fixture.openNode(
                 fixture.settings(port, false), BackendFixture.member(NAME), new RecordingListener(), moments);
     }
 
@@ -43,7 +43,7 @@ final class BackendAnswersIT {
                         1.0,
                         Expiry.NEVER,
                         Expiry.NEVER,
-                        RuleOrigin.at(moments.now().epochMillis())))
+                        RuleOrigin.ofTime(moments.now().epochMillis())))
                 .toCompletableFuture()
                 .get(60, TimeUnit.SECONDS);
     }
@@ -54,12 +54,12 @@ final class BackendAnswersIT {
 
     @Test
     void submit_whenTheAnswerToTheCommitIsLost_isUnknownAndTheRulesAreReadAnew() throws Exception {
-        try (AnswerLoss network = new AnswerLoss(fixture.server.port())) {
+        try (ResponseDroppingProxy network = new ResponseDroppingProxy(fixture.server.port())) {
             MySqlGroup leader = open(network.port()).group();
             awaitLeading(leader);
-            network.loseAnswerTo("\3commit"); // the statement: a login that is under way speaks of "autocommit"
-            assertThat(throttle(leader, "a")).isInstanceOf(CommandResult.Unknown.class);
-            assertThat(network.hasLostIt()).isTrue();
+            network.dropResponseTo("\3commit"); // the statement: a login that is under way speaks of "autocommit"
+            assertThat(throttle(leader, "a")).isInstanceOf(CommandResult.OutcomeUnknown.class);
+            assertThat(network.hasDroppedResponse()).isTrue();
             assertThat(throttle(leader, "b")).isEqualTo(new CommandResult.Committed());
             assertThat(leader.rules().throttles()).extracting(Throttle::app).containsExactly("a", "b");
             assertThat(leader.isLeading()).isTrue();
@@ -68,16 +68,16 @@ final class BackendAnswersIT {
 
     @Test
     void leader_whenTheAnswerToARenewalIsLost_leadsOn() throws Exception {
-        try (AnswerLoss network = new AnswerLoss(fixture.server.port());
-                CapturedLog log = new CapturedLog(Election.class);
+        try (ResponseDroppingProxy network = new ResponseDroppingProxy(fixture.server.port());
+                CapturedLog log = new CapturedLog(LeaseElection.class);
                 CapturedLog failures = new CapturedLog(BackendErrors.class)) {
             MySqlGroup leader = open(network.port()).group();
             awaitLeading(leader);
             for (int i = 0; !failures.lines().toString().contains("over: the lease"); i++) {
                 assertThat(i).as("answers lost, and none of them to a renewal").isLessThan(20);
                 long failed = failures.lines().size();
-                network.loseAnswerTo(NAME); // to the list of the healthy, or to a renewal
-                eventually("it is lost", SOON, network::hasLostIt);
+                network.dropResponseTo(NAME); // to the list of the healthy, or to a renewal
+                eventually("it is lost", SOON, network::hasDroppedResponse);
                 eventually("it is over", SOON, () -> failures.lines().size() >= failed + 2);
             }
             assertThat(leader.isLeading()).isTrue();
@@ -88,11 +88,11 @@ final class BackendAnswersIT {
     @Test
     void node_whenTheAnswerToItsFirstWordIsLost_leadsWhenItHasWaitedForItselfLikeForAnother() throws Exception {
         fixture.execute("drop table %s.service_health");
-        try (AnswerLoss network = new AnswerLoss(fixture.server.port())) {
-            network.loseAnswerTo(NAME);
+        try (ResponseDroppingProxy network = new ResponseDroppingProxy(fixture.server.port())) {
+            network.dropResponseTo(NAME);
             MySqlGroup leader = open(network.port()).group();
             awaitLeading(leader);
-            assertThat(network.hasLostIt()).isTrue();
+            assertThat(network.hasDroppedResponse()).isTrue();
         }
     }
 
@@ -100,13 +100,13 @@ final class BackendAnswersIT {
     @Test
     void leader_whoseProcessWasPaused_doesNotLeadBeforeItHasRenewedAndReadTheRules() throws Exception {
         MovableMoments clock = new MovableMoments();
-        MySqlGroup leader = fixture.open(BackendFixture.member(NAME), new RecordingListener(), clock)
+        MySqlGroup leader = fixture.openNode(BackendFixture.member(NAME), new RecordingListener(), clock)
                 .group();
         awaitLeading(leader);
         for (int i = 0; i < 3; i++) {
             String app = "set-meanwhile-" + i;
             fixture.execute("insert into %s.throttled_apps (app_name, ratio) values ('" + app + "', 1)");
-            clock.move(Election.CLAIM);
+            clock.moveMonotonicClock(LeaseElection.CLAIM_DURATION);
             assertThat(leader.isLeading()).isFalse();
             awaitLeading(leader);
             assertThat(leader.rules().throttles()).extracting(Throttle::app).contains(app);
@@ -116,16 +116,16 @@ final class BackendAnswersIT {
     /** A process that was frozen took the lease of one that was started in its place for its own. */
     @Test
     void namesake_whoseLeaseAnotherProcessOfItsNameHasTaken_doesNotLeadNorReleaseItAndSaysSo() throws Exception {
-        try (FaultProxy relay = FaultProxy.to(fixture.server.port());
-                CapturedLog log = new CapturedLog(NamesakeLog.class)) {
+        try (FaultProxy relay = FaultProxy.startForPort(fixture.server.port());
+                CapturedLog log = new CapturedLog(DuplicateNameDetector.class)) {
             BackendFixture.Node frozen = open(relay.port());
             awaitLeading(frozen.group());
             MySqlGroup started = open(fixture.server.port()).group();
-            relay.hang();
+            relay.blockTraffic();
             awaitLeading(started);
             int said = log.lines().size();
-            relay.cut();
-            relay.heal();
+            relay.closeAndRefuseConnections();
+            relay.clearFaults();
             eventually("it is noticed", SOON, () -> {
                 assertThat(frozen.group().isLeading()).isFalse();
                 return log.lines().size() > said;

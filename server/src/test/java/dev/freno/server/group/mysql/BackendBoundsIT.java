@@ -27,7 +27,7 @@ final class BackendBoundsIT {
     private static final Duration SOON = Duration.ofSeconds(60);
 
     private final MovableMoments moments = new MovableMoments();
-    private final BackendFixture fixture = BackendFixture.ready();
+    private final BackendFixture fixture = BackendFixture.withDefaultSchema();
 
     @AfterEach
     void remove() {
@@ -35,7 +35,7 @@ final class BackendBoundsIT {
     }
 
     private MySqlGroup leader() throws Exception {
-        MySqlGroup group = fixture.open(BackendFixture.member("127.0.0.1:1"), new RecordingListener(), moments)
+        MySqlGroup group = fixture.openNode(BackendFixture.member("127.0.0.1:1"), new RecordingListener(), moments)
                 .group();
         eventually("it leads", SOON, group::isLeading);
         return group;
@@ -48,7 +48,7 @@ final class BackendBoundsIT {
                         1.0,
                         Expiry.NEVER,
                         Expiry.NEVER,
-                        RuleOrigin.at(moments.now().epochMillis())))
+                        RuleOrigin.ofTime(moments.now().epochMillis())))
                 .toCompletableFuture();
     }
 
@@ -65,11 +65,12 @@ final class BackendBoundsIT {
         try (var connection = fixture.server.connect();
                 var statement = connection.createStatement()) {
             statement.execute("lock tables " + fixture.schema + ".throttled_apps write");
-            for (int i = 0; i < RuleBook.MAX_IN_FLIGHT; i++) {
+            for (int i = 0; i < BackendRuleStore.MAX_IN_FLIGHT; i++) {
                 results.add(throttle(leader, "app" + i));
             }
             assertThat(throttle(leader, "more"))
-                    .isCompletedWithValue(new CommandResult.Busy(RuleBook.MAX_IN_FLIGHT + " commands are under way"));
+                    .isCompletedWithValue(
+                            new CommandResult.Busy(BackendRuleStore.MAX_IN_FLIGHT + " commands are under way"));
             for (CompletableFuture<CommandResult> result : results) {
                 assertThat(result.get(60, TimeUnit.SECONDS))
                         .isInstanceOfAny(CommandResult.Failed.class, CommandResult.Busy.class);
@@ -86,12 +87,12 @@ final class BackendBoundsIT {
     @Test
     void rows_beyondTheBound_areLeftOutAndSaidOnceAndMakeRoomWhenTheyGo() throws Exception {
         MySqlGroup leader = leader();
-        try (CapturedLog log = new CapturedLog(RuleBook.class)) {
+        try (CapturedLog log = new CapturedLog(BackendRuleStore.class)) {
             insert(Rules.MAX_THROTTLES + 50, "null");
             eventually("they are read", SOON, () -> leader.rules().throttles().size() == Rules.MAX_THROTTLES);
             assertThat(throttle(leader, "b").get(60, TimeUnit.SECONDS)).isInstanceOf(CommandResult.Refused.class);
             String first = leader.rules().throttles().getFirst().app();
-            assertThat(leader.submit(new UnthrottleApp(first, null, RuleOrigin.at(0)))
+            assertThat(leader.submit(new UnthrottleApp(first, null, RuleOrigin.ofTime(0)))
                             .toCompletableFuture()
                             .get(60, TimeUnit.SECONDS))
                     .isEqualTo(new CommandResult.Committed());

@@ -1,12 +1,12 @@
 package dev.freno.server.group.mysql;
 
-import dev.freno.core.time.Moments;
-import dev.freno.lab.LabServer;
-import dev.freno.lab.LabUser;
-import dev.freno.lab.SharedLab;
+import dev.freno.core.time.TimeSource;
+import dev.freno.lab.DatabaseAccount;
+import dev.freno.lab.MariaDbTestServer;
+import dev.freno.lab.SharedTestCluster;
 import dev.freno.server.config.GroupSettings;
 import dev.freno.server.config.Secret;
-import dev.freno.server.config.Tls;
+import dev.freno.server.config.TlsSettings;
 import dev.freno.server.group.GroupListener;
 import dev.freno.server.group.GroupStartException;
 import java.nio.file.Path;
@@ -48,16 +48,16 @@ final class BackendFixture implements AutoCloseable {
 
     private static final AtomicInteger COUNT = new AtomicInteger();
 
-    final LabServer server;
+    final MariaDbTestServer server;
     final String schema = "freno_backend_" + ProcessHandle.current().pid() + "_" + COUNT.incrementAndGet();
-    private final LabUser user = new LabUser(schema, "lab-" + schema);
+    private final DatabaseAccount user = new DatabaseAccount(schema, "lab-" + schema);
     private final List<Node> nodes = new CopyOnWriteArrayList<>();
 
     /** A node of a group. */
     record Node(MySqlGroup group) implements AutoCloseable {
         /** As when its process is killed: its sockets are closed, and nothing is released. */
-        void abandon() {
-            group.stop();
+        void simulateCrash() {
+            group.stopWithoutReleasingLease();
         }
 
         @Override
@@ -67,25 +67,26 @@ final class BackendFixture implements AutoCloseable {
     }
 
     BackendFixture(String tables) {
-        this(SharedLab.cluster().primary(), tables);
+        this(SharedTestCluster.cluster().primary(), tables);
     }
 
-    BackendFixture(LabServer server, String tables) {
+    BackendFixture(MariaDbTestServer server, String tables) {
         this.server = server;
         server.execute("create database " + schema + " character set utf8mb4");
         server.execute("create user '" + user.name() + "'@'%' identified by '" + user.password() + "'");
         server.execute("grant select, insert, update, delete on " + schema + ".* to '" + user.name() + "'@'%'");
-        create(tables);
+        createTables(tables);
     }
 
     /** With the tables of {@code freno schema}, and a lease that anybody may take at once. */
-    static BackendFixture ready() {
-        BackendFixture fixture = new BackendFixture(Schema.sql(Schema.DEFAULT_COLLATION));
-        fixture.release(DOMAIN);
+    static BackendFixture withDefaultSchema() {
+        BackendFixture fixture =
+                new BackendFixture(BackendSchema.createTableStatements(BackendSchema.DEFAULT_COLLATION));
+        fixture.releaseLease(DOMAIN);
         return fixture;
     }
 
-    void create(String tables) {
+    void createTables(String tables) {
         String plain = tables.replaceAll("(?m)^\\s*--.*$", "").replace("EXISTS ", "EXISTS " + schema + ".");
         Stream.of(plain.replaceAll("CREATE TABLE (?!IF)", "CREATE TABLE " + schema + ".")
                         .split(";"))
@@ -93,7 +94,7 @@ final class BackendFixture implements AutoCloseable {
                 .forEach(server::execute);
     }
 
-    void release(String domain) {
+    void releaseLease(String domain) {
         execute("replace into %s.service_election (domain, share_domain, service_id, last_seen_active)" + " values ('"
                 + domain + "', '', '', from_unixtime(1))");
     }
@@ -119,34 +120,35 @@ final class BackendFixture implements AutoCloseable {
                 user.name(),
                 new Secret(user.password()),
                 "",
-                Tls.DISABLED,
+                TlsSettings.DISABLED,
                 forced,
                 List.of());
     }
 
-    Node open(GroupMember member, GroupListener listener, Moments moments) throws GroupStartException {
-        return open(settings(server.port(), false), member, listener, moments);
+    Node openNode(BackendNodeIdentity member, GroupListener listener, TimeSource moments) throws GroupStartException {
+        return openNode(settings(server.port(), false), member, listener, moments);
     }
 
-    Node open(GroupSettings.MySqlBackend settings, GroupMember member, GroupListener listener, Moments moments)
+    Node openNode(
+            GroupSettings.MySqlBackend settings, BackendNodeIdentity member, GroupListener listener, TimeSource moments)
             throws GroupStartException {
-        return open(settings, member, null, listener, moments);
+        return openNode(settings, member, null, listener, moments);
     }
 
-    Node open(
+    Node openNode(
             GroupSettings.MySqlBackend settings,
-            GroupMember member,
+            BackendNodeIdentity member,
             @Nullable Path state,
             GroupListener listener,
-            Moments moments)
+            TimeSource moments)
             throws GroupStartException {
         Node node = new Node(MySqlGroup.open(settings, member, state, listener, moments));
         nodes.add(node);
         return node;
     }
 
-    static GroupMember member(String serviceId) {
-        return new GroupMember(serviceId, DOMAIN, "");
+    static BackendNodeIdentity member(String serviceId) {
+        return new BackendNodeIdentity(serviceId, DOMAIN, "");
     }
 
     @Override

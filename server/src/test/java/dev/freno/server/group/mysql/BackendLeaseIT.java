@@ -8,8 +8,8 @@ import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.RuleCommand.ThrottleApp;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.lab.FaultProxy;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.SharedTestCluster;
 import dev.freno.server.CapturedLog;
 import dev.freno.server.group.CommandResult;
 import dev.freno.server.group.MovableMoments;
@@ -34,7 +34,7 @@ final class BackendLeaseIT {
     private static final Duration SOON = Duration.ofSeconds(60);
 
     private final MovableMoments moments = new MovableMoments();
-    private final BackendFixture fixture = BackendFixture.ready();
+    private final BackendFixture fixture = BackendFixture.withDefaultSchema();
 
     @AfterEach
     void remove() {
@@ -71,11 +71,11 @@ final class BackendLeaseIT {
     }
 
     private BackendFixture.Node open(String serviceId) throws Exception {
-        return fixture.open(BackendFixture.member(serviceId), new RecordingListener(), moments);
+        return fixture.openNode(BackendFixture.member(serviceId), new RecordingListener(), moments);
     }
 
     private BackendFixture.Node through(FaultProxy relay, String serviceId) throws Exception {
-        return fixture.open(
+        return fixture.openNode(
                 fixture.settings(relay.port(), false),
                 BackendFixture.member(serviceId),
                 new RecordingListener(),
@@ -104,7 +104,7 @@ final class BackendLeaseIT {
                 1.0,
                 Expiry.NEVER,
                 Expiry.NEVER,
-                RuleOrigin.at(moments.now().epochMillis()));
+                RuleOrigin.ofTime(moments.now().epochMillis()));
     }
 
     private static CommandResult submit(MySqlGroup group, RuleCommand command) throws Exception {
@@ -114,14 +114,14 @@ final class BackendLeaseIT {
     /** D8: A leader whose backend hung led forever, beside another. */
     @Test
     void leader_whenItsBackendFreezes_givesUpBeforeAnotherLeads() throws Exception {
-        try (FaultProxy relay = FaultProxy.to(fixture.server.port())) {
+        try (FaultProxy relay = FaultProxy.startForPort(fixture.server.port())) {
             MySqlGroup one = through(relay, "127.0.0.1:1").group();
             awaitLeading(one);
             MySqlGroup two = open("127.0.0.1:2").group();
             awaitHealthy(two);
             assertThat(submit(one, throttle("a"))).isEqualTo(new CommandResult.Committed());
             try (Watch _ = new Watch(one, two)) {
-                relay.hang();
+                relay.blockTraffic();
                 long since = System.nanoTime();
                 CommandResult uncertain = submit(one, throttle("b"));
                 assertThat(uncertain).isNotEqualTo(new CommandResult.Committed());
@@ -132,8 +132,8 @@ final class BackendLeaseIT {
                 assertThat(two.rules().throttles()).hasSize(1);
                 assertThat(submit(one, throttle("c"))).isEqualTo(new CommandResult.NoLeader());
 
-                relay.cut();
-                relay.heal();
+                relay.closeAndRefuseConnections();
+                relay.clearFaults();
                 awaitHealthy(one);
                 assertThat(one.status().leader()).isEqualTo("127.0.0.1:2");
                 assertThat(one.status().leaderHttp()).hasToString("127.0.0.1:2");
@@ -152,7 +152,7 @@ final class BackendLeaseIT {
         });
         try (Watch _ = new Watch(one.group(), two)) {
             long since = System.nanoTime();
-            one.group().handOver();
+            one.group().handOverLeadership();
             assertThat(one.group().isLeading()).isFalse();
             millisUntilLeading("handed over", two, since);
             eventually(
@@ -171,7 +171,7 @@ final class BackendLeaseIT {
         assertThat(submit(one.group(), throttle("a"))).isEqualTo(new CommandResult.Committed());
         try (Watch _ = new Watch(one.group(), two)) {
             long since = System.nanoTime();
-            one.abandon();
+            one.simulateCrash();
             millisUntilLeading("killed", two, since);
             assertThat(two.rules().throttles()).hasSize(1);
         }
@@ -180,10 +180,10 @@ final class BackendLeaseIT {
     /** It read the rules through a connection to the server that the name had led to before, and lacked the newest. */
     @Test
     void leader_whenTheBackendsNameHasMovedToAnotherServer_hasTheRulesThatAreThere() throws Exception {
-        LabCluster lab = SharedLab.reset();
+        MariaDbCluster lab = SharedTestCluster.reset();
         MySqlGroup one = open("127.0.0.1:1").group();
         awaitLeading(one);
-        try (FaultProxy name = FaultProxy.to(lab.replica(0).port())) {
+        try (FaultProxy name = FaultProxy.startForPort(lab.replica(0).port())) {
             MySqlGroup two = through(name, "127.0.0.1:2").group();
             assertThat(submit(one, throttle("a"))).isEqualTo(new CommandResult.Committed());
             eventually(
@@ -191,15 +191,15 @@ final class BackendLeaseIT {
                     SOON,
                     () -> !two.rules().throttles().isEmpty());
 
-            lab.stallReplica(0);
-            name.leadTo(fixture.server.port());
+            lab.stopReplicaSqlThread(0);
+            name.redirectToPort(fixture.server.port());
             assertThat(submit(one, throttle("b"))).isEqualTo(new CommandResult.Committed());
             one.close();
 
             awaitLeading(two);
             assertThat(two.rules().throttles()).hasSize(2);
         } finally {
-            SharedLab.reset();
+            SharedTestCluster.reset();
         }
     }
 
@@ -242,14 +242,14 @@ final class BackendLeaseIT {
 
     @Test
     void domains_inOneTable_doNotMeet() throws Exception {
-        fixture.release("other");
-        MySqlGroup one = fixture.open(
-                        new GroupMember("127.0.0.1:1", BackendFixture.DOMAIN, "shared"),
+        fixture.releaseLease("other");
+        MySqlGroup one = fixture.openNode(
+                        new BackendNodeIdentity("127.0.0.1:1", BackendFixture.DOMAIN, "shared"),
                         new RecordingListener(),
                         moments)
                 .group();
-        MySqlGroup two = fixture.open(
-                        new GroupMember("127.0.0.1:2", "other", "shared"), new RecordingListener(), moments)
+        MySqlGroup two = fixture.openNode(
+                        new BackendNodeIdentity("127.0.0.1:2", "other", "shared"), new RecordingListener(), moments)
                 .group();
         awaitLeading(one);
         awaitLeading(two);
@@ -270,7 +270,7 @@ final class BackendLeaseIT {
             awaitLeading(one);
             assertThat(submit(one, throttle("a"))).isEqualTo(new CommandResult.Committed());
             assertThat(one.status().services()).isNotNull();
-            one.handOver();
+            one.handOverLeadership();
             eventually("it warns", () -> !log.lines().isEmpty());
             assertThat(log.lines())
                     .singleElement()
@@ -284,8 +284,10 @@ final class BackendLeaseIT {
     @Test
     void node_whoseDomainDoesNotFit_neverLeadsAndWritesNothing() throws Exception {
         try (CapturedLog log = new CapturedLog(BackendErrors.class)) {
-            MySqlGroup one = fixture.open(
-                            new GroupMember("127.0.0.1:1", "x".repeat(33), ""), new RecordingListener(), moments)
+            MySqlGroup one = fixture.openNode(
+                            new BackendNodeIdentity("127.0.0.1:1", "x".repeat(33), ""),
+                            new RecordingListener(),
+                            moments)
                     .group();
             eventually(
                     "it tells",
@@ -303,7 +305,7 @@ final class BackendLeaseIT {
         MySqlGroup one = open("127.0.0.1:1").group();
         assertThat(one.status().state()).isEqualTo("Unhealthy");
         assertThat(submit(one, throttle("a"))).isEqualTo(new CommandResult.NoLeader());
-        fixture.create(Schema.sql(Schema.DEFAULT_COLLATION));
+        fixture.createTables(BackendSchema.createTableStatements(BackendSchema.DEFAULT_COLLATION));
         awaitLeading(one);
     }
 }

@@ -4,7 +4,7 @@ import static dev.freno.lab.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.lab.Eventually;
-import dev.freno.server.group.Member;
+import dev.freno.server.group.MemberStatus;
 import dev.freno.server.group.MovableMoments;
 import dev.freno.server.group.RecordingListener;
 import java.time.Duration;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** What nodes that meet in a MySQL backend know of each other. */
 final class BackendMembersIT {
-    private final BackendFixture fixture = BackendFixture.ready();
+    private final BackendFixture fixture = BackendFixture.withDefaultSchema();
 
     @AfterEach
     void remove() {
@@ -23,32 +23,35 @@ final class BackendMembersIT {
     }
 
     private BackendFixture.Node open(String serviceId) throws Exception {
-        return fixture.open(BackendFixture.member(serviceId), new RecordingListener(), new MovableMoments());
+        return fixture.openNode(BackendFixture.member(serviceId), new RecordingListener(), new MovableMoments());
     }
 
-    private static Member awaitOther(MySqlGroup asked, Predicate<Member> wanted) {
-        List<Member> members = eventually(
-                "the other", Eventually.LIMIT, asked::members, all -> all.size() == 2 && wanted.test(all.getLast()));
+    private static MemberStatus awaitOther(MySqlGroup asked, Predicate<MemberStatus> wanted) {
+        List<MemberStatus> members = eventually(
+                "the other",
+                Eventually.DEFAULT_TIMEOUT,
+                asked::members,
+                all -> all.size() == 2 && wanted.test(all.getLast()));
         assertThat(members.getFirst().self()).isTrue();
         return members.getLast();
     }
 
-    private static boolean answers(Member member) {
-        return Boolean.TRUE.equals(member.answers());
+    private static boolean answers(MemberStatus member) {
+        return Boolean.TRUE.equals(member.reachable());
     }
 
     @Test
     void members_haveWhoLivesAndForAWhileWhoDied() throws Exception {
         MySqlGroup one = open("127.0.0.1:1").group();
         BackendFixture.Node two = open("127.0.0.1:2");
-        Member living = awaitOther(one, BackendMembersIT::answers);
+        MemberStatus living = awaitOther(one, BackendMembersIT::answers);
         assertThat(living.http()).hasToString("127.0.0.1:2");
         assertThat(living.entriesBehind()).isNull();
-        eventually("one leads", () -> two.group().members().stream().anyMatch(Member::leads));
+        eventually("one leads", () -> two.group().members().stream().anyMatch(MemberStatus::isLeader));
 
-        two.abandon();
-        Member dead = awaitOther(one, member -> Boolean.FALSE.equals(member.answers()));
-        assertThat(dead.sinceAnswer()).isGreaterThanOrEqualTo(Duration.ofSeconds(5));
+        two.simulateCrash();
+        MemberStatus dead = awaitOther(one, member -> Boolean.FALSE.equals(member.reachable()));
+        assertThat(dead.sinceLastResponse()).isGreaterThanOrEqualTo(Duration.ofSeconds(5));
     }
 
     @Test
@@ -67,7 +70,7 @@ final class BackendMembersIT {
         eventually("it leads", one::isLeading);
         MySqlGroup two = open("127.0.0.1:2").group();
         eventually("it knows the leader", () -> two.members().size() == 2);
-        assertThat(two.members().getFirst().leads()).isTrue();
+        assertThat(two.members().getFirst().isLeader()).isTrue();
         assertThat(one.members()).hasSize(1);
     }
 }

@@ -7,13 +7,13 @@ import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.RuleCommand.ThrottleApp;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.Throttle;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.SharedTestCluster;
 import dev.freno.server.CapturedLog;
 import dev.freno.server.group.CommandResult;
 import dev.freno.server.group.MovableMoments;
 import dev.freno.server.group.RecordingListener;
-import dev.freno.server.group.raft.RulesCopy;
+import dev.freno.server.group.raft.LocalRulesCopy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -31,19 +31,19 @@ final class BackendOutageIT {
     private static final Duration SOON = Duration.ofSeconds(60);
 
     private final MovableMoments moments = new MovableMoments();
-    private final LabCluster lab = SharedLab.reset();
-    private final BackendFixture fixture = BackendFixture.ready();
+    private final MariaDbCluster lab = SharedTestCluster.reset();
+    private final BackendFixture fixture = BackendFixture.withDefaultSchema();
 
     @AfterEach
     void remove() {
-        lab.healPrimary();
+        lab.repairPrimary();
         fixture.server.execute("set global read_only = 0");
         fixture.close();
-        SharedLab.reset();
+        SharedTestCluster.reset();
     }
 
     private MySqlGroup open() throws Exception {
-        return fixture.open(BackendFixture.member("127.0.0.1:1"), new RecordingListener(), moments)
+        return fixture.openNode(BackendFixture.member("127.0.0.1:1"), new RecordingListener(), moments)
                 .group();
     }
 
@@ -60,7 +60,7 @@ final class BackendOutageIT {
                         1.0,
                         Expiry.NEVER,
                         Expiry.NEVER,
-                        RuleOrigin.at(moments.now().epochMillis())))
+                        RuleOrigin.ofTime(moments.now().epochMillis())))
                 .toCompletableFuture()
                 .get(60, TimeUnit.SECONDS);
     }
@@ -101,7 +101,7 @@ final class BackendOutageIT {
             awaitUnhealthy(node);
             assertThat(throttle(node, "b")).isEqualTo(new CommandResult.NoLeader());
             assertThat(node.rules().throttles()).extracting(Throttle::app).containsExactly("a");
-            lab.healPrimary();
+            lab.repairPrimary();
             eventually("it leads again", SOON, node::isLeading);
             assertThat(node.rules().throttles()).extracting(Throttle::app).containsExactly("a");
             assertThat(throttle(node, "c")).isEqualTo(new CommandResult.Committed());
@@ -123,7 +123,7 @@ final class BackendOutageIT {
         another.close();
         assertThat(another.isLeading()).isFalse();
 
-        lab.healPrimary();
+        lab.repairPrimary();
         eventually("it leads again", SOON, node::isLeading);
         assertThat(node.rules().throttles()).extracting(Throttle::app).containsExactly("a");
         assertThat(throttle(node, "d")).isEqualTo(new CommandResult.Committed());
@@ -149,7 +149,7 @@ final class BackendOutageIT {
     @Test
     void forced_isLeaderOnlyUntilTheBackendElectsOne() throws Exception {
         lab.killPrimary();
-        MySqlGroup forced = fixture.open(
+        MySqlGroup forced = fixture.openNode(
                         fixture.settings(fixture.server.port(), true),
                         BackendFixture.member("127.0.0.1:2"),
                         new RecordingListener(),
@@ -158,7 +158,7 @@ final class BackendOutageIT {
         eventually("it leads", SOON, forced::isLeading);
         assertThat(forced.status().forced()).isTrue();
 
-        lab.healPrimary();
+        lab.repairPrimary();
         eventually("it is not forced", SOON, () -> !forced.status().forced());
         MySqlGroup other = open();
         eventually("one leads", SOON, () -> forced.isLeading() != other.isLeading());
@@ -168,23 +168,25 @@ final class BackendOutageIT {
     /** After a restart it knew no rules, and allowed every app that was throttled. */
     @Test
     void forced_afterARestart_knowsTheRulesOfBefore(@TempDir Path state) throws Exception {
-        GroupMember member = BackendFixture.member("127.0.0.1:2");
+        BackendNodeIdentity member = BackendFixture.member("127.0.0.1:2");
         int port = fixture.server.port();
-        MySqlGroup before = fixture.open(fixture.settings(port, false), member, state, new RecordingListener(), moments)
+        MySqlGroup before = fixture.openNode(
+                        fixture.settings(port, false), member, state, new RecordingListener(), moments)
                 .group();
         eventually("it leads", SOON, before::isLeading);
         assertThat(throttle(before, "a")).isEqualTo(new CommandResult.Committed());
-        eventually("the rules are copied", SOON, () -> before.rules().equals(new RulesCopy(state).read()));
+        eventually("the rules are copied", SOON, () -> before.rules().equals(new LocalRulesCopy(state).loadRules()));
         before.close();
         lab.killPrimary();
 
-        MySqlGroup forced = fixture.open(fixture.settings(port, true), member, state, new RecordingListener(), moments)
+        MySqlGroup forced = fixture.openNode(
+                        fixture.settings(port, true), member, state, new RecordingListener(), moments)
                 .group();
         eventually("it leads", SOON, forced::isLeading);
         assertThat(forced.rules()).isEqualTo(before.rules());
         assertThat(forced.warnings()).hasSize(1);
 
-        MySqlGroup withoutCopy = fixture.open(
+        MySqlGroup withoutCopy = fixture.openNode(
                         fixture.settings(port, true), member, null, new RecordingListener(), moments)
                 .group();
         eventually("it leads", SOON, withoutCopy::isLeading);
@@ -200,7 +202,7 @@ final class BackendOutageIT {
             assertThat(node.isLeading()).isFalse();
             assertThat(node.status().state()).isEqualTo("Unhealthy");
             fixture.server.execute("create database " + fixture.schema + " character set utf8mb4");
-            fixture.create(Schema.sql(Schema.DEFAULT_COLLATION));
+            fixture.createTables(BackendSchema.createTableStatements(BackendSchema.DEFAULT_COLLATION));
             eventually("it leads", SOON, node::isLeading);
             awaitSaid(log, "ERROR", fixture.schema, 3);
         }

@@ -46,18 +46,18 @@ final class BackendRulesIT {
 
     private BackendFixture fixture(String tables) {
         BackendFixture fixture = new BackendFixture(tables);
-        fixture.release(BackendFixture.DOMAIN);
+        fixture.releaseLease(BackendFixture.DOMAIN);
         made = fixture;
         return fixture;
     }
 
     private BackendFixture fixture() {
-        return fixture(Schema.sql(Schema.DEFAULT_COLLATION));
+        return fixture(BackendSchema.createTableStatements(BackendSchema.DEFAULT_COLLATION));
     }
 
     private MySqlGroup node(String serviceId) throws Exception {
         return Objects.requireNonNull(made)
-                .open(BackendFixture.member(serviceId), new RecordingListener(), moments)
+                .openNode(BackendFixture.member(serviceId), new RecordingListener(), moments)
                 .group();
     }
 
@@ -72,7 +72,7 @@ final class BackendRulesIT {
     }
 
     private ThrottleApp throttle(String app, @Nullable Double ratio, @Nullable Expiry expiry) {
-        return new ThrottleApp(app, null, ratio, expiry, inMinutes(60), RuleOrigin.at(begunMillis));
+        return new ThrottleApp(app, null, ratio, expiry, inMinutes(60), RuleOrigin.ofTime(begunMillis));
     }
 
     private Expiry inMinutes(long minutes) {
@@ -90,20 +90,20 @@ final class BackendRulesIT {
         assertThat(submit(leader, throttle("app", null, Expiry.NEVER))).isEqualTo(new CommandResult.Committed());
         assertThat(submit(leader, throttle("App", null, inMinutes(20)))).isEqualTo(new CommandResult.Committed());
         assertThat(submit(leader, throttle("app", 0.1, null))).isEqualTo(new CommandResult.Committed());
-        assertThat(submit(leader, new SkipHost("h:3306", inMinutes(5), RuleOrigin.at(begunMillis))))
+        assertThat(submit(leader, new SkipHost("h:3306", inMinutes(5), RuleOrigin.ofTime(begunMillis))))
                 .isEqualTo(new CommandResult.Committed());
 
         assertThat(leader.rules().throttles())
                 .containsExactly(
-                        new Throttle("App", null, 0.5, inMinutes(20), RuleOrigin.at(begunMillis)),
-                        new Throttle("app", null, 0.1, Expiry.NEVER, RuleOrigin.at(begunMillis)));
+                        new Throttle("App", null, 0.5, inMinutes(20), RuleOrigin.ofTime(begunMillis)),
+                        new Throttle("app", null, 0.1, Expiry.NEVER, RuleOrigin.ofTime(begunMillis)));
         eventually("the other node knows", () -> other.rules().equals(leader.rules()));
         assertThat(submit(other, throttle("lost", 1.0, null))).isEqualTo(new CommandResult.NoLeader());
-        assertThat(submit(other, new UnthrottleApp("app", null, RuleOrigin.at(begunMillis))))
+        assertThat(submit(other, new UnthrottleApp("app", null, RuleOrigin.ofTime(begunMillis))))
                 .isEqualTo(new CommandResult.NoLeader());
-        assertThat(submit(leader, new RecoverHost("h:3306", RuleOrigin.at(begunMillis))))
+        assertThat(submit(leader, new RecoverHost("h:3306", RuleOrigin.ofTime(begunMillis))))
                 .isEqualTo(new CommandResult.Committed());
-        assertThat(submit(leader, new UnthrottleApp("app", null, RuleOrigin.at(begunMillis))))
+        assertThat(submit(leader, new UnthrottleApp("app", null, RuleOrigin.ofTime(begunMillis))))
                 .isEqualTo(new CommandResult.Committed());
         eventually(
                 "the other node knows",
@@ -131,16 +131,16 @@ final class BackendRulesIT {
     /** Their table came after those of 1.0. */
     @Test
     void exempt_withTheTablesOfTheFirstRelease_isRefusedWithTheWayOutAndAllElseWorks() throws Exception {
-        BackendFixture fixture = fixture(SchemaTest.ofTheFirstRelease());
+        BackendFixture fixture = fixture(BackendSchemaTest.ofTheFirstRelease());
         MySqlGroup leader = leader();
-        ExemptApp exempt = new ExemptApp("archiver", null, inMinutes(10), RuleOrigin.at(begunMillis));
+        ExemptApp exempt = new ExemptApp("archiver", null, inMinutes(10), RuleOrigin.ofTime(begunMillis));
 
         assertThat(submit(leader, exempt).toString())
                 .contains("Refused", "no app can be exempt: the backend's table exempt_apps", "run `freno schema`");
         assertThat(submit(leader, throttle("archiver", 0.5, null))).isEqualTo(new CommandResult.Committed());
         assertThat(leader.rules().throttles()).hasSize(1);
 
-        fixture.create(Schema.sql(Schema.DEFAULT_COLLATION));
+        fixture.createTables(BackendSchema.createTableStatements(BackendSchema.DEFAULT_COLLATION));
         assertThat(submit(leader, exempt)).isEqualTo(new CommandResult.Committed());
         assertThat(leader.rules().exemptions()).hasSize(1);
     }
@@ -155,9 +155,9 @@ final class BackendRulesIT {
         fixture.execute("alter table %s.throttled_apps drop column ratio");
 
         assertThat(submit(leader, throttle("a", 0.5, null))).isInstanceOf(CommandResult.Failed.class);
-        assertThat(submit(leader, new UnthrottleApp("before", null, RuleOrigin.at(begunMillis))))
+        assertThat(submit(leader, new UnthrottleApp("before", null, RuleOrigin.ofTime(begunMillis))))
                 .isInstanceOf(CommandResult.Failed.class);
-        assertThat(submit(leader, new SkipHost("fine", inMinutes(1), RuleOrigin.at(begunMillis))))
+        assertThat(submit(leader, new SkipHost("fine", inMinutes(1), RuleOrigin.ofTime(begunMillis))))
                 .isEqualTo(new CommandResult.Committed());
 
         assertThat(leader.isLeading()).isTrue();
@@ -186,7 +186,7 @@ final class BackendRulesIT {
                 .containsExactly("forever", "none", "odd", "one/store");
         assertThat(node.rules().throttles()).extracting(Throttle::ratio).containsExactly(0.5, 1.0, 1.0, 0.25);
         assertThat(node.rules().skippedHosts()).extracting(SkippedHost::host).containsExactly("h");
-        assertThat(submit(node, new UnthrottleApp("forever", null, RuleOrigin.at(begunMillis))))
+        assertThat(submit(node, new UnthrottleApp("forever", null, RuleOrigin.ofTime(begunMillis))))
                 .isEqualTo(new CommandResult.Committed());
         assertThat(node.rules().throttles()).extracting(Throttle::app).doesNotContain("forever");
         assertThat(fixture.queryLong("select expires_at < now() from %s.throttled_apps where app_name = 'forever'"))
@@ -237,13 +237,13 @@ final class BackendRulesIT {
         eventually("the rule is read anew", () -> reason(leader, "h1") == null);
         assertThat(reason(leader, "h2")).isEqualTo("it is slow");
 
-        submit(leader, new RecoverHost("h3", RuleOrigin.at(begunMillis)));
+        submit(leader, new RecoverHost("h3", RuleOrigin.ofTime(begunMillis)));
         fixture.execute("update %s.rule_origins o join %s.skipped_hosts h on h.host_name = o.rule_name"
                 + " set o.set_at = o.set_at - interval 1 hour, h.skipped_at = h.skipped_at - interval 1 hour");
         eventually(
                 "the rule is read anew",
                 () -> leader.rules().skippedHosts().getLast().origin().atMillis() < begunMillis);
-        purge(fixture, open -> new OriginTable().purge(open));
+        purge(fixture, open -> new RuleOriginTable().deleteOrphanedOrigins(open));
         assertThat(fixture.queryText("select group_concat(rule_name) from %s.rule_origins"))
                 .isEqualTo("h2");
     }
@@ -254,7 +254,7 @@ final class BackendRulesIT {
 
     private void purge(BackendFixture fixture, Purge purge) throws SQLException {
         BackendConnection link = new BackendConnection(
-                new Backend(fixture.settings(fixture.server.port(), false), moments), Duration.ofSeconds(10));
+                new BackendConnector(fixture.settings(fixture.server.port(), false), moments), Duration.ofSeconds(10));
         link.run(open -> {
             purge.run(open);
             return true;
@@ -276,12 +276,12 @@ final class BackendRulesIT {
         long now = moments.now().epochMillis();
         long years = Duration.ofDays(3650).toMillis();
 
-        purge(fixture, open -> RuleTable.THROTTLES.purge(open, now + years));
+        purge(fixture, open -> RuleTable.THROTTLES.purgeExpiredRules(open, now + years));
         assertThat(fixture.queryText(names)).isEqualTo("for ever,in force,just ended,just over");
 
         purge(fixture, open -> {
-            Sql.run(open, "set timestamp = unix_timestamp() + 86400 * 3650");
-            RuleTable.THROTTLES.purge(open, now);
+            JdbcStatements.executeUpdate(open, "set timestamp = unix_timestamp() + 86400 * 3650");
+            RuleTable.THROTTLES.purgeExpiredRules(open, now);
         });
         assertThat(fixture.queryText(names)).isEqualTo("for ever,in force,just over");
     }
@@ -292,7 +292,10 @@ final class BackendRulesIT {
         fixture.execute("insert into %s.exempt_apps (app_name, expires_at)"
                 + " select concat('job', seq), now() - interval seq second from %s.seq_1_to_1005");
 
-        purge(fixture, open -> RuleTable.EXEMPTIONS.purge(open, moments.now().epochMillis()));
+        purge(
+                fixture,
+                open -> RuleTable.EXEMPTIONS.purgeExpiredRules(
+                        open, moments.now().epochMillis()));
 
         assertThat(fixture.queryLong("select count(*) from %s.exempt_apps")).isEqualTo(Rules.MAX_EXEMPTIONS);
         assertThat(fixture.queryLong("select count(*) from %s.exempt_apps where app_name = 'job1005'"))
@@ -303,7 +306,8 @@ final class BackendRulesIT {
     @Test
     void purge_withoutOneOfTheNewTables_stillPurgesTheOther() throws Exception {
         for (String missing : List.of("rule_origins", "exempt_apps")) {
-            try (BackendFixture fixture = new BackendFixture(Schema.sql(Schema.DEFAULT_COLLATION))) {
+            try (BackendFixture fixture =
+                    new BackendFixture(BackendSchema.createTableStatements(BackendSchema.DEFAULT_COLLATION))) {
                 fixture.execute("insert into %s.rule_origins (rule_table, rule_name, set_at, set_by, set_from, reason)"
                         + " values ('skipped_hosts', 'h', now() - interval 9 day, '', '', '')");
                 fixture.execute(
@@ -312,8 +316,8 @@ final class BackendRulesIT {
 
                 purge(
                         fixture,
-                        open -> RuleBook.purge(
-                                open, new OriginTable(), moments.now().epochMillis()));
+                        open -> BackendRuleStore.purgeExpiredRules(
+                                open, new RuleOriginTable(), moments.now().epochMillis()));
 
                 String other = missing.equals("exempt_apps") ? "rule_origins" : "exempt_apps";
                 assertThat(fixture.queryLong("select count(*) from %s." + other))
@@ -325,7 +329,7 @@ final class BackendRulesIT {
     /** Who upgrades has the tables of before: commands must not fail for what is new. */
     @Test
     void origin_withoutItsTable_isOnlyTheInstantAndTheLogSaysSoOnce() throws Exception {
-        try (CapturedLog log = new CapturedLog(OriginTable.class)) {
+        try (CapturedLog log = new CapturedLog(RuleOriginTable.class)) {
             fixture(BackendFixture.ORIGINAL);
             MySqlGroup leader = leader();
             MySqlGroup other = node("127.0.0.1:2");
@@ -333,7 +337,7 @@ final class BackendRulesIT {
             assertThat(submit(leader, skip("h1", "its disk is replaced"))).isEqualTo(new CommandResult.Committed());
 
             assertThat(leader.rules().skippedHosts())
-                    .containsExactly(new SkippedHost("h1", inMinutes(60), RuleOrigin.at(begunMillis)));
+                    .containsExactly(new SkippedHost("h1", inMinutes(60), RuleOrigin.ofTime(begunMillis)));
             eventually("the other node knows", () -> other.rules().equals(leader.rules()));
             assertThat(log.lines())
                     .hasSize(2)
@@ -351,7 +355,7 @@ final class BackendRulesIT {
 
         assertThat(submit(leader, throttle("app", 1.0, null))).isInstanceOf(CommandResult.Refused.class);
         assertThat(submit(leader, throttle("x".repeat(129), 1.0, null))).isInstanceOf(CommandResult.Refused.class);
-        assertThat(submit(leader, new UnthrottleApp("app", null, RuleOrigin.at(begunMillis))))
+        assertThat(submit(leader, new UnthrottleApp("app", null, RuleOrigin.ofTime(begunMillis))))
                 .isEqualTo(new CommandResult.Committed());
 
         assertThat(leader.rules()).isEqualTo(before);
@@ -371,12 +375,12 @@ final class BackendRulesIT {
         assertThat(leader.rules().throttles())
                 .extracting(Throttle::app, Throttle::ratio)
                 .containsExactly(tuple("App", 0.75));
-        submitRespelled(leader, new UnthrottleApp("APP", null, RuleOrigin.at(begunMillis)));
+        submitRespelled(leader, new UnthrottleApp("APP", null, RuleOrigin.ofTime(begunMillis)));
         assertThat(leader.rules().throttles()).isEmpty();
     }
 
     private static void submitRespelled(MySqlGroup leader, RuleCommand command) throws Exception {
-        for (RuleCommand each : leader.rules().commandsFor(command)) {
+        for (RuleCommand each : leader.rules().expandCommand(command)) {
             assertThat(submit(leader, each)).isEqualTo(new CommandResult.Committed());
         }
     }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.AfterEach;
 
 /** A group in a MySQL backend keeps the contract of all groups. */
 final class MySqlGroupContractIT extends GroupContract {
-    private final BackendFixture fixture = BackendFixture.ready();
+    private final BackendFixture fixture = BackendFixture.withDefaultSchema();
 
     @AfterEach
     void remove() {
@@ -17,7 +17,7 @@ final class MySqlGroupContractIT extends GroupContract {
 
     @Override
     protected Group open(GroupListener groupListener) throws GroupStartException {
-        return fixture.open(
+        return fixture.openNode(
                         fixture.settings(fixture.server.port(), false),
                         BackendFixture.member("127.0.0.1:9777"),
                         groupListener,

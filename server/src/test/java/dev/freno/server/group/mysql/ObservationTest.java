@@ -2,7 +2,7 @@ package dev.freno.server.group.mysql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.server.group.mysql.Election.Observation;
+import dev.freno.server.group.mysql.LeaseElection.TakeoverTimer;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -11,54 +11,54 @@ class ObservationTest {
     private static final LeaseRow LIVE = new LeaseRow("a:1", "2026-01-01 00:00:10", false);
     private static final LeaseRow EXPIRED = new LeaseRow("a:1", "2026-01-01 00:00:10", true);
 
-    private final Observation observation = new Observation(Duration.ofSeconds(5));
+    private final TakeoverTimer observation = new TakeoverTimer(Duration.ofSeconds(5));
 
     @Test
     void mayTake_whenNothingWasSeen_isFalse() {
-        assertThat(observation.mayTake(100 * SECOND)).isFalse();
+        assertThat(observation.mayTakeOverLease(100 * SECOND)).isFalse();
     }
 
     @Test
     void mayTake_whenTheBackendSaysExpiredAtFirstSight_isFalseUntilItWasWatchedForALease() {
         observation.recordRow(EXPIRED, SECOND);
-        assertThat(observation.mayTake(6 * SECOND - 1)).isFalse();
-        assertThat(observation.mayTake(6 * SECOND)).isTrue();
+        assertThat(observation.mayTakeOverLease(6 * SECOND - 1)).isFalse();
+        assertThat(observation.mayTakeOverLease(6 * SECOND)).isTrue();
     }
 
     @Test
     void mayTake_whenTheBackendSaysLive_isFalseHoweverLongItWasWatched() {
         observation.recordRow(LIVE, 0);
         observation.recordRow(LIVE, 100 * SECOND);
-        assertThat(observation.mayTake(100 * SECOND)).isFalse();
+        assertThat(observation.mayTakeOverLease(100 * SECOND)).isFalse();
     }
 
     @Test
     void mayTake_whenItExpiresWhileWatched_countsFromTheFirstSightOfThatRenewal() {
         observation.recordRow(LIVE, SECOND);
         observation.recordRow(EXPIRED, 7 * SECOND);
-        assertThat(observation.mayTake(7 * SECOND)).isTrue();
+        assertThat(observation.mayTakeOverLease(7 * SECOND)).isTrue();
     }
 
     @Test
     void mayTake_whenItWasRenewedOrTakenMeanwhile_beginsAnew() {
         observation.recordRow(EXPIRED, 0);
         observation.recordRow(new LeaseRow("a:1", "2026-01-01 00:00:11", true), 4 * SECOND);
-        assertThat(observation.mayTake(8 * SECOND)).isFalse();
+        assertThat(observation.mayTakeOverLease(8 * SECOND)).isFalse();
         observation.recordRow(new LeaseRow("b:1", "2026-01-01 00:00:11", true), 8 * SECOND);
-        assertThat(observation.mayTake(12 * SECOND)).isFalse();
-        assertThat(observation.mayTake(13 * SECOND)).isTrue();
+        assertThat(observation.mayTakeOverLease(12 * SECOND)).isFalse();
+        assertThat(observation.mayTakeOverLease(13 * SECOND)).isTrue();
     }
 
     @Test
     void mayTake_whenItWasReleased_isTrueAtOnce() {
         observation.recordRow(new LeaseRow("", "1970-01-01 00:00:01", true), 0);
-        assertThat(observation.mayTake(0)).isTrue();
+        assertThat(observation.mayTakeOverLease(0)).isTrue();
     }
 
     @Test
     void mayTake_afterForget_isFalse() {
         observation.recordRow(EXPIRED, 0);
-        observation.forget();
-        assertThat(observation.mayTake(100 * SECOND)).isFalse();
+        observation.discardObservedRow();
+        assertThat(observation.mayTakeOverLease(100 * SECOND)).isFalse();
     }
 }

@@ -62,14 +62,14 @@ public final class CrashingWriter {
     static RuleCommand command(int round, int number) {
         String app = "r" + round + "-" + number;
         return number % 3 == 2
-                ? new UnthrottleApp("r" + round + "-" + (number - 2), null, RuleOrigin.at(0))
+                ? new UnthrottleApp("r" + round + "-" + (number - 2), null, RuleOrigin.ofTime(0))
                 : new ThrottleApp(
                         app,
                         null,
                         number % 10 / 10.0,
                         new Expiry(1_000_000_000_000_000L + number),
                         Expiry.NEVER,
-                        RuleOrigin.at(0));
+                        RuleOrigin.ofTime(0));
     }
 
     /** Starts one. Its error output goes to the file; it is to be killed by who starts it. */

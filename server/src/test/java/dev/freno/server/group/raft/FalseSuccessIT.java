@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.group.raft.disk.RuleCommandCodec;
-import dev.freno.server.group.raft.ratis.Membership;
+import dev.freno.server.group.raft.ratis.ConfiguredMembers;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -58,9 +58,9 @@ final class FalseSuccessIT {
     /** This test is the only one that talks to a follower from then on. */
     @BeforeEach
     void leadAFollower() throws Exception {
-        RaftNodes opened = RaftNodes.three(directory);
+        RaftNodes opened = RaftNodes.openThreeNodes(directory);
         nodes = opened;
-        opened.commit("app", 3);
+        opened.commitThrottles("app", 3);
         int follower = opened.follower();
         self = opened.name(follower);
         leader = opened.name((follower + 1) % 3);
@@ -174,7 +174,8 @@ final class FalseSuccessIT {
                         .setIndex(previous.getIndex() + i)
                         .setStateMachineLogEntry(StateMachineLogEntryProto.newBuilder()
                                 .setClientId(ByteString.copyFrom(new byte[16]))
-                                .setLogData(ByteString.copyFrom(RuleCommandCodec.encode(RaftNodes.command("more")))))
+                                .setLogData(ByteString.copyFrom(
+                                        RuleCommandCodec.encode(RaftNodes.throttleCommand("more")))))
                         .build())
                 .toList();
         return AppendEntriesRequestProto.newBuilder()
@@ -182,7 +183,7 @@ final class FalseSuccessIT {
                         .setRequestorId(ByteString.copyFromUtf8(leader))
                         .setReplyId(ByteString.copyFromUtf8(self))
                         .setCallId(calls++)
-                        .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(Membership.GROUP.toByteString())))
+                        .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(ConfiguredMembers.GROUP.toByteString())))
                 .setLeaderTerm(term)
                 .setPreviousLog(previous)
                 .addAllEntries(added)

@@ -9,7 +9,7 @@ import dev.freno.server.group.CommandResult;
 import dev.freno.server.group.GroupStartException;
 import dev.freno.server.group.raft.disk.RulesSnapshot;
 import dev.freno.server.group.raft.disk.RulesSnapshotTest;
-import dev.freno.server.group.raft.ratis.Membership;
+import dev.freno.server.group.raft.ratis.ConfiguredMembers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +46,7 @@ final class ForgedSnapshotIT {
         RaftNodes nodes = new RaftNodes(1, directory.resolve("nodes"), RaftFixture.FAST);
         try (nodes) {
             nodes.openAll();
-            nodes.commit("app", 1);
+            nodes.commitThrottles("app", 1);
             List<Path> before = everything();
             String up = "/..".repeat(30) + directory;
 
@@ -69,15 +69,15 @@ final class ForgedSnapshotIT {
     void installSnapshot_whenOfALaterVersion_stopsTheNodeAndSaysWhy() throws Exception {
         try (RaftNodes nodes = new RaftNodes(1, directory, RaftFixture.FAST)) {
             nodes.openAll();
-            nodes.commit("app", 1);
+            nodes.commitThrottles("app", 1);
 
             InstallSnapshotRequestProto newer = request(
                     nodes.name(0), "1", "sm/snapshot.999_999", RulesSnapshotTest.ofVersion(RulesSnapshot.VERSION + 1));
             FutureTask<Throwable> sent = new FutureTask<>(() -> answer(nodes.name(0), newer));
             Thread.startVirtualThread(sent);
-            eventually("it has stopped", () -> !nodes.deaths.isEmpty());
+            eventually("it has stopped", () -> !nodes.fatalErrors.isEmpty());
             sent.cancel(true); // a node that has stopped does not answer
-            assertThat(nodes.deaths.getFirst())
+            assertThat(nodes.fatalErrors.getFirst())
                     .contains("snapshot that the leader has sent: it is of version " + (RulesSnapshot.VERSION + 1));
             nodes.close(0);
             assertThatThrownBy(() -> nodes.open(0))
@@ -135,7 +135,7 @@ final class ForgedSnapshotIT {
                 .setServerRequest(RaftRpcRequestProto.newBuilder()
                         .setRequestorId(ByteString.copyFromUtf8("stranger:1"))
                         .setReplyId(ByteString.copyFromUtf8(node))
-                        .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(Membership.GROUP.toByteString())))
+                        .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(ConfiguredMembers.GROUP.toByteString())))
                 .setLeaderTerm(1000)
                 .setSnapshotChunk(SnapshotChunkProto.newBuilder()
                         .setRequestId(requestId)

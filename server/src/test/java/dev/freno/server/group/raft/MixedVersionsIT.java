@@ -10,7 +10,7 @@ import dev.freno.core.rules.Throttle;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.group.CommandResult;
 import dev.freno.server.group.raft.disk.RuleCommandCodec;
-import dev.freno.server.group.raft.ratis.Membership;
+import dev.freno.server.group.raft.ratis.ConfiguredMembers;
 import dev.freno.server.group.raft.ratis.RaftPeerClient;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,15 +33,15 @@ final class MixedVersionsIT {
 
     private RaftNodes nodes;
     private int upgraded;
-    private NewerNode newer;
+    private FutureVersionNode newer;
 
     @BeforeEach
     void upgradeOne() throws Exception {
-        nodes = RaftNodes.three(directory, RaftFixture.STEADY);
-        nodes.commit("before", 1);
+        nodes = RaftNodes.openThreeNodes(directory, RaftFixture.STEADY);
+        nodes.commitThrottles("before", 1);
         upgraded = nodes.follower();
         nodes.close(upgraded);
-        newer = NewerNode.open(nodes.settings(upgraded, false));
+        newer = FutureVersionNode.open(nodes.settings(upgraded, false));
     }
 
     @AfterEach
@@ -53,17 +53,18 @@ final class MixedVersionsIT {
     /** The way of a rolling upgrade: the newer node asks what the others read, and writes that. */
     @Test
     void group_whenTheNewerNodeWritesWhatAllRead_goesOn() throws Exception {
-        nodes.commit("by-an-older-leader", 1);
+        nodes.commitThrottles("by-an-older-leader", 1);
         eventually("the newer one follows", () -> newer.rules().throttles().size() == 2);
 
-        RaftPeerClient port = new RaftPeerClient(Membership.of(nodes.settings(upgraded, false)), new Parameters());
+        RaftPeerClient port =
+                new RaftPeerClient(ConfiguredMembers.of(nodes.settings(upgraded, false)), new Parameters());
         for (int older : nodes.open()) {
             InstanceKey address = InstanceKey.parse(nodes.name(older), 1);
             eventually(
                     "it says what it reads",
-                    () -> port.ask(address, RaftPeerClient.FORMAT).equals("3 4"));
+                    () -> port.queryLocalState(address, RaftPeerClient.FORMAT).equals("3 4"));
         }
-        byte[] known = RuleCommandCodec.encode(RaftNodes.command("by-the-newer-leader"));
+        byte[] known = RuleCommandCodec.encode(RaftNodes.throttleCommand("by-the-newer-leader"));
         eventually("the newer node writes as a leader", PATIENCE, () -> writeByTheNewerNode(known), done -> done);
 
         for (int older : nodes.open()) {
@@ -72,33 +73,36 @@ final class MixedVersionsIT {
         assertThat(newer.rules().throttles())
                 .extracting(Throttle::app)
                 .containsExactlyInAnyOrder("before0", "by-an-older-leader0", "by-the-newer-leader");
-        assertThat(nodes.deaths).isEmpty();
+        assertThat(nodes.fatalErrors).isEmpty();
     }
 
     /** An older member would stop at it, and two of them would take the group along. */
     @Test
     void exempt_whileAMemberSaysThatItCannotReadThat_isRefusedAndAllElseGoesOn() throws Exception {
-        ExemptApp exempt =
-                new ExemptApp("archiver", null, Expiry.afterMinutes(System.currentTimeMillis(), 30), RuleOrigin.at(0));
+        ExemptApp exempt = new ExemptApp(
+                "archiver", null, Expiry.afterMinutes(System.currentTimeMillis(), 30), RuleOrigin.ofTime(0));
         eventually(
                 "it has said so",
                 PATIENCE,
                 () -> submit(exempt),
                 result -> result.toString()
                         .contains(nodes.name(upgraded) + " runs an older freno, which does not know exemptions"));
-        nodes.commit("meanwhile", 1);
+        nodes.commitThrottles("meanwhile", 1);
 
-        newer.reads("3 4");
+        newer.setSupportedFormats("3 4");
         eventually("it is upgraded", PATIENCE, () -> submit(exempt), new CommandResult.Committed()::equals);
         eventually("all know it", PATIENCE, () -> newer.rules().exemptions().size() == 1);
-        assertThat(nodes.deaths).isEmpty();
+        assertThat(nodes.fatalErrors).isEmpty();
     }
 
     private CommandResult submit(ExemptApp command) throws Exception {
         if (newer.isLeaderReady()) {
-            newer.transfer(nodes.name(nodes.open().getFirst()));
+            newer.transferLeadership(nodes.name(nodes.open().getFirst()));
         }
-        return nodes.get(nodes.leader()).submit(command).toCompletableFuture().get(60, TimeUnit.SECONDS);
+        return nodes.get(nodes.awaitLeader())
+                .submit(command)
+                .toCompletableFuture()
+                .get(60, TimeUnit.SECONDS);
     }
 
     /** Going on without it, they would disagree on the rules, and each could lead. */
@@ -109,13 +113,13 @@ final class MixedVersionsIT {
                 "both have stopped",
                 PATIENCE,
                 () -> {
-                    if (nodes.deaths.isEmpty()) {
-                        writeByTheNewerNode(NewerNode.NEW_ENTRY);
+                    if (nodes.fatalErrors.isEmpty()) {
+                        writeByTheNewerNode(FutureVersionNode.NEW_ENTRY);
                     }
-                    return nodes.deaths.size();
+                    return nodes.fatalErrors.size();
                 },
                 stopped -> stopped == 2);
-        assertThat(nodes.deaths)
+        assertThat(nodes.fatalErrors)
                 .allSatisfy(why -> assertThat(why)
                         .contains("a rule command of version 4; this freno knows versions up to 3: run the freno"
                                 + " that wrote it"));
@@ -125,15 +129,17 @@ final class MixedVersionsIT {
         }
 
         nodes.closeAll();
-        try (NewerNode second = NewerNode.open(nodes.settings(older.getFirst(), false))) {
+        try (FutureVersionNode second = FutureVersionNode.open(nodes.settings(older.getFirst(), false))) {
             eventually("with the newer freno, one leads", () -> newer.isLeaderReady() || second.isLeaderReady());
             eventually("with all rules", () -> second.rules().throttles().size() == 1);
         }
     }
 
     private void letTheNewerNodeLead() throws Exception {
-        for (int leader : newer.isLeaderReady() ? List.<Integer>of() : nodes.leading()) {
-            nodes.get(leader).query("transfer " + nodes.name(upgraded)).get(60, TimeUnit.SECONDS);
+        for (int leader : newer.isLeaderReady() ? List.<Integer>of() : nodes.currentLeaders()) {
+            nodes.get(leader)
+                    .queryStateMachine("transfer " + nodes.name(upgraded))
+                    .get(60, TimeUnit.SECONDS);
         }
     }
 

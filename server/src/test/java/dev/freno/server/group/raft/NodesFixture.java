@@ -45,13 +45,13 @@ final class NodesFixture implements AutoCloseable {
     }
 
     static List<String> addresses(int count) {
-        return Stream.generate(() -> "127.0.0.1:" + FreePorts.next())
+        return Stream.generate(() -> "127.0.0.1:" + FreePorts.allocate())
                 .limit(count)
                 .toList();
     }
 
     GroupSettings.Raft settings(String address, List<String> configured) {
-        return new GroupSettings.Raft(address, configured, data(address), false);
+        return new GroupSettings.Raft(address, configured, dataDirectory(address), false);
     }
 
     static InstanceKey http(String address) {
@@ -59,11 +59,11 @@ final class NodesFixture implements AutoCloseable {
     }
 
     /** Lets a node be alone for a while, under a name of its own as after the installation of a package, and throttle these apps. */
-    void beAlone(String address, String... apps) throws Exception {
-        RaftFixture alone = new RaftFixture(data(address));
-        try (RaftGroup group = alone.leading()) {
+    void runAsSingleNode(String address, String... apps) throws Exception {
+        RaftFixture alone = new RaftFixture(dataDirectory(address));
+        try (RaftGroup group = alone.openAndAwaitLeadership()) {
             for (String app : apps) {
-                assertThat(group.submit(RaftNodes.command(app))
+                assertThat(group.submit(RaftNodes.throttleCommand(app))
                                 .toCompletableFuture()
                                 .get(60, TimeUnit.SECONDS))
                         .isEqualTo(new CommandResult.Committed());
@@ -72,7 +72,7 @@ final class NodesFixture implements AutoCloseable {
         }
     }
 
-    Path data(String address) {
+    Path dataDirectory(String address) {
         return directory.resolve(address.replace(':', '-'));
     }
 
@@ -81,8 +81,8 @@ final class NodesFixture implements AutoCloseable {
     }
 
     /** Told to lead whatever the group says. */
-    void force(String address, List<String> configured) throws GroupStartException {
-        var _ = start(address, new GroupSettings.Raft(address, configured, data(address), true));
+    void startWithForcedLeadership(String address, List<String> configured) throws GroupStartException {
+        var _ = start(address, new GroupSettings.Raft(address, configured, dataDirectory(address), true));
     }
 
     private RaftGroup start(String address, GroupSettings.Raft settings) throws GroupStartException {
@@ -116,8 +116,8 @@ final class NodesFixture implements AutoCloseable {
     }
 
     /** Of a node that is stopped. */
-    void wipe(String address) throws IOException {
-        try (Stream<Path> files = Files.walk(data(address))) {
+    void deleteData(String address) throws IOException {
+        try (Stream<Path> files = Files.walk(dataDirectory(address))) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
             }
@@ -133,11 +133,11 @@ final class NodesFixture implements AutoCloseable {
     }
 
     /** Waits until one leads, and names it. */
-    String leader() {
-        return eventually("one leads", Eventually.LIMIT, this::leading, name -> !name.isEmpty());
+    String awaitLeader() {
+        return eventually("one leads", Eventually.DEFAULT_TIMEOUT, this::currentLeader, name -> !name.isEmpty());
     }
 
-    private String leading() {
+    private String currentLeader() {
         List<String> leading = running.entrySet().stream()
                 .filter(node -> node.getValue().isLeading())
                 .map(Map.Entry::getKey)
@@ -152,19 +152,19 @@ final class NodesFixture implements AutoCloseable {
     }
 
     void throttle(String app, double ratio) {
-        ThrottleApp command = new ThrottleApp(app, null, ratio, Expiry.NEVER, Expiry.NEVER, RuleOrigin.at(0));
+        ThrottleApp command = new ThrottleApp(app, null, ratio, Expiry.NEVER, Expiry.NEVER, RuleOrigin.ofTime(0));
         CommandResult committed = new CommandResult.Committed();
-        eventually("it is committed", Eventually.LIMIT, () -> submit(command), committed::equals);
+        eventually("it is committed", Eventually.DEFAULT_TIMEOUT, () -> submit(command), committed::equals);
         acknowledged.add(app);
     }
 
     private CommandResult submit(ThrottleApp command) throws Exception {
-        return node(leader()).submit(command).toCompletableFuture().get(60, TimeUnit.SECONDS);
+        return node(awaitLeader()).submit(command).toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 
     /** Waits until all that run have every acknowledged rule, and know a leader. */
-    void awaitAllEqual() {
-        RaftGroup leader = node(leader());
+    void awaitEqualRules() {
+        RaftGroup leader = node(awaitLeader());
         assertThat(leader.rules().throttles()).extracting(Throttle::app).containsAll(acknowledged);
         running.forEach((address, group) -> {
             eventually("rules at " + address, () -> group.rules().throttles().size() == acknowledged.size());

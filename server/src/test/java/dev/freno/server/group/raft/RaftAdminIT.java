@@ -43,7 +43,7 @@ final class RaftAdminIT {
         whole = new NodesFixture(place, RaftFixture.STEADY);
         whole.startAll(WHOLE);
         whole.throttle("a");
-        whole.awaitAllEqual();
+        whole.awaitEqualRules();
     }
 
     @AfterAll
@@ -78,13 +78,15 @@ final class RaftAdminIT {
 
     @Test
     void status_ofAWorkingGroup_showsEachMember() throws Exception {
-        eventually(Eventually.LIMIT, () -> {
+        eventually(Eventually.DEFAULT_TIMEOUT, () -> {
             GroupReport report = adminOfWhole().status();
-            assertThat(report.leader()).extracting(GroupReport.Leader::address).hasToString(whole.leader());
+            assertThat(report.findLeader())
+                    .extracting(GroupReport.Leader::address)
+                    .hasToString(whole.awaitLeader());
             assertThat(report.members()).isEqualTo(keys(WHOLE));
-            assertThat(report.differs()).isFalse();
+            assertThat(report.membersDifferFromConfiguration()).isFalse();
             assertThat(report.hasMajority()).isTrue();
-            assertThat(report.leaderHttp()).isEqualTo(NodesFixture.http(whole.leader()));
+            assertThat(report.leaderHttp()).isEqualTo(NodesFixture.http(whole.awaitLeader()));
             assertThat(report.nodes().keySet()).containsExactlyElementsOf(keys(WHOLE));
             assertThat(report.nodes().values()).hasOnlyElementsOfType(PeerState.Member.class);
         });
@@ -94,7 +96,7 @@ final class RaftAdminIT {
     void status_whenTheMajorityIsGone_saysSo() throws Exception {
         nodes.startAll(three);
         nodes.throttle("a");
-        nodes.awaitAllEqual();
+        nodes.awaitEqualRules();
         nodes.stop(three.get(0));
         nodes.stop(three.get(1));
 
@@ -113,19 +115,19 @@ final class RaftAdminIT {
         nodes.throttle("b");
         assertThat(added.rules().throttles()).isEmpty();
 
-        admin().add(fourth, progress::add);
+        admin().addMember(fourth, progress::add);
 
-        nodes.awaitAllEqual();
+        nodes.awaitEqualRules();
         assertThat(admin().status().members()).isEqualTo(keys(four));
-        assertThat(admin().status().differs()).isTrue();
+        assertThat(admin().status().membersDifferFromConfiguration()).isTrue();
         eventually(
                 "all tell it",
                 () -> three.stream()
                         .allMatch(node -> nodes.listener(node).members().equals(List.of(Set.copyOf(four)))));
         assertThat(progress).last().asString().contains(fourth + " is a member");
-        nodes.stop(nodes.leader());
+        nodes.stop(nodes.awaitLeader());
         nodes.throttle("c");
-        nodes.awaitAllEqual();
+        nodes.awaitEqualRules();
     }
 
     @Test
@@ -134,14 +136,14 @@ final class RaftAdminIT {
         var _ = nodes.start(foreign, List.of(foreign));
         eventually("the other group leads", () -> nodes.node(foreign).isLeading());
 
-        assertThatThrownBy(() -> adminOfWhole().add(fourth, progress::add))
+        assertThatThrownBy(() -> adminOfWhole().addMember(fourth, progress::add))
                 .isInstanceOf(GroupChangeException.class)
                 .hasMessageContaining(fourth)
                 .hasMessageContaining("start it first");
-        assertThatThrownBy(() -> adminOfWhole().add(foreign, progress::add))
+        assertThatThrownBy(() -> adminOfWhole().addMember(foreign, progress::add))
                 .isInstanceOf(GroupChangeException.class)
                 .hasMessageContaining("have its RaftNodes name it and");
-        assertThatThrownBy(() -> adminOfWhole().add("no host", progress::add))
+        assertThatThrownBy(() -> adminOfWhole().addMember("no host", progress::add))
                 .isInstanceOf(GroupChangeException.class)
                 .hasMessageContaining("no host");
     }
@@ -150,12 +152,12 @@ final class RaftAdminIT {
     private String removeAFollower() throws Exception {
         nodes.startAll(three);
         nodes.throttle("a");
-        nodes.awaitAllEqual();
-        String leader = nodes.leader();
+        nodes.awaitEqualRules();
+        String leader = nodes.awaitLeader();
         String removed =
                 three.stream().filter(node -> !node.equals(leader)).findFirst().orElseThrow();
         nodes.stop(removed);
-        admin().remove(removed, progress::add);
+        admin().removeMember(removed, progress::add);
         return removed;
     }
 
@@ -165,8 +167,8 @@ final class RaftAdminIT {
 
         assertThat(admin().status().members()).hasSize(2).doesNotContain(InstanceKey.parse(removed, 1));
         nodes.throttle("b");
-        nodes.awaitAllEqual();
-        assertThatThrownBy(() -> admin().remove(removed, progress::add)).hasMessageContaining("is no member");
+        nodes.awaitEqualRules();
+        assertThatThrownBy(() -> admin().removeMember(removed, progress::add)).hasMessageContaining("is no member");
     }
 
     /** "The group has no leader", said a node that was started again after its removal, while the others had one. */
@@ -177,7 +179,7 @@ final class RaftAdminIT {
         RaftGroup again = nodes.start(removed, three);
 
         eventually(
-                Eventually.LIMIT,
+                Eventually.DEFAULT_TIMEOUT,
                 () -> assertThat(again.warnings())
                         .singleElement()
                         .asString()
@@ -191,13 +193,13 @@ final class RaftAdminIT {
     void remove_whenThatLeavesNoMajority_isRefused() throws Exception {
         nodes.startAll(three);
         nodes.throttle("a");
-        nodes.awaitAllEqual();
-        String leader = nodes.leader();
+        nodes.awaitEqualRules();
+        String leader = nodes.awaitLeader();
         List<String> others =
                 three.stream().filter(node -> !node.equals(leader)).toList();
         nodes.stop(others.get(0));
 
-        assertThatThrownBy(() -> admin().remove(others.get(1), progress::add))
+        assertThatThrownBy(() -> admin().removeMember(others.get(1), progress::add))
                 .isInstanceOf(GroupChangeException.class)
                 .hasMessageContaining("no majority");
     }
@@ -205,11 +207,11 @@ final class RaftAdminIT {
     /** A leader that was to send itself entries under another name stopped leading. */
     @Test
     void add_ofAnotherNameOfTheLeader_isRefused() throws Exception {
-        String other = whole.leader().replace("127.0.0.1", "localhost");
+        String other = whole.awaitLeader().replace("127.0.0.1", "localhost");
 
-        assertThatThrownBy(() -> adminOfWhole().add(other, progress::add))
+        assertThatThrownBy(() -> adminOfWhole().addMember(other, progress::add))
                 .isInstanceOf(GroupChangeException.class)
-                .hasMessageContaining("another name of " + whole.leader());
+                .hasMessageContaining("another name of " + whole.awaitLeader());
     }
 
     @Test
@@ -218,21 +220,21 @@ final class RaftAdminIT {
         var _ = nodes.start(sole, List.of(sole));
         nodes.throttle("a");
         RaftAdmin admin = RaftAdmin.of(nodes.settings(sole, List.of(sole)));
-        assertThatThrownBy(() -> admin.remove(sole, progress::add)).hasMessageContaining("only member");
-        assertThatThrownBy(() -> admin.transfer(null, progress::add)).hasMessageContaining("only member");
+        assertThatThrownBy(() -> admin.removeMember(sole, progress::add)).hasMessageContaining("only member");
+        assertThatThrownBy(() -> admin.transferLeadership(null, progress::add)).hasMessageContaining("only member");
 
         for (String added : three.subList(1, 3)) {
             var _ = nodes.start(added, three);
-            admin.add(added, progress::add);
+            admin.addMember(added, progress::add);
         }
 
         nodes.throttle("b");
-        nodes.awaitAllEqual();
+        nodes.awaitEqualRules();
         nodes.stop(sole);
         nodes.throttle("c");
         var _ = nodes.start(sole, List.of(sole));
-        nodes.awaitAllEqual();
-        assertThat(admin.status().differs()).isTrue();
+        nodes.awaitEqualRules();
+        assertThat(admin.status().membersDifferFromConfiguration()).isTrue();
     }
 
     /** Its copy of the log may name it as a member; the leader would end it if it stood for election. */
@@ -241,22 +243,22 @@ final class RaftAdminIT {
         nodes.startAll(three);
         nodes.throttle("a");
         var _ = nodes.start(fourth, four);
-        eventually("it waits", () -> admin().status().leader() != null);
+        eventually("it waits", () -> admin().status().findLeader() != null);
         nodes.stop(fourth);
         var _ = nodes.start(fourth, four);
 
-        admin().add(fourth, progress::add);
+        admin().addMember(fourth, progress::add);
 
-        nodes.awaitAllEqual();
+        nodes.awaitEqualRules();
     }
 
     /** A script that was run again failed. */
     @Test
     void change_thatIsMadeAlready_isDone() throws Exception {
-        String leader = whole.leader();
+        String leader = whole.awaitLeader();
 
-        adminOfWhole().add(WHOLE.get(1), progress::add);
-        adminOfWhole().transfer(leader, progress::add);
+        adminOfWhole().addMember(WHOLE.get(1), progress::add);
+        adminOfWhole().transferLeadership(leader, progress::add);
 
         assertThat(progress).hasSize(2);
         assertThat(String.join("\n", progress))
@@ -265,52 +267,53 @@ final class RaftAdminIT {
 
     @Test
     void transfer_toWhoCannotLead_isRefused() throws Exception {
-        assertThatThrownBy(() -> adminOfWhole().transfer(fourth, progress::add)).hasMessageContaining("is no member");
+        assertThatThrownBy(() -> adminOfWhole().transferLeadership(fourth, progress::add))
+                .hasMessageContaining("is no member");
     }
 
     @Test
     void transfer_toANamedMember_returnsWhenThatLeads() throws Exception {
-        String first = whole.leader();
+        String first = whole.awaitLeader();
         String target =
                 WHOLE.stream().filter(node -> !node.equals(first)).findFirst().orElseThrow();
 
-        adminOfWhole().transfer(target, progress::add);
+        adminOfWhole().transferLeadership(target, progress::add);
 
         assertThat(progress).containsExactly(first + " hands over to " + target, target + " leads");
         assertThat(whole.node(first).isLeading()).isFalse();
-        assertThat(whole.leader()).isEqualTo(target);
+        assertThat(whole.awaitLeader()).isEqualTo(target);
         whole.throttle("b");
-        whole.awaitAllEqual();
+        whole.awaitEqualRules();
     }
 
     @Test
     void transfer_toAnybody_returnsWhenAnotherLeads() throws Exception {
-        String first = whole.leader();
+        String first = whole.awaitLeader();
 
-        adminOfWhole().transfer(null, progress::add);
+        adminOfWhole().transferLeadership(null, progress::add);
 
-        assertThat(whole.leader()).isNotEqualTo(first);
+        assertThat(whole.awaitLeader()).isNotEqualTo(first);
         assertThat(progress).first().isEqualTo(first + " hands over");
         whole.throttle("b");
-        whole.awaitAllEqual();
+        whole.awaitEqualRules();
     }
 
     @Test
     void remove_ofTheLeader_letsAnotherLeadFirstAndLosesNothing() throws Exception {
         nodes.startAll(three);
         nodes.throttle("a");
-        nodes.awaitAllEqual();
-        String removed = nodes.leader();
+        nodes.awaitEqualRules();
+        String removed = nodes.awaitLeader();
 
-        admin().remove(removed, progress::add);
+        admin().removeMember(removed, progress::add);
 
         assertThat(progress).first().isEqualTo(removed + " hands over");
         assertThat(progress).last().asString().contains(removed + " is no member any more");
         nodes.stop(removed);
-        assertThat(nodes.leader()).isNotEqualTo(removed);
+        assertThat(nodes.awaitLeader()).isNotEqualTo(removed);
         assertThat(admin().status().members()).hasSize(2).doesNotContain(InstanceKey.parse(removed, 1));
         nodes.throttle("b");
-        nodes.awaitAllEqual();
+        nodes.awaitEqualRules();
     }
 
     /** A group of one needs nobody's word, so its claim is long; with a second vote that would let two lead at once. */
@@ -333,10 +336,10 @@ final class RaftAdminIT {
         });
         try {
             RaftAdmin admin = RaftAdmin.of(nodes.settings(sole, List.of(sole)));
-            admin.add(second, progress::add);
-            admin.transfer(second, progress::add);
+            admin.addMember(second, progress::add);
+            admin.transferLeadership(second, progress::add);
             eventually("the second leads", other::isLeading);
-            admin.transfer(sole, progress::add);
+            admin.transferLeadership(sole, progress::add);
             eventually("the first leads", first::isLeading);
             nodes.stop(second);
             eventually("alone of two it cannot lead", () -> !first.isLeading());

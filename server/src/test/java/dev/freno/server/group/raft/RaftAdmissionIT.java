@@ -40,7 +40,7 @@ final class RaftAdmissionIT {
 
         nodes.throttle("a");
 
-        nodes.awaitAllEqual();
+        nodes.awaitEqualRules();
         for (String node : three) {
             eventually(node + " has a vote", () -> !joining(node));
         }
@@ -61,7 +61,7 @@ final class RaftAdmissionIT {
 
         var _ = nodes.start(three.get(2), three);
         nodes.throttle("a");
-        nodes.awaitAllEqual();
+        nodes.awaitEqualRules();
     }
 
     /** Nobody knows what the third might hold, so it is waited for, but not for ever. */
@@ -73,7 +73,7 @@ final class RaftAdmissionIT {
 
         var _ = nodes.start(three.get(2), three);
 
-        nodes.awaitAllEqual();
+        nodes.awaitEqualRules();
         eventually("it has a vote", () -> !joining(three.get(2)));
     }
 
@@ -81,11 +81,11 @@ final class RaftAdmissionIT {
     void start_whenAFollowerLostItsData_returnsWithAllRulesAndAVote() throws Exception {
         nodes.startAll(three);
         nodes.throttle("a");
-        String leader = nodes.leader();
+        String leader = nodes.awaitLeader();
         String wiped =
                 three.stream().filter(node -> !node.equals(leader)).findFirst().orElseThrow();
         nodes.stop(wiped);
-        nodes.wipe(wiped);
+        nodes.deleteData(wiped);
         nodes.throttle("b");
 
         var _ = nodes.start(wiped, three);
@@ -95,21 +95,21 @@ final class RaftAdmissionIT {
                 () -> nodes.node(wiped).rules().throttles().size() == 2 && !joining(wiped));
         nodes.stop(leader);
         nodes.throttle("c");
-        nodes.awaitAllEqual();
+        nodes.awaitEqualRules();
     }
 
     @Test
     void start_whenTheLeaderLostItsData_returnsWithAllRules() throws Exception {
         nodes.startAll(three);
         nodes.throttle("a");
-        String wiped = nodes.leader();
+        String wiped = nodes.awaitLeader();
         nodes.stop(wiped);
-        nodes.wipe(wiped);
+        nodes.deleteData(wiped);
 
         var _ = nodes.start(wiped, three);
 
         nodes.throttle("b");
-        nodes.awaitAllEqual();
+        nodes.awaitEqualRules();
         eventually("it has a vote again", () -> !joining(wiped));
     }
 
@@ -118,8 +118,8 @@ final class RaftAdmissionIT {
     void start_whenTheOnlyOtherHolderOfARuleIsGone_doesNotVoteForOneThatLacksIt() throws Exception {
         nodes.startAll(three);
         nodes.throttle("a");
-        nodes.awaitAllEqual();
-        String leader = nodes.leader();
+        nodes.awaitEqualRules();
+        String leader = nodes.awaitLeader();
         List<String> others =
                 three.stream().filter(node -> !node.equals(leader)).toList();
         String behind = others.get(0);
@@ -127,7 +127,7 @@ final class RaftAdmissionIT {
         nodes.stop(behind);
         nodes.throttle("b");
         nodes.stop(wiped);
-        nodes.wipe(wiped);
+        nodes.deleteData(wiped);
         nodes.stop(leader);
 
         var _ = nodes.start(behind, three);
@@ -135,7 +135,7 @@ final class RaftAdmissionIT {
 
         var _ = nodes.start(leader, three);
         nodes.throttle("c");
-        nodes.awaitAllEqual();
+        nodes.awaitEqualRules();
         assertThat(nodes.node(behind).rules().throttles())
                 .extracting(Throttle::app)
                 .contains("a", "b", "c");
@@ -150,13 +150,13 @@ final class RaftAdmissionIT {
             nodes.throttle("old" + i);
         }
         String third = three.get(2);
-        Path snapshots = new RaftFixture(nodes.data(third)).snapshots();
+        Path snapshots = new RaftFixture(nodes.dataDirectory(third)).snapshotDirectory();
         eventually(
                 "it has a snapshot",
-                () -> !RaftFixture.files(snapshots, "snapshot").isEmpty());
+                () -> !RaftFixture.listFiles(snapshots, "snapshot").isEmpty());
         three.forEach(nodes::stop);
         for (String replaced : three.subList(0, 2)) {
-            nodes.wipe(replaced);
+            nodes.deleteData(replaced);
             var _ = nodes.start(replaced, three);
         }
         nodes.throttle("new");
@@ -172,14 +172,14 @@ final class RaftAdmissionIT {
         nodes.throttle("a");
         for (String wiped : List.copyOf(three)) {
             nodes.stop(wiped);
-            nodes.wipe(wiped);
+            nodes.deleteData(wiped);
             nodes.throttle("without " + wiped);
             var _ = nodes.start(wiped, three);
-            nodes.awaitAllEqual();
+            nodes.awaitEqualRules();
             eventually(wiped + " has a vote again", () -> !joining(wiped));
         }
         nodes.throttle("last");
-        nodes.awaitAllEqual();
+        nodes.awaitEqualRules();
     }
 
     @Test
@@ -190,6 +190,6 @@ final class RaftAdmissionIT {
         nodes.startAll(three);
 
         nodes.throttle("a");
-        nodes.awaitAllEqual();
+        nodes.awaitEqualRules();
     }
 }

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.freno.core.rules.Throttle;
 import dev.freno.server.group.GroupStartException;
-import dev.freno.server.group.raft.disk.Segments;
-import dev.freno.server.group.raft.disk.StoredGroup;
-import dev.freno.server.group.raft.ratis.Membership;
+import dev.freno.server.group.raft.disk.RaftDataReader;
+import dev.freno.server.group.raft.disk.TestLogSegments;
+import dev.freno.server.group.raft.ratis.ConfiguredMembers;
 import dev.freno.server.group.raft.ratis.RaftPeerClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,7 +34,7 @@ final class RaftAdviceIT {
     private void open(int count) throws Exception {
         nodes = new RaftNodes(count, directory, RaftFixture.FAST);
         nodes.openAll();
-        nodes.throttle(nodes.leader(), "before");
+        nodes.throttle(nodes.awaitLeader(), "before");
         nodes.awaitEqualRules();
     }
 
@@ -54,9 +54,10 @@ final class RaftAdviceIT {
     /** Closes a node, damages its log, and returns what it says when it is started. */
     private String damage(int node) throws Exception {
         nodes.close(node);
-        Path log = RaftFixture.files(nodes.files(node).log(), "log_").getFirst();
+        Path log = RaftFixture.listFiles(nodes.fixtureOf(node).logDirectory(), "log_")
+                .getFirst();
         byte[] bytes = Files.readAllBytes(log);
-        bytes[Segments.HEADER_LENGTH + 8] ^= 1;
+        bytes[TestLogSegments.HEADER_LENGTH + 8] ^= 1;
         Files.write(log, bytes);
         return String.valueOf(catchThrowableOfType(GroupStartException.class, () -> nodes.open(node))
                 .getMessage());
@@ -73,7 +74,7 @@ final class RaftAdviceIT {
 
     private void awaitRules(String... apps) {
         eventually("its rules are " + List.of(apps), () -> {
-            int leader = nodes.leader();
+            int leader = nodes.awaitLeader();
             return nodes.get(leader).rules().throttles().stream()
                     .map(Throttle::app)
                     .toList()
@@ -85,7 +86,7 @@ final class RaftAdviceIT {
     void advice_inAGroupOfThree_losesNoRule() throws Exception {
         open(3);
         nodes.close(2);
-        nodes.throttle(nodes.leader(), "later");
+        nodes.throttle(nodes.awaitLeader(), "later");
         nodes.awaitEqualRules();
 
         String advice = damage(0);
@@ -95,7 +96,7 @@ final class RaftAdviceIT {
         nodes.open(2);
         eventually("it has all rules", () -> nodes.get(0).rules().throttles().size() == 2);
         nodes.awaitEqualRules();
-        eventually("it has a vote", () -> !Files.exists(nodes.data(0).resolve("joining")));
+        eventually("it has a vote", () -> !Files.exists(nodes.dataDirectory(0).resolve("joining")));
 
         nodes.close(1);
         awaitRules("before", "later");
@@ -107,13 +108,13 @@ final class RaftAdviceIT {
         open(3);
         nodes.close(0);
         Path copy = directory.resolve("copy");
-        copy(nodes.data(0), copy);
+        copy(nodes.dataDirectory(0), copy);
         nodes.open(0);
-        nodes.throttle(nodes.leader(), "later");
+        nodes.throttle(nodes.awaitLeader(), "later");
         nodes.awaitEqualRules();
-        awaitRememberedBeyond(StoredGroup.lastIndex(copy.resolve("raft").resolve(groupName())));
+        awaitRememberedBeyond(RaftDataReader.readLastIndex(copy.resolve("raft").resolve(groupName())));
         nodes.close(0);
-        Path group = nodes.files(0).log().getParent();
+        Path group = nodes.fixtureOf(0).logDirectory().getParent();
         Files.move(group, directory.resolve("newest"));
         copy(copy.resolve("raft").resolve(groupName()), group);
 
@@ -127,14 +128,14 @@ final class RaftAdviceIT {
     }
 
     private static String groupName() {
-        return Membership.GROUP.getUuid().toString();
+        return ConfiguredMembers.GROUP.getUuid().toString();
     }
 
     /** Waits until others know that the first node has more than that. */
     private void awaitRememberedBeyond(long index) throws Exception {
-        Membership members = Membership.of(nodes.settings(0, false));
+        ConfiguredMembers members = ConfiguredMembers.of(nodes.settings(0, false));
         RaftPeerClient port = new RaftPeerClient(members, new Parameters());
-        eventually("they know", () -> port.committedBefore(members.others()) > index);
+        eventually("they know", () -> port.highestRememberedCommit(members.otherNodes()) > index);
     }
 
     @Test
@@ -143,14 +144,14 @@ final class RaftAdviceIT {
         String advice = damage(0);
         assertThat(advice).contains("group of two", "from the other node while that is stopped");
         nodes.close(1);
-        Path group = nodes.files(0).log().getParent();
+        Path group = nodes.fixtureOf(0).logDirectory().getParent();
         Files.move(group, directory.resolve("away"));
-        copy(nodes.files(1).log().getParent(), group);
+        copy(nodes.fixtureOf(1).logDirectory().getParent(), group);
 
         nodes.openAll();
 
         awaitRules("before");
-        nodes.throttle(nodes.leader(), "more");
+        nodes.throttle(nodes.awaitLeader(), "more");
         nodes.awaitEqualRules();
         awaitRules("before", "more");
     }
@@ -160,9 +161,9 @@ final class RaftAdviceIT {
         open(1);
         nodes.close(0);
         Path copy = directory.resolve("copy");
-        copy(nodes.data(0), copy);
+        copy(nodes.dataDirectory(0), copy);
         nodes.open(0);
-        nodes.throttle(nodes.leader(), "later");
+        nodes.throttle(nodes.awaitLeader(), "later");
 
         String advice = damage(0);
         assertThat(advice).contains("alone in its group: restore the data directory from a copy, or move");
@@ -172,7 +173,7 @@ final class RaftAdviceIT {
 
         nodes.close(0);
         Files.move(group, directory.resolve("new"));
-        Path stored = copy.resolve(nodes.data(0).relativize(group));
+        Path stored = copy.resolve(nodes.dataDirectory(0).relativize(group));
         copy(stored, group);
         nodes.open(0);
         awaitRules("before");

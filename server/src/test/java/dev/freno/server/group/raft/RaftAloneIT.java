@@ -25,7 +25,7 @@ final class RaftAloneIT {
     @TempDir
     private Path directory;
 
-    private final int port = FreePorts.next();
+    private final int port = FreePorts.allocate();
 
     private boolean listensAt(String host) {
         try (Socket socket = new Socket()) {
@@ -39,16 +39,16 @@ final class RaftAloneIT {
     @Test
     void open_whenBoundToAllInterfacesWithoutProtection_letsOnlyThisMachineIn() throws Exception {
         RaftFixture alone = new RaftFixture(directory, "0.0.0.0:" + port);
-        try (RaftGroup group = alone.leading()) {
+        try (RaftGroup group = alone.openAndAwaitLeadership()) {
             assertThat(group.isLeading()).isTrue();
             assertThat(listensAt("127.0.0.1")).isTrue();
             assertThat(listensAt("127.0.0.2")).isFalse();
 
             RaftAdmin admin = RaftAdmin.of(alone.settings(false));
-            assertThat(admin.status().leader())
+            assertThat(admin.status().findLeader())
                     .extracting(GroupReport.Leader::address)
                     .isEqualTo(new InstanceKey("0.0.0.0", port));
-            assertThatThrownBy(() -> admin.add("other.example:1", progress -> {}))
+            assertThatThrownBy(() -> admin.addMember("other.example:1", progress -> {}))
                     .isInstanceOf(GroupChangeException.class)
                     .hasMessageContaining("\"GroupSecret\": \"${FRENO_GROUP_SECRET}\"");
         }

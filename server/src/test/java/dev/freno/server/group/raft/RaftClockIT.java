@@ -9,7 +9,7 @@ import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.Rules;
 import dev.freno.core.rules.Throttle;
 import dev.freno.core.time.Moment;
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import dev.freno.server.group.CommandResult;
 import dev.freno.server.group.MovableMoments;
 import dev.freno.server.group.PeerState;
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class RaftClockIT {
     private final AtomicLong passedMillis = new AtomicLong();
     private final AtomicLong aheadMillis = new AtomicLong();
-    private final Moments moments = () -> new Moment(
+    private final TimeSource moments = () -> new Moment(
             System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(passedMillis.get()),
             System.currentTimeMillis() + passedMillis.get() + aheadMillis.get());
     private final RecordingListener listener = new RecordingListener();
@@ -56,7 +56,7 @@ final class RaftClockIT {
     private RuleCommand throttle(String app, long minutes) {
         long now = moments.now().epochMillis();
         Expiry end = Expiry.afterMinutes(now, minutes);
-        return new RuleCommand.ThrottleApp(app, null, 1.0, end, end, RuleOrigin.at(now));
+        return new RuleCommand.ThrottleApp(app, null, 1.0, end, end, RuleOrigin.ofTime(now));
     }
 
     private CommandResult submit(RuleCommand command) throws Exception {
@@ -89,7 +89,7 @@ final class RaftClockIT {
                 awaitThrottles();
             }
             submit(throttle("meanwhile", 0)); // behind it in the log is whatever the group drops
-            submit(new RuleCommand.UnthrottleApp("meanwhile", null, RuleOrigin.at(0)));
+            submit(new RuleCommand.UnthrottleApp("meanwhile", null, RuleOrigin.ofTime(0)));
             aheadMillis.set(0);
 
             awaitThrottles("job");
@@ -102,7 +102,7 @@ final class RaftClockIT {
         group.close();
         aheadMillis.set(Duration.ofDays(3650).toMillis());
         open();
-        group.query(RaftPeerClient.RULES).get();
+        group.queryStateMachine(RaftPeerClient.RULES).get();
         assertThat(group.rules()).isEqualTo(Rules.NONE);
 
         aheadMillis.set(0);
@@ -115,13 +115,13 @@ final class RaftClockIT {
         submit(throttle("job", 60));
         passedMillis.set(Duration.ofHours(24).toMillis());
         awaitThrottles();
-        assertThat(group.query(RaftPeerClient.RULES).get()).contains("job");
+        assertThat(group.queryStateMachine(RaftPeerClient.RULES).get()).contains("job");
 
         passedMillis.set(Duration.ofHours(26).toMillis());
 
         eventually(
                 "it is stored no more",
-                () -> !group.query(RaftPeerClient.RULES).get().contains("job"));
+                () -> !group.queryStateMachine(RaftPeerClient.RULES).get().contains("job"));
     }
 
     /** Before the node noticed that its clock was set, the entry that it writes to a quiet group dropped the rules. */
@@ -141,27 +141,29 @@ final class RaftClockIT {
         try (RaftNodes nodes = new RaftNodes(2, directory.resolve("two"), tuning, clock)) {
             nodes.openAll();
             Expiry end = Expiry.afterMinutes(clock.now().epochMillis(), 600);
-            RuleCommand job = new RuleCommand.ThrottleApp("job", null, 1.0, end, end, RuleOrigin.at(0));
+            RuleCommand job = new RuleCommand.ThrottleApp("job", null, 1.0, end, end, RuleOrigin.ofTime(0));
             eventually(
                     "it is committed",
-                    () -> nodes.get(nodes.leader())
+                    () -> nodes.get(nodes.awaitLeader())
                             .submit(job)
                             .toCompletableFuture()
                             .get(60, TimeUnit.SECONDS)
                             .equals(new CommandResult.Committed()));
 
-            clock.move(Duration.ofHours(2)); // it has been right for long
+            clock.moveMonotonicClock(Duration.ofHours(2)); // it has been right for long
             clock.moveWallClock(Duration.ofHours(2).plusDays(3));
             long written = lastEntry(nodes);
             eventually("entries are written", () -> lastEntry(nodes) > written + 10);
 
-            assertThat(nodes.get(nodes.leader()).query(RaftPeerClient.RULES).get())
+            assertThat(nodes.get(nodes.awaitLeader())
+                            .queryStateMachine(RaftPeerClient.RULES)
+                            .get())
                     .contains("job");
         }
     }
 
     private static long lastEntry(RaftNodes nodes) {
-        return nodes.get(0).look().nodes().values().stream()
+        return nodes.get(0).queryNodeStates().nodes().values().stream()
                 .mapToLong(node -> node instanceof PeerState.Member member ? member.applied() : -1)
                 .max()
                 .orElse(-1);
@@ -173,7 +175,7 @@ final class RaftClockIT {
         Expiry soon = Expiry.afterMinutes(now, 1);
         List<CompletableFuture<CommandResult>> all = new ArrayList<>();
         for (int i = 0; i < Rules.MAX_EXEMPTIONS; i++) {
-            all.add(group.submit(new RuleCommand.ExemptApp("job" + i, null, soon, RuleOrigin.at(now)))
+            all.add(group.submit(new RuleCommand.ExemptApp("job" + i, null, soon, RuleOrigin.ofTime(now)))
                     .toCompletableFuture());
             if (all.size() == RaftFixture.FAST.maxInFlight() / 2) {
                 awaitCommitted(all);
@@ -181,7 +183,7 @@ final class RaftClockIT {
         }
         awaitCommitted(all);
         Expiry later = Expiry.afterMinutes(now, 60);
-        RuleCommand more = new RuleCommand.ExemptApp("more", null, later, RuleOrigin.at(now));
+        RuleCommand more = new RuleCommand.ExemptApp("more", null, later, RuleOrigin.ofTime(now));
         assertThat(submit(more)).isInstanceOf(CommandResult.Refused.class);
 
         passedMillis.set(Duration.ofMinutes(2).toMillis());

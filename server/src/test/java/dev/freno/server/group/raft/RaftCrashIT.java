@@ -76,7 +76,7 @@ final class RaftCrashIT {
         Path copy = directory.resolve("copy-" + round);
         copy(fixture.directory, copy);
         RaftFixture looking = new RaftFixture(copy, fixture.bind);
-        try (RaftGroup group = looking.leading()) {
+        try (RaftGroup group = looking.openAndAwaitLeadership()) {
             return group.rules();
         }
     }

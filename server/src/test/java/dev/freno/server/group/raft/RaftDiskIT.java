@@ -45,7 +45,7 @@ final class RaftDiskIT {
         List<CompletableFuture<CommandResult>> results = new ArrayList<>();
         for (int i = from; i < to; i++) {
             ThrottleApp command =
-                    new ThrottleApp(beginning + i, null, 1.0, Expiry.NEVER, Expiry.NEVER, RuleOrigin.at(0));
+                    new ThrottleApp(beginning + i, null, 1.0, Expiry.NEVER, Expiry.NEVER, RuleOrigin.ofTime(0));
             results.add(group.submit(command).toCompletableFuture());
         }
         List<CommandResult> outcomes = new ArrayList<>();
@@ -72,12 +72,12 @@ final class RaftDiskIT {
     void submit_whenTheLogCannotGrow_diesAndKeepsWhatItAcknowledged() throws Exception {
         Set<String> acknowledged = new HashSet<>();
         List<Path> obstacles = new ArrayList<>();
-        try (RaftGroup group = fixture.leading()) {
+        try (RaftGroup group = fixture.openAndAwaitLeadership()) {
             for (int i = 1; i < 6_000; i++) {
-                obstacles.add(fixture.log().resolve("log_inprogress_" + i));
+                obstacles.add(fixture.logDirectory().resolve("log_inprogress_" + i));
             }
             obstruct(obstacles);
-            for (int i = 0; fixture.deaths.isEmpty() && i < 10_000; i += BATCH) {
+            for (int i = 0; fixture.fatalErrors.isEmpty() && i < 10_000; i += BATCH) {
                 List<CommandResult> outcomes = submit(group, RaftFixture.LONG, i, i + BATCH);
                 for (int k = 0; k < BATCH; k++) {
                     if (outcomes.get(k) instanceof CommandResult.Committed) {
@@ -86,8 +86,8 @@ final class RaftDiskIT {
                 }
             }
 
-            eventually("the node dies", () -> !fixture.deaths.isEmpty());
-            assertThat(fixture.deaths).hasSize(1);
+            eventually("the node dies", () -> !fixture.fatalErrors.isEmpty());
+            assertThat(fixture.fatalErrors).hasSize(1);
             assertThat(group.isLeading()).isFalse();
             assertThat(group.status().healthy()).isFalse();
             assertThat(submit(group, "late", 0, 1)).containsExactly(new CommandResult.NoLeader());
@@ -95,7 +95,7 @@ final class RaftDiskIT {
         eventually("files are released", this::filesAreReleased);
         clear(obstacles);
 
-        try (RaftGroup group = fixture.leading()) {
+        try (RaftGroup group = fixture.openAndAwaitLeadership()) {
             assertThat(acknowledged).hasSizeGreaterThan(BATCH);
             assertThat(group.rules().throttles()).extracting(Throttle::app).containsAll(acknowledged);
         }
@@ -103,7 +103,7 @@ final class RaftDiskIT {
 
     /** Where its log failed, Ratis waits some seconds for itself before it lets go; a process that ends does not. */
     private boolean filesAreReleased() {
-        Path lock = fixture.log().resolveSibling("in_use.lock");
+        Path lock = fixture.logDirectory().resolveSibling("in_use.lock");
         try (FileChannel channel = FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             return channel.tryLock() != null;
         } catch (OverlappingFileLockException e) {
@@ -115,25 +115,27 @@ final class RaftDiskIT {
 
     @Test
     void submit_whenASnapshotCannotBeWritten_goesOnAndTriesLaterAgain() throws Exception {
-        try (RaftGroup group = fixture.leading()) {
+        try (RaftGroup group = fixture.openAndAwaitLeadership()) {
             List<Path> obstacles = new ArrayList<>();
             for (int i = 900; i < 1_300; i++) {
-                obstacles.add(fixture.snapshots().resolve("snapshot.1_" + i + ".tmp"));
+                obstacles.add(fixture.snapshotDirectory().resolve("snapshot.1_" + i + ".tmp"));
             }
             obstruct(obstacles);
             for (int i = 0; i < 1_200; i += BATCH) {
                 assertThat(submit(group, "app", i, i + BATCH)).containsOnly(new CommandResult.Committed());
             }
             clear(obstacles);
-            assertThat(RaftFixture.files(fixture.snapshots(), "snapshot")).isEmpty();
+            assertThat(RaftFixture.listFiles(fixture.snapshotDirectory(), "snapshot"))
+                    .isEmpty();
 
             for (int i = 1_200; i < 2_400; i += BATCH) {
                 assertThat(submit(group, "app", i, i + BATCH)).containsOnly(new CommandResult.Committed());
             }
             eventually(
                     "a snapshot is there",
-                    () -> !RaftFixture.files(fixture.snapshots(), "snapshot").isEmpty());
-            assertThat(fixture.deaths).isEmpty();
+                    () -> !RaftFixture.listFiles(fixture.snapshotDirectory(), "snapshot")
+                            .isEmpty());
+            assertThat(fixture.fatalErrors).isEmpty();
         }
     }
 }

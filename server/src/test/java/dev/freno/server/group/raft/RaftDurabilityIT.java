@@ -17,12 +17,12 @@ import dev.freno.server.group.CommandResult;
 import dev.freno.server.group.GroupStartException;
 import dev.freno.server.group.MovableMoments;
 import dev.freno.server.group.RecordingListener;
+import dev.freno.server.group.raft.disk.RaftDataReader;
 import dev.freno.server.group.raft.disk.RuleCommandCodec;
 import dev.freno.server.group.raft.disk.RulesSnapshot;
 import dev.freno.server.group.raft.disk.RulesSnapshotTest;
-import dev.freno.server.group.raft.disk.Segments;
 import dev.freno.server.group.raft.disk.SnapshotStore;
-import dev.freno.server.group.raft.disk.StoredGroup;
+import dev.freno.server.group.raft.disk.TestLogSegments;
 import dev.freno.server.group.raft.ratis.RaftTuning;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,7 +55,7 @@ final class RaftDurabilityIT {
     }
 
     private static ThrottleApp throttle(String app) {
-        return new ThrottleApp(app, null, 1.0, Expiry.NEVER, Expiry.NEVER, RuleOrigin.at(0));
+        return new ThrottleApp(app, null, 1.0, Expiry.NEVER, Expiry.NEVER, RuleOrigin.ofTime(0));
     }
 
     /** Submits no more at a time than a busy machine commits within the time that a command waits. */
@@ -86,19 +86,21 @@ final class RaftDurabilityIT {
         for (int i = 0; i < 5_000; i++) {
             commands.add(throttle(RaftFixture.LONG + i % 200));
         }
-        commands.add(new UnthrottleApp("revoked", null, RuleOrigin.at(0)));
+        commands.add(new UnthrottleApp("revoked", null, RuleOrigin.ofTime(0)));
         Rules before;
-        try (RaftGroup group = fixture.leading(RaftFixture.FREQUENT)) {
+        try (RaftGroup group = fixture.openAndAwaitLeadership(RaftFixture.FREQUENT)) {
             commitAll(group, commands);
             before = group.rules();
-            eventually(Eventually.LIMIT, () -> {
-                assertThat(RaftFixture.files(fixture.log(), "log_0")).isEmpty();
-                assertThat(RaftFixture.files(fixture.snapshots(), "snapshot")).hasSizeLessThanOrEqualTo(5);
+            eventually(Eventually.DEFAULT_TIMEOUT, () -> {
+                assertThat(RaftFixture.listFiles(fixture.logDirectory(), "log_0"))
+                        .isEmpty();
+                assertThat(RaftFixture.listFiles(fixture.snapshotDirectory(), "snapshot"))
+                        .hasSizeLessThanOrEqualTo(5);
                 assertThat(size(fixture.directory)).isLessThan(2_000_000);
             });
         }
 
-        try (RaftGroup group = fixture.leading()) {
+        try (RaftGroup group = fixture.openAndAwaitLeadership()) {
             assertThat(group.rules()).isEqualTo(before);
             assertThat(group.rules().throttles())
                     .hasSize(201)
@@ -107,10 +109,10 @@ final class RaftDurabilityIT {
         }
 
         // The log no longer begins with the first command, so it must not be all that counts.
-        for (Path file : RaftFixture.files(fixture.snapshots(), "snapshot")) {
+        for (Path file : RaftFixture.listFiles(fixture.snapshotDirectory(), "snapshot")) {
             damage(file);
         }
-        assertThatThrownBy(fixture::leading)
+        assertThatThrownBy(fixture::openAndAwaitLeadership)
                 .isInstanceOf(GroupStartException.class)
                 .hasMessageContaining("is damaged")
                 .hasMessageContaining("does not make up for it");
@@ -122,7 +124,7 @@ final class RaftDurabilityIT {
         Rules before;
         try (RaftGroup group = fixture.open(quiet(), new RecordingListener(), new MovableMoments(), false)) {
             eventually("the node leads", group::isLeading);
-            commitAll(group, List.of(new SkipHost("replica-1", Expiry.NEVER, RuleOrigin.at(0))));
+            commitAll(group, List.of(new SkipHost("replica-1", Expiry.NEVER, RuleOrigin.ofTime(0))));
             before = group.rules();
             awaitSnapshotOf(before);
         }
@@ -151,18 +153,19 @@ final class RaftDurabilityIT {
 
     /** One without them may come before, for a leader writes notes of its own. */
     private void awaitSnapshotOf(Rules rules) {
-        SnapshotStore snapshots = new SnapshotStore(fixture.snapshots());
-        eventually("a snapshot has them", () -> snapshots.newest().rules().equals(rules));
+        SnapshotStore snapshots = new SnapshotStore(fixture.snapshotDirectory());
+        eventually("a snapshot has them", () -> snapshots.readNewest().rules().equals(rules));
     }
 
     @Test
     void reopen_whenTheLastWriteWasTorn_hasAllThatWasAcknowledged() throws Exception {
         Rules before = commitSome();
-        Path segment = RaftFixture.files(fixture.log(), "log_inprogress").getLast();
-        byte[] torn = Segments.entry(9, 999, RuleCommandCodec.encode(throttle("never-acknowledged")));
-        Segments.addToTail(segment, Arrays.copyOf(torn, torn.length - 3));
+        Path segment =
+                RaftFixture.listFiles(fixture.logDirectory(), "log_inprogress").getLast();
+        byte[] torn = TestLogSegments.entry(9, 999, RuleCommandCodec.encode(throttle("never-acknowledged")));
+        TestLogSegments.addToTail(segment, Arrays.copyOf(torn, torn.length - 3));
 
-        try (RaftGroup group = fixture.leading()) {
+        try (RaftGroup group = fixture.openAndAwaitLeadership()) {
             assertThat(group.rules()).isEqualTo(before);
             commitAll(group, List.of(throttle("next")));
         }
@@ -171,16 +174,16 @@ final class RaftDurabilityIT {
     @Test
     void reopen_whenAnAcknowledgedEntryIsDamaged_isRefused() throws Exception {
         commitSome();
-        Path segment = RaftFixture.files(fixture.log(), "log_").getFirst();
+        Path segment = RaftFixture.listFiles(fixture.logDirectory(), "log_").getFirst();
         byte[] bytes = Files.readAllBytes(segment);
         bytes[200] ^= 1;
         Files.write(segment, bytes);
 
-        assertThatThrownBy(fixture::leading)
+        assertThatThrownBy(fixture::openAndAwaitLeadership)
                 .isInstanceOf(GroupStartException.class)
                 .hasMessageContaining(segment.toString())
                 .hasMessageContaining("is damaged");
-        assertThatThrownBy(fixture::leading).isInstanceOf(GroupStartException.class);
+        assertThatThrownBy(fixture::openAndAwaitLeadership).isInstanceOf(GroupStartException.class);
     }
 
     @Test
@@ -190,14 +193,14 @@ final class RaftDurabilityIT {
             commands.add(throttle("app" + i % 300));
         }
         Rules before;
-        try (RaftGroup group = fixture.leading(RaftFixture.FREQUENT)) {
+        try (RaftGroup group = fixture.openAndAwaitLeadership(RaftFixture.FREQUENT)) {
             commitAll(group, commands);
             before = group.rules();
         }
         Path newest = newestSnapshot();
         damage(newest);
 
-        try (RaftGroup group = fixture.leading()) {
+        try (RaftGroup group = fixture.openAndAwaitLeadership()) {
             assertThat(group.rules()).isEqualTo(before);
         }
         assertThat(newest.resolveSibling(newest.getFileName() + ".corrupt")).exists();
@@ -208,7 +211,7 @@ final class RaftDurabilityIT {
         commitSome();
         Files.write(newestSnapshot(), RulesSnapshotTest.ofVersion(RulesSnapshot.VERSION + 1));
 
-        assertThatThrownBy(fixture::leading)
+        assertThatThrownBy(fixture::openAndAwaitLeadership)
                 .isInstanceOf(GroupStartException.class)
                 .hasMessageContaining("version " + (RulesSnapshot.VERSION + 1))
                 .hasMessageContaining("run the freno");
@@ -218,14 +221,14 @@ final class RaftDurabilityIT {
     @Test
     void reopen_whenTheNewestSnapshotHasNoMd5File_hasAll() throws Exception {
         Rules before = commitSome();
-        try (RaftGroup group = fixture.leading()) {
+        try (RaftGroup group = fixture.openAndAwaitLeadership()) {
             commitAll(group, List.of(throttle("more")));
             before = group.rules();
         }
         Path newest = newestSnapshot();
         Files.delete(newest.resolveSibling(newest.getFileName() + ".md5"));
 
-        try (RaftGroup group = fixture.leading()) {
+        try (RaftGroup group = fixture.openAndAwaitLeadership()) {
             assertThat(group.rules()).isEqualTo(before);
         }
     }
@@ -234,14 +237,16 @@ final class RaftDurabilityIT {
     @Test
     void reopen_whenTheLogHasACommandOfANewerVersion_diesAndSaysWhy() throws Exception {
         Rules before = commitSome();
-        Path segment = RaftFixture.files(fixture.log(), "log_inprogress").getLast();
-        long next = StoredGroup.lastIndex(fixture.log().getParent()) + 1;
-        Segments.addToTail(segment, Segments.entry(1, next, new byte[] {RuleCommandCodec.VERSION + 1, 77}));
+        Path segment =
+                RaftFixture.listFiles(fixture.logDirectory(), "log_inprogress").getLast();
+        long next = RaftDataReader.readLastIndex(fixture.logDirectory().getParent()) + 1;
+        TestLogSegments.addToTail(segment, TestLogSegments.entry(1, next, new byte[] {RuleCommandCodec.VERSION + 1, 77
+        }));
 
         try (RaftGroup group = fixture.open(RaftFixture.FAST, new RecordingListener(), new MovableMoments(), false)) {
-            eventually("the node dies", () -> !fixture.deaths.isEmpty());
+            eventually("the node dies", () -> !fixture.fatalErrors.isEmpty());
 
-            assertThat(fixture.deaths)
+            assertThat(fixture.fatalErrors)
                     .hasSize(1)
                     .first()
                     .asString()
@@ -255,7 +260,7 @@ final class RaftDurabilityIT {
     }
 
     private Rules commitSome() throws Exception {
-        try (RaftGroup group = fixture.leading()) {
+        try (RaftGroup group = fixture.openAndAwaitLeadership()) {
             List<RuleCommand> commands = new ArrayList<>();
             for (int i = 0; i < 50; i++) {
                 commands.add(throttle("some" + i));
@@ -266,7 +271,7 @@ final class RaftDurabilityIT {
     }
 
     private Path newestSnapshot() {
-        return RaftFixture.files(fixture.snapshots(), "snapshot").stream()
+        return RaftFixture.listFiles(fixture.snapshotDirectory(), "snapshot").stream()
                 .filter(file -> !file.toString().endsWith(".md5"))
                 .max((one, other) -> Long.compare(index(one), index(other)))
                 .orElseThrow();

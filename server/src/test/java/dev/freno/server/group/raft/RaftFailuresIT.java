@@ -35,7 +35,7 @@ final class RaftFailuresIT {
     private static final int BATCHES_PAST_COMPACTION = 12;
 
     private static final CommandResult MOVED =
-            new CommandResult.Unknown("this node ceased to lead while it was under way");
+            new CommandResult.OutcomeUnknown("this node ceased to lead while it was under way");
     private static final int MAX_MOVES = 10;
 
     @TempDir
@@ -56,51 +56,53 @@ final class RaftFailuresIT {
     /** D16: snapshots of the original were empty, so that a node that was away came back without rules. */
     @Test
     void open_whenAwayPastCompaction_getsASnapshotAndKeepsIt() throws Exception {
-        try (RaftNodes nodes = RaftNodes.three(directory, snapshots(100, Duration.ofMinutes(10)))) {
-            nodes.commit("early", 3);
+        try (RaftNodes nodes = RaftNodes.openThreeNodes(directory, snapshots(100, Duration.ofMinutes(10)))) {
+            nodes.commitThrottles("early", 3);
             int away = nodes.follower();
             nodes.close(away);
             for (int i = 0; i < BATCHES_PAST_COMPACTION; i++) {
-                nodes.commit(LONG + i + "-", BATCH);
+                nodes.commitThrottles(LONG + i + "-", BATCH);
             }
-            int leader = nodes.leader();
+            int leader = nodes.awaitLeader();
             eventually(
                     "a dead member does not keep the log",
-                    () -> RaftFixture.files(nodes.files(leader).log(), "log_0").isEmpty());
+                    () -> RaftFixture.listFiles(nodes.fixtureOf(leader).logDirectory(), "log_0")
+                            .isEmpty());
 
             nodes.open(away);
             eventually(
                     "it has caught up",
                     () -> nodes.get(away)
                             .rules()
-                            .equals(nodes.get(nodes.leader()).rules()));
-            assertThat(RaftFixture.files(nodes.files(away).snapshots(), "snapshot"))
+                            .equals(nodes.get(nodes.awaitLeader()).rules()));
+            assertThat(RaftFixture.listFiles(nodes.fixtureOf(away).snapshotDirectory(), "snapshot"))
                     .isNotEmpty();
             eventually(
                     "what it had before is purged",
-                    () -> RaftFixture.files(nodes.files(away).log(), "log_0").isEmpty());
+                    () -> RaftFixture.listFiles(nodes.fixtureOf(away).logDirectory(), "log_0")
+                            .isEmpty());
 
             nodes.close(away);
-            nodes.commit("late", 1);
+            nodes.commitThrottles("late", 1);
             nodes.open(away);
             eventually(
                     "it has the rest",
                     () -> nodes.get(away)
                             .rules()
-                            .equals(nodes.get(nodes.leader()).rules()));
+                            .equals(nodes.get(nodes.awaitLeader()).rules()));
             assertThat(nodes.get(away).rules().throttles())
                     .extracting(Throttle::app)
                     .contains("early0", "late0")
                     .hasSize(3 + BATCHES_PAST_COMPACTION * BATCH + 1);
-            assertThat(nodes.deaths).isEmpty();
+            assertThat(nodes.fatalErrors).isEmpty();
         }
     }
 
     /** Nothing waits for who is dead, or is catching up: each command is committed as it was sent, once. */
     @Test
     void submit_whileOneOfThreeIsDeadOrCatchesUp_isCommittedAtTheFirstGo() throws Exception {
-        try (RaftNodes nodes = RaftNodes.three(directory, snapshots(100, Duration.ofMinutes(10)))) {
-            nodes.commit("warm", BATCH);
+        try (RaftNodes nodes = RaftNodes.openThreeNodes(directory, snapshots(100, Duration.ofMinutes(10)))) {
+            nodes.commitThrottles("warm", BATCH);
             int away = nodes.follower();
             nodes.close(away);
             commitOneByOne(nodes, "dead", BATCH);
@@ -115,7 +117,7 @@ final class RaftFailuresIT {
         int moves = 0;
         int committed = 0;
         while (committed < count) {
-            CommandResult result = nodes.throttle(nodes.leader(), beginning + committed);
+            CommandResult result = nodes.throttle(nodes.awaitLeader(), beginning + committed);
             if (result.equals(new CommandResult.Committed())) {
                 committed++;
             } else {
@@ -129,23 +131,23 @@ final class RaftFailuresIT {
     /** D25: in the original a skipped host's time began anew with each replay, so that nodes disagreed. */
     @Test
     void snapshot_whenTheGroupIsQuiet_isTakenByAllAndInstantsStayAsTheyWere() throws Exception {
-        try (RaftNodes nodes = RaftNodes.three(directory, snapshots(1000, Duration.ofMillis(200)))) {
-            int leader = nodes.leader();
-            SkipHost skip = new SkipHost("replica-1", new Expiry(4_000_000_000_000L), RuleOrigin.at(0));
+        try (RaftNodes nodes = RaftNodes.openThreeNodes(directory, snapshots(1000, Duration.ofMillis(200)))) {
+            int leader = nodes.awaitLeader();
+            SkipHost skip = new SkipHost("replica-1", new Expiry(4_000_000_000_000L), RuleOrigin.ofTime(0));
             assertThat(nodes.get(leader).submit(skip).toCompletableFuture().get(60, TimeUnit.SECONDS))
                     .isEqualTo(new CommandResult.Committed());
             Rules before = nodes.get(leader).rules();
             for (int node : nodes.open()) {
                 eventually(
                         "a snapshot is there",
-                        () -> !RaftFixture.files(nodes.files(node).snapshots(), "snapshot")
+                        () -> !RaftFixture.listFiles(nodes.fixtureOf(node).snapshotDirectory(), "snapshot")
                                 .isEmpty());
             }
 
             nodes.closeAll();
             nodes.openAll();
 
-            nodes.leader();
+            nodes.awaitLeader();
             nodes.awaitEqualRules();
             assertThat(nodes.get(0).rules()).isEqualTo(before);
         }
@@ -155,23 +157,23 @@ final class RaftFailuresIT {
     void submit_whenTheLogOfOneCannotGrow_thatOneDiesAndNothingAcknowledgedIsLost() throws Exception {
         for (boolean ofTheLeader : new boolean[] {false, true}) {
             Path place = Files.createDirectory(directory.resolve("of-the-leader-" + ofTheLeader));
-            try (RaftNodes nodes = RaftNodes.three(place)) {
-                int victim = ofTheLeader ? nodes.leader() : nodes.follower();
-                Path log = nodes.files(victim).log();
+            try (RaftNodes nodes = RaftNodes.openThreeNodes(place)) {
+                int victim = ofTheLeader ? nodes.awaitLeader() : nodes.follower();
+                Path log = nodes.fixtureOf(victim).logDirectory();
                 obstruct(log);
                 Set<String> acknowledged = new HashSet<>();
-                for (int i = 0; nodes.deaths.isEmpty() && i < 3000; i += BATCH) {
+                for (int i = 0; nodes.fatalErrors.isEmpty() && i < 3000; i += BATCH) {
                     acknowledged.addAll(submitAll(nodes, i));
                 }
 
-                eventually("it dies", () -> !nodes.deaths.isEmpty());
-                assertThat(nodes.deaths).hasSize(1);
-                assertThat(nodes.deaths.getFirst()).startsWith(victim + ": ");
+                eventually("it dies", () -> !nodes.fatalErrors.isEmpty());
+                assertThat(nodes.fatalErrors).hasSize(1);
+                assertThat(nodes.fatalErrors.getFirst()).startsWith(victim + ": ");
                 assertThat(nodes.get(victim).isLeading()).isFalse();
-                nodes.leaderOtherThan(victim);
-                nodes.commit("after", 1);
+                nodes.awaitLeaderOtherThan(victim);
+                nodes.commitThrottles("after", 1);
                 assertThat(acknowledged).hasSizeGreaterThan(BATCH);
-                assertThat(nodes.get(nodes.leader()).rules().throttles())
+                assertThat(nodes.get(nodes.awaitLeader()).rules().throttles())
                         .extracting(Throttle::app)
                         .containsAll(acknowledged);
                 removeObstacles(log);
@@ -180,10 +182,10 @@ final class RaftFailuresIT {
     }
 
     private static Set<String> submitAll(RaftNodes nodes, int from) throws Exception {
-        RaftGroup leader = nodes.get(nodes.leader());
+        RaftGroup leader = nodes.get(nodes.awaitLeader());
         List<CompletableFuture<CommandResult>> results = new ArrayList<>();
         for (int i = from; i < from + BATCH; i++) {
-            results.add(leader.submit(RaftNodes.command(LONG + i)).toCompletableFuture());
+            results.add(leader.submit(RaftNodes.throttleCommand(LONG + i)).toCompletableFuture());
         }
         Set<String> acknowledged = new HashSet<>();
         for (int i = 0; i < BATCH; i++) {
@@ -205,7 +207,7 @@ final class RaftFailuresIT {
     }
 
     private static void removeObstacles(Path log) throws IOException {
-        for (Path path : RaftFixture.files(log, "log_inprogress")) {
+        for (Path path : RaftFixture.listFiles(log, "log_inprogress")) {
             if (Files.isDirectory(path)) {
                 Files.deleteIfExists(path.resolve("obstacle"));
                 Files.deleteIfExists(path);
@@ -215,18 +217,18 @@ final class RaftFailuresIT {
 
     @Test
     void handOver_underAStreamOfCommands_losesNone() throws Exception {
-        try (RaftNodes nodes = RaftNodes.three(directory)) {
-            int first = nodes.leader();
+        try (RaftNodes nodes = RaftNodes.openThreeNodes(directory)) {
+            int first = nodes.awaitLeader();
             Set<String> acknowledged = ConcurrentHashMap.newKeySet();
             Set<String> refused = ConcurrentHashMap.newKeySet();
             RaftGroup group = nodes.get(first);
             Thread stream = Thread.ofPlatform().start(() -> send(group, acknowledged, refused));
             eventually("commands flow", () -> acknowledged.size() > 50);
 
-            group.handOver();
+            group.handOverLeadership();
 
             assertThat(stream.join(Duration.ofMinutes(1))).isTrue();
-            int second = nodes.leaderOtherThan(first);
+            int second = nodes.awaitLeaderOtherThan(first);
             Set<String> there = new HashSet<>();
             nodes.get(second).rules().throttles().forEach(rule -> there.add(rule.app()));
             assertThat(there).containsAll(acknowledged);
@@ -238,8 +240,9 @@ final class RaftFailuresIT {
     private static void send(RaftGroup group, Set<String> acknowledged, Set<String> refused) {
         for (int i = 0; refused.isEmpty(); i++) {
             String app = "app" + i;
-            CommandResult result =
-                    group.submit(RaftNodes.command(app)).toCompletableFuture().join();
+            CommandResult result = group.submit(RaftNodes.throttleCommand(app))
+                    .toCompletableFuture()
+                    .join();
             switch (result) {
                 case CommandResult.Committed _ -> acknowledged.add(app);
                 case CommandResult.NoLeader _ -> refused.add(app);

@@ -2,14 +2,14 @@ package dev.freno.server.group.raft;
 
 import static dev.freno.lab.Eventually.eventually;
 
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import dev.freno.lab.FreePorts;
 import dev.freno.server.config.GroupSettings;
 import dev.freno.server.group.GroupListener;
 import dev.freno.server.group.GroupStartException;
 import dev.freno.server.group.MovableMoments;
 import dev.freno.server.group.RecordingListener;
-import dev.freno.server.group.raft.ratis.Membership;
+import dev.freno.server.group.raft.ratis.ConfiguredMembers;
 import dev.freno.server.group.raft.ratis.RaftTuning;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,10 +32,10 @@ public final class RaftFixture {
 
     final Path directory;
     final String bind;
-    final List<String> deaths = new CopyOnWriteArrayList<>();
+    final List<String> fatalErrors = new CopyOnWriteArrayList<>();
 
     RaftFixture(Path directory) {
-        this(directory, "127.0.0.1:" + FreePorts.next());
+        this(directory, "127.0.0.1:" + FreePorts.allocate());
     }
 
     RaftFixture(Path directory, String bind) {
@@ -69,36 +69,38 @@ public final class RaftFixture {
         return new GroupSettings.Raft(bind, List.of(bind), directory, forced);
     }
 
-    RaftGroup open(RaftTuning tuning, GroupListener listener, Moments moments, boolean forced)
+    RaftGroup open(RaftTuning tuning, GroupListener listener, TimeSource moments, boolean forced)
             throws GroupStartException {
-        return RaftGroup.open(settings(forced), null, tuning, listener, moments, deaths::add);
+        return RaftGroup.open(settings(forced), null, tuning, listener, moments, fatalErrors::add);
     }
 
     /** Opens with tuning for tests and waits until it leads. */
-    RaftGroup leading() throws GroupStartException {
-        return leading(FAST);
+    RaftGroup openAndAwaitLeadership() throws GroupStartException {
+        return openAndAwaitLeadership(FAST);
     }
 
-    RaftGroup leading(RaftTuning tuning) throws GroupStartException {
+    RaftGroup openAndAwaitLeadership(RaftTuning tuning) throws GroupStartException {
         RaftGroup group = open(tuning, new RecordingListener(), new MovableMoments(), false);
         eventually("the node leads", group::isLeading);
         return group;
     }
 
-    Path log() {
+    Path logDirectory() {
         return storage().resolve("current");
     }
 
-    Path snapshots() {
+    Path snapshotDirectory() {
         return storage().resolve("sm");
     }
 
     private Path storage() {
-        return directory.resolve("raft").resolve(Membership.GROUP.getUuid().toString());
+        return directory
+                .resolve("raft")
+                .resolve(ConfiguredMembers.GROUP.getUuid().toString());
     }
 
     /** The files of a directory with this beginning, in the order of names. */
-    public static List<Path> files(Path directory, String beginning) {
+    public static List<Path> listFiles(Path directory, String beginning) {
         try (Stream<Path> files = Files.list(directory)) {
             return files.filter(file -> file.getFileName().toString().startsWith(beginning))
                     .sorted()

@@ -23,8 +23,8 @@ final class RaftForcedIT {
         return CompletableFuture.supplyAsync(
                 () -> {
                     while (!isDone.get()) {
-                        List<Integer> before = nodes.leading();
-                        List<Integer> after = nodes.leading();
+                        List<Integer> before = nodes.currentLeaders();
+                        List<Integer> after = nodes.currentLeaders();
                         if (before.size() > 1 && before.equals(after)) {
                             return before;
                         }
@@ -37,10 +37,10 @@ final class RaftForcedIT {
 
     @Test
     void forced_whileTheOthersLive_takesPartInTheGroup() throws Exception {
-        try (RaftNodes nodes = RaftNodes.three(directory, RaftFixture.STEADY)) {
+        try (RaftNodes nodes = RaftNodes.openThreeNodes(directory, RaftFixture.STEADY)) {
             int forced = nodes.follower();
             nodes.close(forced);
-            nodes.leader();
+            nodes.awaitLeader();
 
             RecordingListener listener = new RecordingListener();
             nodes.open(forced, listener, true);
@@ -48,14 +48,14 @@ final class RaftForcedIT {
             assertThat(nodes.get(forced).isLeading()).isFalse();
             assertThat(nodes.get(forced).status().forced()).isFalse();
             assertThat(listener.leaderships()).isEmpty();
-            nodes.leader();
+            nodes.awaitLeader();
         }
     }
 
     @Test
     void forced_untilAMajorityIsBack_isTheOnlyLeader() throws Exception {
-        try (RaftNodes nodes = RaftNodes.three(directory, RaftFixture.STEADY)) {
-            nodes.throttle(nodes.leader(), "job");
+        try (RaftNodes nodes = RaftNodes.openThreeNodes(directory, RaftFixture.STEADY)) {
+            nodes.throttle(nodes.awaitLeader(), "job");
             nodes.awaitEqualRules();
             nodes.closeAll();
 
@@ -69,7 +69,7 @@ final class RaftForcedIT {
             nodes.open(1);
             nodes.open(2);
             eventually("it is not forced", () -> !nodes.get(0).status().forced());
-            nodes.throttle(nodes.leader(), "more");
+            nodes.throttle(nodes.awaitLeader(), "more");
             nodes.awaitEqualRules();
             isDone.set(true);
             assertThat(two.get()).as("both led").isEmpty();
@@ -79,12 +79,12 @@ final class RaftForcedIT {
     /** After a power cut, a forced node let an app write that had been throttled in the last minute. */
     @Test
     void forced_afterACrash_hasTheRulesSinceTheLastSnapshot() throws Exception {
-        try (RaftNodes nodes = RaftNodes.three(directory, RaftFixture.STEADY)) {
-            nodes.throttle(nodes.leader(), "job");
+        try (RaftNodes nodes = RaftNodes.openThreeNodes(directory, RaftFixture.STEADY)) {
+            nodes.throttle(nodes.awaitLeader(), "job");
             nodes.awaitEqualRules();
             nodes.closeAll();
             // Only a node that is stopped cleanly writes one at its end.
-            for (Path snapshot : RaftFixture.files(nodes.files(0).snapshots(), "snapshot.")) {
+            for (Path snapshot : RaftFixture.listFiles(nodes.fixtureOf(0).snapshotDirectory(), "snapshot.")) {
                 Files.delete(snapshot);
             }
 
@@ -97,7 +97,7 @@ final class RaftForcedIT {
             nodes.open(1);
             nodes.open(2);
             eventually("it is not forced", () -> !nodes.get(0).status().forced());
-            nodes.throttle(nodes.leader(), "more");
+            nodes.throttle(nodes.awaitLeader(), "more");
             eventually(
                     "it has both rules", () -> nodes.get(0).rules().throttles().size() == 2);
         }

@@ -9,8 +9,8 @@ import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.server.group.CommandResult;
 import dev.freno.server.group.GroupStartException;
-import dev.freno.server.group.Member;
-import dev.freno.server.group.raft.ratis.Membership;
+import dev.freno.server.group.MemberStatus;
+import dev.freno.server.group.raft.ratis.ConfiguredMembers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -46,16 +46,16 @@ final class RaftGroupOfOneIT {
         for (String node : three) {
             eventually(
                     node + " has a vote and nothing to bring",
-                    () -> !Files.exists(nodes.data(node).resolve("joining"))
-                            && !Files.exists(nodes.data(node).resolve("alone")));
+                    () -> !Files.exists(nodes.dataDirectory(node).resolve("joining"))
+                            && !Files.exists(nodes.dataDirectory(node).resolve("alone")));
         }
-        nodes.awaitAllEqual();
+        nodes.awaitEqualRules();
     }
 
     @Test
     void start_whenEachWasAloneWithoutRules_beginsAGroup() throws Exception {
         for (String node : three) {
-            nodes.beAlone(node);
+            nodes.runAsSingleNode(node);
         }
 
         nodes.startAll(three);
@@ -67,11 +67,11 @@ final class RaftGroupOfOneIT {
     /** Exemptions were written to the log without asking whether all members can read them: older ones would have stopped. */
     @Test
     void start_whenTheOneWithRulesHasAnExemption_leavesThatBehind() throws Exception {
-        nodes.beAlone(first, "a", "c");
-        nodes.beAlone(second);
-        try (RaftGroup alone = new RaftFixture(nodes.data(first)).leading()) {
+        nodes.runAsSingleNode(first, "a", "c");
+        nodes.runAsSingleNode(second);
+        try (RaftGroup alone = new RaftFixture(nodes.dataDirectory(first)).openAndAwaitLeadership()) {
             Expiry later = new Expiry(Long.MAX_VALUE / 2);
-            assertThat(alone.submit(new RuleCommand.ExemptApp("b", null, later, RuleOrigin.at(0)))
+            assertThat(alone.submit(new RuleCommand.ExemptApp("b", null, later, RuleOrigin.ofTime(0)))
                             .toCompletableFuture()
                             .get(60, TimeUnit.SECONDS))
                     .isEqualTo(new CommandResult.Committed());
@@ -80,36 +80,36 @@ final class RaftGroupOfOneIT {
         nodes.startAll(three);
 
         awaitOneGroup();
-        assertThat(nodes.node(nodes.leader()).rules().exemptions()).isEmpty();
+        assertThat(nodes.node(nodes.awaitLeader()).rules().exemptions()).isEmpty();
     }
 
     private void startOthers() throws Exception {
         var _ = nodes.start(second, three);
         var _ = nodes.start(third, three);
-        nodes.leader();
+        nodes.awaitLeader();
     }
 
     /** A configuration may be wrong, and be taken back before there is a group. */
     @Test
     void start_whenItIsToBeAloneAgainBeforeAnybodyCame_hasItsRulesFromTheStart() throws Exception {
-        nodes.beAlone(first, "a", "b");
+        nodes.runAsSingleNode(first, "a", "b");
         var _ = nodes.start(first, three);
         nodes.stop(first);
-        assertThatThrownBy(() -> nodes.force(first, three))
+        assertThatThrownBy(() -> nodes.startWithForcedLeadership(first, three))
                 .isInstanceOf(GroupStartException.class)
                 .hasMessageContaining("take RaftNodes out");
 
         RaftGroup again = nodes.start(first, List.of(first));
 
         eventually("it leads", again::isLeading);
-        nodes.awaitAllEqual();
-        assertThat(nodes.data(first).resolve("alone")).doesNotExist();
+        nodes.awaitEqualRules();
+        assertThat(nodes.dataDirectory(first).resolve("alone")).doesNotExist();
     }
 
     @Test
     void start_whenTwoHaveRules_allHoldAndTheGroupsOwnStay() throws Exception {
-        nodes.beAlone(first, "a", "b");
-        nodes.beAlone(second, "c");
+        nodes.runAsSingleNode(first, "a", "b");
+        nodes.runAsSingleNode(second, "c");
         Path copy = directory.resolve("copy");
         StoredDataIT.copy(group(first), copy);
         startOthers();
@@ -122,7 +122,7 @@ final class RaftGroupOfOneIT {
 
         // As if it had ended when the last rule was there, before it noted that.
         nodes.stop(first);
-        Files.move(copy, nodes.data(first).resolve("alone"));
+        Files.move(copy, nodes.dataDirectory(first).resolve("alone"));
         var _ = nodes.start(first, three);
         awaitOneGroup();
         assertRulesOfBoth();
@@ -136,41 +136,41 @@ final class RaftGroupOfOneIT {
 
     @Test
     void start_whenOnlyItsNameChanged_keepsItsRulesUnderTheNewOne() throws Exception {
-        nodes.beAlone(first, "a");
-        nodes.beAlone(first, "b");
+        nodes.runAsSingleNode(first, "a");
+        nodes.runAsSingleNode(first, "b");
 
         var _ = nodes.start(first, List.of(first));
 
         nodes.throttle("c");
-        nodes.awaitAllEqual();
-        assertThat(nodes.node(first).members()).extracting(Member::name).containsExactly(first);
+        nodes.awaitEqualRules();
+        assertThat(nodes.node(first).members()).extracting(MemberStatus::name).containsExactly(first);
         nodes.stop(first);
-        assertThat(nodes.data(first)).isDirectoryNotContaining("glob:**renamed*");
+        assertThat(nodes.dataDirectory(first)).isDirectoryNotContaining("glob:**renamed*");
         var _ = nodes.start(first, List.of(first));
         eventually("it leads", nodes.node(first)::isLeading);
-        nodes.awaitAllEqual();
+        nodes.awaitEqualRules();
     }
 
     /** Its new group begins with a snapshot and not with a log, so that is what another node has to get. */
     @Test
     void start_whenItsNameChangedAndAnotherNodeIsAdded_thatHasItsRules() throws Exception {
-        nodes.beAlone(first, "a", "b");
+        nodes.runAsSingleNode(first, "a", "b");
         RaftGroup alone = nodes.start(first, List.of(first));
         eventually("it leads", alone::isLeading);
 
         var _ = nodes.start(second, List.of(first, second));
-        RaftAdmin.of(nodes.settings(first, List.of(first))).add(second, System.out::println);
+        RaftAdmin.of(nodes.settings(first, List.of(first))).addMember(second, System.out::println);
 
         nodes.throttle("c");
-        nodes.awaitAllEqual();
+        nodes.awaitEqualRules();
     }
 
     /** Ended after each step in which the node gets its new name. */
     @Test
     void start_whenItsNewNameWasInterrupted_hasAllRules() throws Exception {
-        nodes.beAlone(first, "a", "b");
+        nodes.runAsSingleNode(first, "a", "b");
         Path group = group(first);
-        Path renamed = nodes.data(first).resolve("renamed");
+        Path renamed = nodes.dataDirectory(first).resolve("renamed");
 
         Files.move(group, renamed); // its old data is set aside
         startAloneAndStop();
@@ -189,14 +189,14 @@ final class RaftGroupOfOneIT {
     private void startAloneAndStop() throws Exception {
         RaftGroup group = nodes.start(first, List.of(first));
         eventually("it leads", group::isLeading);
-        nodes.awaitAllEqual();
+        nodes.awaitEqualRules();
         nodes.stop(first);
     }
 
     private Path group(String node) {
-        return nodes.data(node)
+        return nodes.dataDirectory(node)
                 .resolve("raft")
-                .resolve(Membership.GROUP.getUuid().toString());
+                .resolve(ConfiguredMembers.GROUP.getUuid().toString());
     }
 
     /** A group that was just electing a leader counted for none, and the node led on alone beside it. */
@@ -206,7 +206,7 @@ final class RaftGroupOfOneIT {
         nodes.throttle("a");
         nodes.stop(first);
         startOthers();
-        String leader = nodes.leader();
+        String leader = nodes.awaitLeader();
         nodes.stop(leader);
 
         FutureTask<RaftGroup> back = new FutureTask<>(() -> nodes.start(leader, three));
@@ -224,7 +224,7 @@ final class RaftGroupOfOneIT {
         startWaiting(second);
         startWaiting(third);
         nodes.stop(first);
-        nodes.wipe(first);
+        nodes.deleteData(first);
 
         var _ = nodes.start(first, three);
         nodes.stop(second);
@@ -238,7 +238,7 @@ final class RaftGroupOfOneIT {
     @Test
     void start_whenItWaitedToBeAddedAndIsToBeAloneAgain_leadsWithItsRules() throws Exception {
         startAlone(first);
-        nodes.beAlone(second, "a");
+        nodes.runAsSingleNode(second, "a");
         startWaiting(second);
         nodes.stop(first);
         nodes.stop(second);
@@ -246,7 +246,7 @@ final class RaftGroupOfOneIT {
         RaftGroup again = nodes.start(second, List.of(second));
 
         eventually("it leads", again::isLeading);
-        nodes.awaitAllEqual();
+        nodes.awaitEqualRules();
     }
 
     private void startAlone(String node) throws Exception {
@@ -258,7 +258,7 @@ final class RaftGroupOfOneIT {
         var _ = nodes.start(node, three);
         eventually(
                 "it waits to be added",
-                () -> Files.exists(nodes.data(node).resolve("joining")) && Files.exists(group(node)));
+                () -> Files.exists(nodes.dataDirectory(node).resolve("joining")) && Files.exists(group(node)));
     }
 
     /** There it may be the only one left of a group, whose configuration nobody has changed. */

@@ -10,7 +10,7 @@ class RaftGroupTest {
     @Test
     void usualHttp_onTheMachineOfTheLeader_isNotThisNode() {
         InstanceKey own = new InstanceKey("127.0.0.1", 9002);
-        assertThat(RaftGroup.usualHttp("127.0.0.1:10001", own)).isNull();
-        assertThat(RaftGroup.usualHttp("freno1:10001", own)).isEqualTo(new InstanceKey("freno1", 9002));
+        assertThat(RaftGroup.guessLeaderHttpAddress("127.0.0.1:10001", own)).isNull();
+        assertThat(RaftGroup.guessLeaderHttpAddress("freno1:10001", own)).isEqualTo(new InstanceKey("freno1", 9002));
     }
 }

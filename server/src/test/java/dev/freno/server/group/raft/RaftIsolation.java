@@ -18,10 +18,11 @@ final class RaftIsolation implements AutoCloseable {
     private volatile CountDownLatch healed = new CountDownLatch(0);
 
     RaftIsolation() {
-        POINTS.forEach(point -> CodeInjectionForTesting.put(point, (local, remote, arguments) -> hang(local)));
+        POINTS.forEach(
+                point -> CodeInjectionForTesting.put(point, (local, remote, arguments) -> blockIfIsolated(local)));
     }
 
-    private boolean hang(Object local) {
+    private boolean blockIfIsolated(Object local) {
         CountDownLatch until = healed;
         if (local.toString().equals(isolated)) {
             try {

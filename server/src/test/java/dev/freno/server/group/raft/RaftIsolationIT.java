@@ -66,28 +66,28 @@ final class RaftIsolationIT {
     @Test
     void isLeading_whenTheLeaderIsCutOffAgainAndAgain_isNeverTrueOnTwo() throws Exception {
         List<Long> millis = new ArrayList<>();
-        try (RaftNodes nodes = RaftNodes.three(directory);
+        try (RaftNodes nodes = RaftNodes.openThreeNodes(directory);
                 RaftIsolation isolation = new RaftIsolation();
                 Watch watch = new Watch(List.of(nodes.get(0), nodes.get(1), nodes.get(2)))) {
             for (int round = 0; round < ROUNDS; round++) {
-                int first = nodes.leader();
-                nodes.commit("before" + round, 1);
+                int first = nodes.awaitLeader();
+                nodes.commitThrottles("before" + round, 1);
                 long start = System.nanoTime();
                 isolation.isolate(nodes.name(first));
-                nodes.leaderOtherThan(first);
+                nodes.awaitLeaderOtherThan(first);
                 millis.add((System.nanoTime() - start) / 1_000_000);
 
                 assertThat(nodes.get(first).isLeading()).isFalse();
                 assertThat(nodes.get(first).status().leader()).isNotEqualTo(nodes.name(first));
-                nodes.commit("after" + round, 1);
+                nodes.commitThrottles("after" + round, 1);
 
                 isolation.heal();
                 nodes.awaitEqualRules();
             }
             assertThat(watch.violations).isEmpty();
             assertThat(watch.looks.get()).isGreaterThan(ROUNDS * 100);
-            assertThat(nodes.get(nodes.leader()).rules().throttles()).hasSize(2 * ROUNDS);
-            assertThat(nodes.deaths).isEmpty();
+            assertThat(nodes.get(nodes.awaitLeader()).rules().throttles()).hasSize(2 * ROUNDS);
+            assertThat(nodes.fatalErrors).isEmpty();
         }
         Collections.sort(millis);
         System.out.println("cut off until another leads, ms: " + millis);
@@ -96,21 +96,21 @@ final class RaftIsolationIT {
     /** In a group to which nothing is written, Ratis 3.3.0 answers a read without asking the others. */
     @Test
     void isLeading_whenAQuietLeaderIsCutOff_endsBeforeAnotherLeads() throws Exception {
-        try (RaftNodes nodes = RaftNodes.three(directory);
+        try (RaftNodes nodes = RaftNodes.openThreeNodes(directory);
                 RaftIsolation isolation = new RaftIsolation();
                 Watch watch = new Watch(List.of(nodes.get(0), nodes.get(1), nodes.get(2)))) {
-            nodes.commit("only", 1);
+            nodes.commitThrottles("only", 1);
             nodes.awaitEqualRules();
             int leader = eventually(
                     "all know its HTTP",
-                    Eventually.LIMIT,
-                    nodes::leader,
+                    Eventually.DEFAULT_TIMEOUT,
+                    nodes::awaitLeader,
                     first -> nodes.open().stream()
                             .allMatch(node -> RaftNodes.http(first)
                                     .equals(nodes.get(node).status().leaderHttp())));
 
             isolation.isolate(nodes.name(leader));
-            nodes.leaderOtherThan(leader);
+            nodes.awaitLeaderOtherThan(leader);
 
             assertThat(nodes.get(leader).isLeading()).isFalse();
             assertThat(watch.violations).isEmpty();

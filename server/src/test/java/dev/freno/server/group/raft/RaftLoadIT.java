@@ -27,7 +27,7 @@ final class RaftLoadIT {
     private Path directory;
 
     private static ThrottleApp throttle(int number) {
-        return new ThrottleApp("app" + number, null, 1.0, Expiry.NEVER, Expiry.NEVER, RuleOrigin.at(0));
+        return new ThrottleApp("app" + number, null, 1.0, Expiry.NEVER, Expiry.NEVER, RuleOrigin.ofTime(0));
     }
 
     @Test

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.Eventually;
 import dev.freno.server.config.GroupSecret;
-import dev.freno.server.group.Member;
+import dev.freno.server.group.MemberStatus;
 import dev.freno.server.group.MovableMoments;
 import dev.freno.server.group.RecordingListener;
-import dev.freno.server.group.raft.ratis.Quorum;
+import dev.freno.server.group.raft.ratis.QuorumTracker;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
@@ -36,7 +36,7 @@ final class RaftMembersIT {
         nodes.close();
     }
 
-    private Member member(int asked, int told) {
+    private MemberStatus member(int asked, int told) {
         return nodes.get(asked).members().stream()
                 .filter(member -> member.name().equals(nodes.name(told)))
                 .findFirst()
@@ -54,23 +54,23 @@ final class RaftMembersIT {
         nodes.openAll();
         for (int asked : nodes.open()) {
             for (int told : nodes.open()) {
-                Member known = awaitHttp(asked, told, RaftNodes.http(told));
+                MemberStatus known = awaitHttp(asked, told, RaftNodes.http(told));
                 assertThat(known.self()).isEqualTo(asked == told);
                 eventually("who leads, and who answers", () -> {
-                    int leader = nodes.leader();
+                    int leader = nodes.awaitLeader();
                     boolean isKnown = asked == leader || told == leader || asked == told;
-                    Member member = member(asked, told);
-                    return member.leads() == (told == leader)
-                            && Objects.equals(member.answers(), isKnown ? Boolean.TRUE : null);
+                    MemberStatus member = member(asked, told);
+                    return member.isLeader() == (told == leader)
+                            && Objects.equals(member.reachable(), isKnown ? Boolean.TRUE : null);
                 });
             }
         }
     }
 
-    private Member awaitHttp(int asked, int told, InstanceKey http) {
+    private MemberStatus awaitHttp(int asked, int told, InstanceKey http) {
         return eventually(
                 "HTTP of " + told + " at " + asked,
-                Eventually.LIMIT,
+                Eventually.DEFAULT_TIMEOUT,
                 () -> member(asked, told),
                 member -> http.equals(member.http()));
     }
@@ -78,22 +78,22 @@ final class RaftMembersIT {
     @Test
     void members_whileOneIsDown_sayHowFarItIsBehindAndSinceWhenItIsSilent() throws Exception {
         nodes.openAll();
-        int leader = nodes.leader();
+        int leader = nodes.awaitLeader();
         int down = nodes.follower();
-        nodes.commit("before", 1);
+        nodes.commitThrottles("before", 1);
         eventually(
                 "it has all", () -> Long.valueOf(0).equals(member(leader, down).entriesBehind()));
         eventually("its HTTP", () -> member(leader, down).http() != null);
 
         nodes.close(down);
-        nodes.commit("after", 5);
-        Member silent = eventually(
+        nodes.commitThrottles("after", 5);
+        MemberStatus silent = eventually(
                 "it is silent",
-                Eventually.LIMIT,
+                Eventually.DEFAULT_TIMEOUT,
                 () -> member(leader, down),
-                member -> Boolean.FALSE.equals(member.answers()));
+                member -> Boolean.FALSE.equals(member.reachable()));
         assertThat(silent.entriesBehind()).isGreaterThanOrEqualTo(5);
-        assertThat(silent.sinceAnswer()).isGreaterThan(Quorum.SILENCE);
+        assertThat(silent.sinceLastResponse()).isGreaterThan(QuorumTracker.UNREACHABLE_AFTER);
         assertThat(silent.http()).isEqualTo(RaftNodes.http(down));
 
         InstanceKey moved = new InstanceKey("moved.example", 80);
@@ -104,12 +104,12 @@ final class RaftMembersIT {
                 new RecordingListener(),
                 new MovableMoments(),
                 why -> {})) {
-            Member follower = eventually(
+            MemberStatus follower = eventually(
                     "it has all again",
-                    Eventually.LIMIT,
+                    Eventually.DEFAULT_TIMEOUT,
                     () -> member(leader, down),
                     member -> Long.valueOf(0).equals(member.entriesBehind()));
-            assertThat(follower.answers()).isTrue();
+            assertThat(follower.reachable()).isTrue();
             awaitHttp(leader, down, moved);
             assertThat(back.members()).hasSize(3);
         }

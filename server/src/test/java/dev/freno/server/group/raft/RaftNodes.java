@@ -42,14 +42,20 @@ final class RaftNodes implements AutoCloseable {
     private final GroupSettings.@Nullable RaftTls[] tls;
     private final List<List<GroupSecret>> secrets;
     private final @Nullable RaftGroup[] groups;
-    final List<String> deaths = new CopyOnWriteArrayList<>();
+    final List<String> fatalErrors = new CopyOnWriteArrayList<>();
 
     RaftNodes(int count, Path directory, RaftTuning tuning) {
         this(count, directory, tuning, new MovableMoments());
     }
 
     RaftNodes(int count, Path directory, RaftTuning tuning, MovableMoments moments) {
-        this(Stream.generate(() -> "127.0.0.1:" + FreePorts.next()).limit(count).toList(), directory, tuning, moments);
+        this(
+                Stream.generate(() -> "127.0.0.1:" + FreePorts.allocate())
+                        .limit(count)
+                        .toList(),
+                directory,
+                tuning,
+                moments);
     }
 
     RaftNodes(List<String> addresses, Path directory, RaftTuning tuning, MovableMoments moments) {
@@ -64,11 +70,11 @@ final class RaftNodes implements AutoCloseable {
     }
 
     /** Three nodes, opened. */
-    static RaftNodes three(Path directory) throws GroupStartException {
-        return three(directory, RaftFixture.FAST);
+    static RaftNodes openThreeNodes(Path directory) throws GroupStartException {
+        return openThreeNodes(directory, RaftFixture.FAST);
     }
 
-    static RaftNodes three(Path directory, RaftTuning tuning) throws GroupStartException {
+    static RaftNodes openThreeNodes(Path directory, RaftTuning tuning) throws GroupStartException {
         RaftNodes nodes = new RaftNodes(3, directory, tuning);
         nodes.openAll();
         return nodes;
@@ -79,8 +85,8 @@ final class RaftNodes implements AutoCloseable {
     }
 
     /** From its next start on; none for a node in the clear. */
-    void protect(int node, GroupSecret... known) {
-        secrets.set(node, List.of(known));
+    void protect(int node, GroupSecret... groupSecrets) {
+        secrets.set(node, List.of(groupSecrets));
     }
 
     void openAll() throws GroupStartException {
@@ -95,23 +101,28 @@ final class RaftNodes implements AutoCloseable {
 
     RaftGroup open(int node, GroupListener listener, boolean forced) throws GroupStartException {
         RaftGroup group = RaftGroup.open(
-                settings(node, forced), http(node), tuning, listener, moments, why -> deaths.add(node + ": " + why));
+                settings(node, forced),
+                http(node),
+                tuning,
+                listener,
+                moments,
+                why -> fatalErrors.add(node + ": " + why));
         groups[node] = group;
         return group;
     }
 
     GroupSettings.Raft settings(int node, boolean forced) {
         return new GroupSettings.Raft(
-                addresses.get(node), addresses, data(node), forced, tls[node], secrets.get(node), false);
+                addresses.get(node), addresses, dataDirectory(node), forced, tls[node], secrets.get(node), false);
     }
 
-    Path data(int node) {
+    Path dataDirectory(int node) {
         return directory.resolve("data" + node);
     }
 
     /** Where its files are. */
-    RaftFixture files(int node) {
-        return new RaftFixture(data(node), addresses.get(node));
+    RaftFixture fixtureOf(int node) {
+        return new RaftFixture(dataDirectory(node), addresses.get(node));
     }
 
     static InstanceKey http(int node) {
@@ -142,65 +153,65 @@ final class RaftNodes implements AutoCloseable {
                 .toList();
     }
 
-    List<Integer> leading() {
+    List<Integer> currentLeaders() {
         return open().stream().filter(node -> get(node).isLeading()).toList();
     }
 
     /** Waits until one leads. */
-    int leader() {
-        return eventually("one leads", Eventually.LIMIT, this::leading, leaders -> leaders.size() == 1)
+    int awaitLeader() {
+        return eventually("one leads", Eventually.DEFAULT_TIMEOUT, this::currentLeaders, leaders -> leaders.size() == 1)
                 .getFirst();
     }
 
     /** Waits until another one leads. */
-    int leaderOtherThan(int node) {
+    int awaitLeaderOtherThan(int node) {
         return eventually(
                         "another leads",
-                        Eventually.LIMIT,
-                        this::leading,
+                        Eventually.DEFAULT_TIMEOUT,
+                        this::currentLeaders,
                         leaders -> leaders.size() == 1 && !leaders.contains(node))
                 .getFirst();
     }
 
     /** A node that is open and does not lead. */
     int follower() {
-        int leader = leader();
+        int leader = awaitLeader();
         return open().stream().filter(node -> node != leader).findFirst().orElseThrow();
     }
 
-    static ThrottleApp command(String app) {
-        return new ThrottleApp(app, null, 1.0, Expiry.NEVER, Expiry.NEVER, RuleOrigin.at(0));
+    static ThrottleApp throttleCommand(String app) {
+        return new ThrottleApp(app, null, 1.0, Expiry.NEVER, Expiry.NEVER, RuleOrigin.ofTime(0));
     }
 
     CommandResult throttle(int node, String app) throws Exception {
-        return get(node).submit(command(app)).toCompletableFuture().get(60, TimeUnit.SECONDS);
+        return get(node).submit(throttleCommand(app)).toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 
     /**
      * Throttles that many apps, named with that beginning, through whoever leads; returns when all are committed. What is
      * turned away is sent again; so is what has no answer in time, as on a busy machine, which is printed.
      */
-    void commit(String beginning, int count) {
+    void commitThrottles(String beginning, int count) {
         Set<String> left = new LinkedHashSet<>();
         for (int i = 0; i < count; i++) {
             left.add(beginning + i);
         }
         eventually("all are committed", () -> {
-            left.removeAll(committed(leader(), left));
+            left.removeAll(tryCommitThrottles(awaitLeader(), left));
             return left.isEmpty();
         });
     }
 
-    private Set<String> committed(int leader, Set<String> apps) throws Exception {
+    private Set<String> tryCommitThrottles(int leader, Set<String> apps) throws Exception {
         Map<String, CompletableFuture<CommandResult>> results = new LinkedHashMap<>();
         for (String app : apps) {
-            results.put(app, get(leader).submit(command(app)).toCompletableFuture());
+            results.put(app, get(leader).submit(throttleCommand(app)).toCompletableFuture());
         }
         Set<String> committed = new HashSet<>();
         for (Map.Entry<String, CompletableFuture<CommandResult>> result : results.entrySet()) {
             switch (result.getValue().get(60, TimeUnit.SECONDS)) {
                 case CommandResult.Committed _ -> committed.add(result.getKey());
-                case CommandResult.Unknown unknown ->
+                case CommandResult.OutcomeUnknown unknown ->
                     System.out.println(result.getKey() + " at " + name(leader) + " is sent again: " + unknown);
                 default -> {}
             }

@@ -55,13 +55,13 @@ final class RaftReturnIT {
     /** A connection to a machine that was gone without a word was kept for minutes, also when the node was back. */
     @Test
     void open_whenTheLeaderHasADeadConnectionToTheNode_itFollows() throws Exception {
-        try (RaftNodes nodes = RaftNodes.three(directory)) {
+        try (RaftNodes nodes = RaftNodes.openThreeNodes(directory)) {
             int away = nodes.follower();
             nodes.close(away);
             try (Silence silence = new Silence(nodes.name(away))) {
                 eventually("the leader has connected", () -> !silence.connections.isEmpty());
                 silence.leave();
-                nodes.commit("meanwhile", 1);
+                nodes.commitThrottles("meanwhile", 1);
 
                 nodes.open(away);
 

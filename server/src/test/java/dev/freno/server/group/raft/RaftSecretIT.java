@@ -9,7 +9,7 @@ import dev.freno.lab.FaultProxy;
 import dev.freno.lab.FreePorts;
 import dev.freno.server.config.GroupSecret;
 import dev.freno.server.group.PeerState;
-import dev.freno.server.group.raft.ratis.Membership;
+import dev.freno.server.group.raft.ratis.ConfiguredMembers;
 import dev.freno.server.group.raft.ratis.RaftPeerClient;
 import dev.freno.server.group.raft.ratis.RatisSettings;
 import java.net.InetAddress;
@@ -54,19 +54,19 @@ final class RaftSecretIT {
         protectAll(OURS);
         nodes.open(0);
         nodes.open(1);
-        nodes.commit("before", 1);
+        nodes.commitThrottles("before", 1);
 
         for (GroupSecret[] known : new GroupSecret[][] {{}, {OTHER}}) {
             nodes.protect(2, known);
             nodes.open(2);
-            nodes.commit("with-" + known.length, 2);
+            nodes.commitThrottles("with-" + known.length, 2);
 
             assertThat(nodes.get(2).rules().throttles()).isEmpty();
             assertThat(nodes.get(2).isLeading()).isFalse();
             RaftAdmin stranger = RaftAdmin.of(nodes.settings(2, false));
             assertThat(stranger.status().members()).isEmpty();
             eventually("it says why", () -> stranger.status().toString().contains("GroupSecret"));
-            assertThatThrownBy(() -> stranger.remove(nodes.name(0), progress -> {}))
+            assertThatThrownBy(() -> stranger.removeMember(nodes.name(0), progress -> {}))
                     .isInstanceOf(GroupChangeException.class);
             nodes.close(2);
         }
@@ -74,14 +74,14 @@ final class RaftSecretIT {
         nodes.protect(2, OURS);
         nodes.open(2);
         eventually("it has caught up", () -> nodes.get(2).rules().throttles().size() == 5);
-        nodes.commit("after", 1);
+        nodes.commitThrottles("after", 1);
     }
 
     @Test
     void open_whenTheSecretIsChangedNodeByNode_theGroupGoesOn() throws Exception {
         protectAll(OURS);
         nodes.openAll();
-        nodes.commit("old", 1);
+        nodes.commitThrottles("old", 1);
 
         restartEachWith(OTHER, OURS);
         restartEachWith(OTHER);
@@ -93,7 +93,7 @@ final class RaftSecretIT {
     @Test
     void open_whenASecretIsGivenToAGroupInTheClear_theGroupGoesOn() throws Exception {
         nodes.openAll();
-        nodes.commit("clear", 1);
+        nodes.commitThrottles("clear", 1);
 
         restartEachWith(OURS);
     }
@@ -103,7 +103,7 @@ final class RaftSecretIT {
             nodes.close(node);
             nodes.protect(node, secrets);
             nodes.open(node);
-            nodes.commit("with-" + secrets.length + "-" + node, 1);
+            nodes.commitThrottles("with-" + secrets.length + "-" + node, 1);
         }
         nodes.awaitEqualRules();
     }
@@ -114,14 +114,14 @@ final class RaftSecretIT {
         protectAll(OURS);
         nodes.openAll();
         InstanceKey real = InstanceKey.parse(nodes.name(0), 1);
-        InstanceKey dialled = InstanceKey.parse("127.0.0.1:" + FreePorts.next(), 1);
-        RaftPeerClient client = RaftPeerClient.patient(
-                Membership.of(nodes.settings(1, false)), RatisSettings.parameters(nodes.settings(1, false)));
-        eventually("it answers", () -> !(client.ask(real) instanceof PeerState.Unreachable));
+        InstanceKey dialled = InstanceKey.parse("127.0.0.1:" + FreePorts.allocate(), 1);
+        RaftPeerClient client = RaftPeerClient.withLongTimeout(
+                ConfiguredMembers.of(nodes.settings(1, false)), RatisSettings.tlsParameters(nodes.settings(1, false)));
+        eventually("it answers", () -> !(client.queryLocalState(real) instanceof PeerState.Unreachable));
 
         try (FaultProxy proxy = FaultProxy.start(at(dialled), at(real))) {
             assertThat(proxy).isNotNull();
-            assertThat(client.ask(dialled))
+            assertThat(client.queryLocalState(dialled))
                     .isInstanceOf(PeerState.Unreachable.class)
                     .asString()
                     .contains(dialled + " is " + real);

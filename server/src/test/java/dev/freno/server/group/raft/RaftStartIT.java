@@ -47,14 +47,14 @@ final class RaftStartIT {
             assertThat(out.readLine()).isEqualTo("LEADING");
             RaftFixture second = new RaftFixture(fixture.directory);
 
-            assertThatThrownBy(second::leading)
+            assertThatThrownBy(second::openAndAwaitLeadership)
                     .isInstanceOf(GroupStartException.class)
                     .hasMessageContaining(fixture.directory.toString())
                     .hasMessageContaining("process " + other.pid());
         } finally {
             other.destroyForcibly().waitFor(60, TimeUnit.SECONDS);
         }
-        fixture.leading().close();
+        fixture.openAndAwaitLeadership().close();
     }
 
     @Test
@@ -62,18 +62,18 @@ final class RaftStartIT {
         RaftFixture fixture = new RaftFixture(directory.resolve("data"));
         int port = Integer.parseInt(fixture.bind.substring(fixture.bind.indexOf(':') + 1));
         try (ServerSocket _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            assertThatThrownBy(fixture::leading)
+            assertThatThrownBy(fixture::openAndAwaitLeadership)
                     .isInstanceOf(GroupStartException.class)
                     .hasMessageContaining(fixture.bind);
         }
-        fixture.leading().close();
+        fixture.openAndAwaitLeadership().close();
     }
 
     @Test
     void open_whenTheStoredGroupLeavesThisNodeOut_isRefused() throws Exception {
         RaftFixture before = new RaftFixture(directory.resolve("data"));
-        before.leading().close();
-        String other = "127.0.0.1:" + FreePorts.next();
+        before.openAndAwaitLeadership().close();
+        String other = "127.0.0.1:" + FreePorts.allocate();
 
         assertThatThrownBy(() -> openAs(other, before))
                 .isInstanceOf(GroupStartException.class)
@@ -81,7 +81,7 @@ final class RaftStartIT {
                 .hasMessageContaining(other)
                 .hasMessageContaining("could never lead");
 
-        before.leading().close();
+        before.openAndAwaitLeadership().close();
     }
 
     /** With the data of another node of its group. */
@@ -92,7 +92,7 @@ final class RaftStartIT {
                         RaftFixture.FAST,
                         new RecordingListener(),
                         new MovableMoments(),
-                        other.deaths::add)
+                        other.fatalErrors::add)
                 .close();
     }
 
@@ -100,7 +100,7 @@ final class RaftStartIT {
     void open_whenUncaughtExceptionsHadAHandler_keepsIt() throws Exception {
         Thread.UncaughtExceptionHandler before = Thread.getDefaultUncaughtExceptionHandler();
 
-        new RaftFixture(directory.resolve("data")).leading().close();
+        new RaftFixture(directory.resolve("data")).openAndAwaitLeadership().close();
 
         assertThat(Thread.getDefaultUncaughtExceptionHandler()).isSameAs(before);
     }
@@ -109,7 +109,7 @@ final class RaftStartIT {
     void close_leavesNoThreadBehind() throws Exception {
         Set<String> before = threads();
 
-        new RaftFixture(directory.resolve("data")).leading().close();
+        new RaftFixture(directory.resolve("data")).openAndAwaitLeadership().close();
 
         eventually("threads are gone", () -> newThreads(before).isEmpty());
     }
@@ -117,10 +117,10 @@ final class RaftStartIT {
     @Test
     void open_whenRefused_leavesNoThreadBehind() throws Exception {
         RaftFixture fixture = new RaftFixture(directory.resolve("data"));
-        fixture.leading().close();
+        fixture.openAndAwaitLeadership().close();
         Set<String> before = threads();
 
-        assertThatThrownBy(() -> openAs("127.0.0.1:" + FreePorts.next(), fixture))
+        assertThatThrownBy(() -> openAs("127.0.0.1:" + FreePorts.allocate(), fixture))
                 .isInstanceOf(GroupStartException.class);
 
         eventually("threads are gone", () -> newThreads(before).isEmpty());

@@ -30,13 +30,13 @@ final class RaftStopIT {
 
     @BeforeEach
     void open() throws Exception {
-        nodes = RaftNodes.three(directory);
+        nodes = RaftNodes.openThreeNodes(directory);
     }
 
     @AfterEach
     void close() {
         nodes.close();
-        assertThat(nodes.deaths).isEmpty();
+        assertThat(nodes.fatalErrors).isEmpty();
     }
 
     private ServerSocket hang(int node) throws Exception {
@@ -49,15 +49,15 @@ final class RaftStopIT {
 
     private Duration stop(int node) {
         long begin = System.nanoTime();
-        nodes.get(node).handOver();
+        nodes.get(node).handOverLeadership();
         nodes.close(node);
         return Duration.ofNanos(System.nanoTime() - begin);
     }
 
     @Test
     void close_ofTheLeaderWhenAFollowerHangs_endsSoonWithAllFilesClosed() throws Exception {
-        nodes.commit("a", 1);
-        int leader = nodes.leader();
+        nodes.commitThrottles("a", 1);
+        int leader = nodes.awaitLeader();
         try (ServerSocket hanging = hang((leader + 1) % 3);
                 var _ = hanging.accept()) {
             assertThat(stop(leader)).isLessThan(LIMIT);
@@ -65,13 +65,13 @@ final class RaftStopIT {
             RaftGroup again = nodes.open(leader);
             assertThat(again.rules().throttles()).hasSizeLessThan(2);
             eventually("all is there", () -> again.rules().throttles().size() == 1);
-            assertThat(nodes.leader()).isIn(nodes.open());
+            assertThat(nodes.awaitLeader()).isIn(nodes.open());
         }
     }
 
     @Test
     void close_ofACandidateWhenTheOthersHang_endsSoonWithAllFilesClosed() throws Exception {
-        int leader = nodes.leader();
+        int leader = nodes.awaitLeader();
         int left = (leader + 1) % 3;
         try (ServerSocket first = hang(leader);
                 ServerSocket second = hang((leader + 2) % 3);

@@ -37,15 +37,15 @@ final class RaftThreeNodesIT {
     @AfterEach
     void close() {
         nodes.close();
-        assertThat(nodes.deaths).isEmpty();
+        assertThat(nodes.fatalErrors).isEmpty();
     }
 
     @Test
     void submit_whenToTheLeader_isInForceOnAll() throws Exception {
-        nodes.commit("a", 1);
+        nodes.commitThrottles("a", 1);
 
         nodes.awaitEqualRules();
-        int leader = nodes.leader();
+        int leader = nodes.awaitLeader();
         for (int node : nodes.open()) {
             eventually(
                     "all know the leader",
@@ -60,9 +60,9 @@ final class RaftThreeNodesIT {
     @Test
     void expiredRules_areDroppedOnAll() throws Exception {
         Expiry soon = Expiry.afterMinutes(moments.now().epochMillis(), 60);
-        nodes.commit("never", 1);
-        assertThat(nodes.get(nodes.leader())
-                        .submit(new ThrottleApp("soon", null, 1.0, soon, Expiry.NEVER, RuleOrigin.at(0)))
+        nodes.commitThrottles("never", 1);
+        assertThat(nodes.get(nodes.awaitLeader())
+                        .submit(new ThrottleApp("soon", null, 1.0, soon, Expiry.NEVER, RuleOrigin.ofTime(0)))
                         .toCompletableFuture()
                         .get(60, TimeUnit.SECONDS))
                 .isEqualTo(new CommandResult.Committed());
@@ -106,18 +106,18 @@ final class RaftThreeNodesIT {
 
     @Test
     void close_whenOfTheLeader_letsAnotherTakeOverWithAllRulesAndAllKnowItsHttp() throws Exception {
-        nodes.commit("a", 1);
-        int first = nodes.leader();
+        nodes.commitThrottles("a", 1);
+        int first = nodes.awaitLeader();
         awaitHttp(first);
 
         nodes.close(first);
-        int second = nodes.leaderOtherThan(first);
+        int second = nodes.awaitLeaderOtherThan(first);
         assertThat(nodes.get(second).rules().throttles()).hasSize(1);
-        nodes.commit("b", 1);
-        awaitHttp(nodes.leader());
+        nodes.commitThrottles("b", 1);
+        awaitHttp(nodes.awaitLeader());
 
         nodes.open(first);
-        awaitHttp(nodes.leader());
+        awaitHttp(nodes.awaitLeader());
     }
 
     private void awaitHttp(int leader) {
@@ -131,7 +131,7 @@ final class RaftThreeNodesIT {
     /** Nothing tells a leader that the others are gone but the clock. */
     @Test
     void isLeading_whenTheQuorumIsGone_endsByItself() throws Exception {
-        int leader = nodes.leader();
+        int leader = nodes.awaitLeader();
         nodes.throttle(leader, "a");
         nodes.open().stream().filter(node -> node != leader).forEach(nodes::close);
 
@@ -142,51 +142,51 @@ final class RaftThreeNodesIT {
 
     @Test
     void handOver_letsAnotherLeadAtOnceAndThisOneNeverAgain() throws Exception {
-        nodes.commit("a", 1);
-        int first = nodes.leader();
+        nodes.commitThrottles("a", 1);
+        int first = nodes.awaitLeader();
 
-        nodes.get(first).handOver();
+        nodes.get(first).handOverLeadership();
 
         assertThat(nodes.get(first).isLeading()).isFalse();
         assertThat(nodes.get(first).status().leader()).isNotNull().isNotEqualTo(nodes.name(first));
-        nodes.leaderOtherThan(first);
-        nodes.commit("b", 1);
+        nodes.awaitLeaderOtherThan(first);
+        nodes.commitThrottles("b", 1);
         nodes.awaitEqualRules();
-        nodes.get(first).handOver();
+        nodes.get(first).handOverLeadership();
         nodes.close(first);
-        nodes.commit("c", 1);
+        nodes.commitThrottles("c", 1);
     }
 
     @Test
     void handOver_whenNobodyCanTakeOver_returnsInTime() throws Exception {
-        int leader = nodes.leader();
+        int leader = nodes.awaitLeader();
         nodes.open().stream().filter(node -> node != leader).forEach(nodes::close);
 
-        nodes.get(leader).handOver();
+        nodes.get(leader).handOverLeadership();
 
         assertThat(nodes.get(leader).isLeading()).isFalse();
     }
 
     @Test
     void transferAsked_forANamedNode_makesThatOneLead() throws Exception {
-        int first = nodes.leader();
+        int first = nodes.awaitLeader();
         int target = nodes.follower();
 
         assertThat(ask(first, "transfer " + nodes.name(target))).isEqualTo("ok");
 
-        assertThat(nodes.leaderOtherThan(first)).isEqualTo(target);
+        assertThat(nodes.awaitLeaderOtherThan(first)).isEqualTo(target);
         assertThat(ask(target, "transfer " + nodes.name(target))).contains("leads already");
         assertThat(ask(target, "transfer 127.0.0.1:1")).contains("not a member that answers");
         assertThat(ask(target, "sing")).contains("not understood");
     }
 
     private String ask(int node, String text) throws Exception {
-        return nodes.get(node).query(text).get(60, TimeUnit.SECONDS);
+        return nodes.get(node).queryStateMachine(text).get(60, TimeUnit.SECONDS);
     }
 
     @Test
     void transferAsked_whenTheTargetCannot_goesOnLeading() throws Exception {
-        int first = nodes.leader();
+        int first = nodes.awaitLeader();
         int target = nodes.follower();
         try (RaftIsolation isolation = new RaftIsolation()) {
             isolation.isolate(nodes.name(target));
@@ -198,9 +198,9 @@ final class RaftThreeNodesIT {
             if (answer.equals("ok")) {
                 eventually("the claim is held", () -> !nodes.get(first).isLeading());
             }
-            assertThat(nodes.leader()).isNotEqualTo(target);
-            nodes.commit("a", 1);
-            assertThat(nodes.get(nodes.leader()).rules().throttles())
+            assertThat(nodes.awaitLeader()).isNotEqualTo(target);
+            nodes.commitThrottles("a", 1);
+            assertThat(nodes.get(nodes.awaitLeader()).rules().throttles())
                     .extracting(Throttle::app)
                     .containsExactly("a0");
         }

@@ -10,7 +10,7 @@ import dev.freno.lab.LabCertificates;
 import dev.freno.server.config.GroupSettings.RaftTls;
 import dev.freno.server.group.GroupStartException;
 import dev.freno.server.group.PeerState;
-import dev.freno.server.group.raft.ratis.Membership;
+import dev.freno.server.group.raft.ratis.ConfiguredMembers;
 import dev.freno.server.group.raft.ratis.RaftPeerClient;
 import dev.freno.server.group.raft.ratis.RatisSettings;
 import java.net.InetAddress;
@@ -41,7 +41,7 @@ final class RaftTlsIT {
                 }
                 nodes.openAll();
 
-                nodes.commit("app", 3);
+                nodes.commitThrottles("app", 3);
 
                 nodes.awaitEqualRules();
             }
@@ -58,7 +58,7 @@ final class RaftTlsIT {
                 nodes.protect(node, ours);
             }
             nodes.openAll();
-            nodes.commit("before", 3);
+            nodes.commitThrottles("before", 3);
             Files.copy(renewed.ca(), ours.ca(), StandardCopyOption.REPLACE_EXISTING);
             Files.copy(renewed.certificate(), ours.certificate(), StandardCopyOption.REPLACE_EXISTING);
             Files.copy(renewed.key(), ours.key(), StandardCopyOption.REPLACE_EXISTING);
@@ -66,7 +66,7 @@ final class RaftTlsIT {
             nodes.close(2);
             nodes.open(2);
 
-            nodes.commit("after", 3);
+            nodes.commitThrottles("after", 3);
             nodes.awaitEqualRules();
         }
     }
@@ -80,16 +80,16 @@ final class RaftTlsIT {
             nodes.protect(1, ours);
             nodes.open(0);
             nodes.open(1);
-            nodes.commit("before", 1);
+            nodes.commitThrottles("before", 1);
 
             nodes.open(2);
-            nodes.commit("in-the-clear", 3);
+            nodes.commitThrottles("in-the-clear", 3);
             assertThat(nodes.get(2).rules().throttles()).isEmpty();
             nodes.close(2);
 
             nodes.protect(2, new RaftTls(foreign.certificate(), foreign.key(), ours.ca(), true));
             nodes.open(2);
-            nodes.commit("foreign", 3);
+            nodes.commitThrottles("foreign", 3);
             assertThat(nodes.get(2).rules().throttles()).isEmpty();
             assertThat(nodes.get(2).isLeading()).isFalse();
             nodes.close(2);
@@ -98,7 +98,7 @@ final class RaftTlsIT {
             nodes.open(2);
             eventually(
                     "it has caught up", () -> nodes.get(2).rules().throttles().size() == 7);
-            nodes.commit("after", 1);
+            nodes.commitThrottles("after", 1);
         }
     }
 
@@ -114,7 +114,7 @@ final class RaftTlsIT {
 
             nodes.protect(0, ours);
             nodes.open(0);
-            nodes.commit("app", 1);
+            nodes.commitThrottles("app", 1);
         }
     }
 
@@ -127,13 +127,14 @@ final class RaftTlsIT {
             nodes.openAll();
             InstanceKey real = InstanceKey.parse(nodes.name(0), 1);
             InstanceKey other = new InstanceKey("127.0.0.2", real.port());
-            RaftPeerClient client = RaftPeerClient.patient(
-                    Membership.of(nodes.settings(0, false)), RatisSettings.parameters(nodes.settings(0, false)));
+            RaftPeerClient client = RaftPeerClient.withLongTimeout(
+                    ConfiguredMembers.of(nodes.settings(0, false)),
+                    RatisSettings.tlsParameters(nodes.settings(0, false)));
 
             try (FaultProxy proxy = FaultProxy.start(at(other), at(real))) {
                 assertThat(proxy).isNotNull();
-                eventually("it answers", () -> client.ask(real) instanceof PeerState.Member);
-                assertThat(client.ask(other))
+                eventually("it answers", () -> client.queryLocalState(real) instanceof PeerState.Member);
+                assertThat(client.queryLocalState(other))
                         .isInstanceOf(PeerState.Unreachable.class)
                         .asString()
                         .contains("127.0.0.2");

@@ -12,12 +12,12 @@ import dev.freno.core.rules.Rules;
 import dev.freno.core.rules.SkippedHost;
 import dev.freno.core.rules.Throttle;
 import dev.freno.core.time.Moment;
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import dev.freno.lab.Eventually;
 import dev.freno.server.group.CommandResult;
 import dev.freno.server.group.MovableMoments;
 import dev.freno.server.group.RecordingListener;
-import dev.freno.server.group.raft.disk.Segments;
+import dev.freno.server.group.raft.disk.TestLogSegments;
 import dev.freno.server.group.raft.ratis.RaftTuning;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,7 +45,7 @@ final class StoredDataIT {
     private static final List<String> NODES = List.of("127.88.1.1:10008", "127.88.1.2:10008", "127.88.1.3:10008");
 
     private static final RuleOrigin ANN = new RuleOrigin("ann", "203.0.113.9", 1_767_337_200_000L, "late");
-    private static final RuleOrigin NOBODY = RuleOrigin.at(1_767_337_200_000L);
+    private static final RuleOrigin NOBODY = RuleOrigin.ofTime(1_767_337_200_000L);
     private static final Throttle KEPT = new Throttle("archiver", "main1", 0.5, Expiry.NEVER, ANN);
     private static final Throttle LATER = new Throttle("größe", null, 1, Expiry.NEVER, NOBODY);
     private static final SkippedHost SKIPPED = new SkippedHost("r2:3306", Expiry.NEVER, ANN);
@@ -76,7 +76,7 @@ final class StoredDataIT {
                     new RuleCommand.SkipHost("r1", Expiry.NEVER, NOBODY));
             eventually(
                     "a snapshot",
-                    () -> !RaftFixture.files(nodes.files(0).snapshots(), "snapshot")
+                    () -> !RaftFixture.listFiles(nodes.fixtureOf(0).snapshotDirectory(), "snapshot")
                             .isEmpty());
         }
         try (RaftNodes nodes = start(made, RaftFixture.FAST)) {
@@ -87,7 +87,7 @@ final class StoredDataIT {
                     new RuleCommand.SkipHost("r2:3306", Expiry.NEVER, ANN),
                     new RuleCommand.ThrottleApp("größe", null, null, null, Expiry.NEVER, NOBODY));
             nodes.awaitEqualRules();
-            copy(nodes.data(0), GOLDEN);
+            copy(nodes.dataDirectory(0), GOLDEN);
         }
     }
 
@@ -105,8 +105,8 @@ final class StoredDataIT {
         for (RuleCommand command : commands) {
             eventually(
                     "it is committed",
-                    Eventually.LIMIT,
-                    () -> nodes.get(nodes.leader())
+                    Eventually.DEFAULT_TIMEOUT,
+                    () -> nodes.get(nodes.awaitLeader())
                             .submit(command)
                             .toCompletableFuture()
                             .get(60, TimeUnit.SECONDS),
@@ -126,7 +126,7 @@ final class StoredDataIT {
                 Files.createDirectories(copy.getParent());
                 byte[] bytes = Files.readAllBytes(file);
                 boolean isLog = file.getFileName().toString().startsWith("log_");
-                Files.write(copy, isLog ? Segments.entries(bytes) : bytes);
+                Files.write(copy, isLog ? TestLogSegments.withoutPadding(bytes) : bytes);
             }
         }
     }
@@ -137,12 +137,12 @@ final class StoredDataIT {
             copy(GOLDEN, directory.resolve("data" + node));
         }
         try (RaftNodes nodes = start(directory, RaftFixture.FAST)) {
-            assertThat(nodes.get(nodes.leader()).rules()).isEqualTo(rules(KEPT, LATER, SKIPPED));
+            assertThat(nodes.get(nodes.awaitLeader()).rules()).isEqualTo(rules(KEPT, LATER, SKIPPED));
 
             submit(nodes, new RuleCommand.UnthrottleApp("größe", null, ANN));
             nodes.awaitEqualRules();
             assertThat(nodes.get(0).rules()).isEqualTo(rules(KEPT, SKIPPED));
-            assertThat(nodes.deaths).isEmpty();
+            assertThat(nodes.fatalErrors).isEmpty();
         }
     }
 
@@ -151,7 +151,7 @@ final class StoredDataIT {
     void open_withTheDataOfCommandsWithoutOrigins_hasAllRulesAndGoesOn() throws Exception {
         copy(FIRST, directory);
         RaftFixture first = new RaftFixture(directory, NODES.getFirst());
-        Moments thatDay = () -> new Moment(System.nanoTime(), 1_797_761_600_000L);
+        TimeSource thatDay = () -> new Moment(System.nanoTime(), 1_797_761_600_000L);
         for (int start = 0; start < 2; start++) {
             // Another build on this machine may just run the same test.
             try (RaftGroup group = eventually(
@@ -167,7 +167,7 @@ final class StoredDataIT {
                 assertThat(rules.skippedHosts()).extracting(SkippedHost::host).containsExactly("r2:3306");
             }
         }
-        assertThat(first.deaths).isEmpty();
+        assertThat(first.fatalErrors).isEmpty();
     }
 
     private static Rules rules(Rule... rules) {

@@ -4,7 +4,7 @@ import static dev.freno.lab.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.group.raft.ratis.Membership;
+import dev.freno.server.group.raft.ratis.ConfiguredMembers;
 import dev.freno.server.group.raft.ratis.RaftPeerClient;
 import dev.freno.server.group.raft.ratis.RaftTuning;
 import java.lang.reflect.Field;
@@ -41,13 +41,13 @@ class StuckLeaderIT {
                 Duration.ofSeconds(2),
                 Duration.ofMillis(750));
         CountDownLatch repaired = new CountDownLatch(1);
-        try (RaftNodes nodes = RaftNodes.three(directory, tuning)) {
-            int leader = nodes.leader();
-            nodes.commit("before", 1);
+        try (RaftNodes nodes = RaftNodes.openThreeNodes(directory, tuning)) {
+            int leader = nodes.awaitLeader();
+            nodes.commitThrottles("before", 1);
             hangDisk(nodes.get(leader), repaired);
 
-            int next = nodes.leaderOtherThan(leader);
-            nodes.commit("after", 1);
+            int next = nodes.awaitLeaderOtherThan(leader);
+            nodes.commitThrottles("after", 1);
 
             assertThat(nodes.get(next).rules().throttles()).hasSize(2);
             repaired.countDown();
@@ -59,7 +59,7 @@ class StuckLeaderIT {
 
     /** Has the thread that writes the log wait after its next write. */
     private static void hangDisk(RaftGroup group, CountDownLatch repaired) throws Exception {
-        Object log = call(server(group).getDivision(Membership.GROUP), "getRaftLog");
+        Object log = call(server(group).getDivision(ConfiguredMembers.GROUP), "getRaftLog");
         Object writer = get(log, "fileLogWorker");
         Field afterWrite = writer.getClass().getDeclaredField("traceIndexChange");
         afterWrite.setAccessible(true);
@@ -90,37 +90,37 @@ class StuckLeaderIT {
     @Test
     void start_whereTheLeaderStillSendsToARemovedNode_getsAVoteFromAnotherLeader(@TempDir Path directory)
             throws Exception {
-        try (RaftNodes nodes = RaftNodes.three(directory)) {
-            int leader = nodes.leader();
+        try (RaftNodes nodes = RaftNodes.openThreeNodes(directory)) {
+            int leader = nodes.awaitLeader();
             int lost = nodes.follower();
             nodes.close(lost);
             remove(nodes, lost, leader);
             sendTo(nodes.get(leader), InstanceKey.parse(nodes.name(lost), 1));
-            FileUtils.deleteFully(nodes.data(lost));
-            Path joining = Files.createDirectories(nodes.data(lost)).resolve("joining");
+            FileUtils.deleteFully(nodes.dataDirectory(lost));
+            Path joining = Files.createDirectories(nodes.dataDirectory(lost)).resolve("joining");
             Files.writeString(joining, "returns\n");
 
             nodes.open(lost);
 
             eventually("it has a vote", () -> !Files.exists(joining));
-            assertThat(nodes.leader()).isNotEqualTo(leader);
+            assertThat(nodes.awaitLeader()).isNotEqualTo(leader);
         }
     }
 
     private static void remove(RaftNodes nodes, int lost, int leader) throws Exception {
-        Membership members = Membership.of(nodes.settings(lost, false));
+        ConfiguredMembers members = ConfiguredMembers.of(nodes.settings(lost, false));
         Set<InstanceKey> all = new TreeSet<>(members.all());
         new RaftPeerClient(members, new Parameters())
-                .change(InstanceKey.parse(nodes.name(leader), 1), all, members.others());
+                .changeMembership(InstanceKey.parse(nodes.name(leader), 1), all, members.otherNodes());
     }
 
     /** What Ratis does when it restarts a sender. */
     private static void sendTo(RaftGroup leader, InstanceKey removed) throws Exception {
-        Object division = server(leader).getDivision(Membership.GROUP);
+        Object division = server(leader).getDivision(ConfiguredMembers.GROUP);
         Object state = call(call(division, "getRole"), "getLeaderStateNonNull");
         Method start = state.getClass().getDeclaredMethod("addAndStartSenders", Collection.class);
         start.setAccessible(true);
-        start.invoke(state, List.of(Membership.peer(removed)));
+        start.invoke(state, List.of(ConfiguredMembers.toRaftPeer(removed)));
     }
 
     private static Object call(Object owner, String name, Object... arguments) throws ReflectiveOperationException {

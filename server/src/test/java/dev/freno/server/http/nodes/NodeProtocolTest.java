@@ -9,20 +9,20 @@ import org.junit.jupiter.api.Test;
 
 class NodeProtocolTest {
     private static Caller caller(AccessLevel level) {
-        return new Caller("jürg b", level, Set.of(), Caller.Source.NODE);
+        return new Caller("jürg b", level, Set.of(), Caller.AuthenticationSource.NODE);
     }
 
     @Test
     void text_ofTheFirstRelease_isReadAndWrittenTheSame() {
         String text = "OPERATE j%C3%BCrg+b";
-        assertThat(NodeProtocol.caller(text)).isEqualTo(caller(AccessLevel.OPERATE));
-        assertThat(NodeProtocol.text(caller(AccessLevel.OPERATE), AccessLevel.OPERATE))
+        assertThat(NodeProtocol.readCaller(text)).isEqualTo(caller(AccessLevel.OPERATE));
+        assertThat(NodeProtocol.toHeaderValue(caller(AccessLevel.OPERATE), AccessLevel.OPERATE))
                 .isEqualTo(text);
     }
 
     /** It failed the request, without a word why. */
     @Test
     void parse_whenTheLevelIsNotKnown_permitsNothing() {
-        assertThat(NodeProtocol.caller("OVERSEE j%C3%BCrg+b")).isEqualTo(caller(AccessLevel.OPEN));
+        assertThat(NodeProtocol.readCaller("OVERSEE j%C3%BCrg+b")).isEqualTo(caller(AccessLevel.OPEN));
     }
 }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.check.StoreState;
 import dev.freno.core.store.IgnoreRules;
-import dev.freno.core.store.Measure;
 import dev.freno.core.store.MetricSpec;
+import dev.freno.core.store.QuantityKind;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import java.time.Duration;
@@ -25,20 +25,20 @@ import org.junit.jupiter.api.Test;
 /** When a store falls asleep, what wakes it, and who waits for how long; with a clock that is a number. */
 class FreshReadingsTest {
     private static final long SECOND = 1_000_000_000L;
-    private static final long AFTER = Dormancy.AFTER.toNanos();
+    private static final long AFTER = DormancySettings.DEFAULT_IDLE_TIMEOUT.toNanos();
     private static final long LIMIT = Duration.ofSeconds(20).toNanos();
     private static final long START = 5 * SECOND;
     private static final StoreState STATE = StoreState.notCollected(new StoreSpec(
             new StoreKey("mysql", "main"),
-            List.of(new MetricSpec("default", 1, SECOND, Measure.AGE, false)),
+            List.of(new MetricSpec("default", 1, SECOND, QuantityKind.AGE, false)),
             IgnoreRules.NONE));
 
     private final AtomicInteger alarms = new AtomicInteger();
     private final FreshReadings readings = readings(Duration.ofSeconds(20));
 
     private FreshReadings readings(Duration limit) {
-        FreshReadings made = new FreshReadings(Dormancy.AFTER, limit, START);
-        made.onAlarm(alarms::incrementAndGet);
+        FreshReadings made = new FreshReadings(DormancySettings.DEFAULT_IDLE_TIMEOUT, limit, START);
+        made.setProbeAllCallback(alarms::incrementAndGet);
         return made;
     }
 
@@ -52,14 +52,14 @@ class FreshReadingsTest {
 
     private long sleep() {
         long now = START + AFTER + 2 * SECOND;
-        assertThat(readings.fallAsleep(now)).isTrue();
+        assertThat(readings.becomeDormantIfIdle(now)).isTrue();
         return now;
     }
 
     @Test
     void fallAsleep_beforeAMinuteWithoutAnAsker_doesNothing() {
-        assertThat(readings.fallAsleep(START)).isFalse();
-        assertThat(readings.fallAsleep(START + AFTER)).isFalse();
+        assertThat(readings.becomeDormantIfIdle(START)).isFalse();
+        assertThat(readings.becomeDormantIfIdle(START + AFTER)).isFalse();
         assertThat(readings.isDormant()).isFalse();
     }
 
@@ -67,7 +67,7 @@ class FreshReadingsTest {
     void fallAsleep_afterAMinuteWithoutAnAsker_happensOnce() {
         long now = sleep();
         assertThat(readings.isDormant()).isTrue();
-        assertThat(readings.fallAsleep(now + AFTER)).isFalse();
+        assertThat(readings.becomeDormantIfIdle(now + AFTER)).isFalse();
     }
 
     /** The instant is noted once a second only, and yet no store is taken for quiet before its minute is over. */
@@ -75,14 +75,16 @@ class FreshReadingsTest {
     void fallAsleep_afterChecksAtAnyInstants_neverComesSoonerThanAMinuteAfterTheLast() {
         SplittableRandom random = new SplittableRandom(7);
         for (int round = 0; round < 1_000; round++) {
-            FreshReadings asked = readings(Dormancy.WAKE_LIMIT);
+            FreshReadings asked = readings(DormancySettings.WAKE_LIMIT);
             long last = START;
             for (int i = 0; i < 20; i++) {
                 last += random.nextLong(3 * SECOND);
                 assertThat(asked.needsNewReadings(null, STATE, last)).isFalse();
             }
-            assertThat(asked.fallAsleep(last + AFTER - 1)).as("round %s", round).isFalse();
-            assertThat(asked.fallAsleep(last + AFTER + SECOND))
+            assertThat(asked.becomeDormantIfIdle(last + AFTER - 1))
+                    .as("round %s", round)
+                    .isFalse();
+            assertThat(asked.becomeDormantIfIdle(last + AFTER + SECOND))
                     .as("round %s", round)
                     .isTrue();
         }
@@ -91,7 +93,7 @@ class FreshReadingsTest {
     @Test
     void asked_whileAwake_doesNotWaitAndAlarmsNobody() {
         assertThat(readings.needsNewReadings(null, STATE, START + AFTER)).isFalse();
-        assertThat(isDone(readings.newReadings())).isTrue();
+        assertThat(isDone(readings.awaitNewReadings())).isTrue();
         assertThat(alarms).hasValue(0);
     }
 
@@ -101,13 +103,13 @@ class FreshReadingsTest {
         List<CompletionStage<Void>> waiting = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             assertThat(readings.needsNewReadings(null, STATE, now + i)).isTrue();
-            waiting.add(readings.newReadings());
+            waiting.add(readings.awaitNewReadings());
         }
         assertThat(alarms).hasValue(1);
         assertThat(readings.isDormant()).isFalse();
-        readings.settle(never(), now + SECOND);
+        readings.finishProbeRoundIfDone(never(), now + SECOND);
         assertThat(waiting).noneMatch(FreshReadingsTest::isDone);
-        readings.settle(since -> true, now + SECOND);
+        readings.finishProbeRoundIfDone(since -> true, now + SECOND);
         assertThat(waiting).allMatch(FreshReadingsTest::isDone);
         assertThat(readings.needsNewReadings(null, STATE, now + 2 * SECOND)).isFalse();
     }
@@ -116,11 +118,11 @@ class FreshReadingsTest {
     @Test
     void settle_whileWaking_asksForReadingsSinceTheFirstCheck() {
         long now = START + 2 * AFTER;
-        assertThat(readings.fallAsleep(now)).isTrue();
+        assertThat(readings.becomeDormantIfIdle(now)).isTrue();
         assertThat(readings.needsNewReadings(null, STATE, now + 7)).isTrue();
         assertThat(readings.needsNewReadings(null, STATE, now + 9)).isTrue();
         AtomicLong since = new AtomicLong();
-        readings.settle(
+        readings.finishProbeRoundIfDone(
                 nanos -> {
                     since.set(nanos);
                     return false;
@@ -132,9 +134,9 @@ class FreshReadingsTest {
     /** A value of the time in which another node led could take back that one's refusal. */
     @Test
     void settle_whenLeadershipBegins_asksForValuesSinceThen() {
-        readings.leadershipBegins(START);
+        readings.onBecameLeader(START);
         AtomicLong since = new AtomicLong();
-        readings.settle(
+        readings.finishProbeRoundIfDone(
                 nanos -> {
                     since.set(nanos);
                     return false;
@@ -147,10 +149,10 @@ class FreshReadingsTest {
     void settle_whenTheLimitIsOver_letsAllGo() {
         long now = sleep();
         assertThat(readings.needsNewReadings(null, STATE, now)).isTrue();
-        CompletionStage<Void> waiting = readings.newReadings();
-        readings.settle(never(), now + LIMIT - 1);
+        CompletionStage<Void> waiting = readings.awaitNewReadings();
+        readings.finishProbeRoundIfDone(never(), now + LIMIT - 1);
         assertThat(isDone(waiting)).isFalse();
-        readings.settle(never(), now + LIMIT);
+        readings.finishProbeRoundIfDone(never(), now + LIMIT);
         assertThat(isDone(waiting)).isTrue();
         assertThat(readings.needsNewReadings(null, STATE, now + LIMIT)).isFalse();
     }
@@ -160,9 +162,9 @@ class FreshReadingsTest {
     void awake_whileTheLoopStandsStill_endsAllTheSame() {
         FreshReadings stuck = readings(Duration.ofMillis(20));
         long now = START + 2 * AFTER;
-        assertThat(stuck.fallAsleep(now)).isTrue();
+        assertThat(stuck.becomeDormantIfIdle(now)).isTrue();
         assertThat(stuck.needsNewReadings(null, STATE, now)).isTrue();
-        stuck.newReadings()
+        stuck.awaitNewReadings()
                 .toCompletableFuture()
                 .orTimeout(60, TimeUnit.SECONDS)
                 .join();
@@ -173,27 +175,27 @@ class FreshReadingsTest {
     void leadershipEnds_whileChecksWait_letsAllGoAndTheStoreIsAwake() {
         long now = sleep();
         assertThat(readings.needsNewReadings(null, STATE, now)).isTrue();
-        CompletionStage<Void> waiting = readings.newReadings();
-        readings.leadershipEnds();
+        CompletionStage<Void> waiting = readings.awaitNewReadings();
+        readings.onBecameFollower();
         assertThat(isDone(waiting)).isTrue();
-        assertThat(readings.fallAsleep(now + SECOND)).isFalse();
+        assertThat(readings.becomeDormantIfIdle(now + SECOND)).isFalse();
     }
 
     @Test
     void leadershipBegins_whileDormant_alarmsNobodyAndChecksWait() {
         long now = sleep();
-        readings.leadershipBegins(now);
+        readings.onBecameLeader(now);
         assertThat(readings.isDormant()).isFalse();
         assertThat(alarms).hasValue(0);
         assertThat(readings.needsNewReadings(null, STATE, now)).isTrue();
-        assertThat(isDone(readings.newReadings())).isFalse();
+        assertThat(isDone(readings.awaitNewReadings())).isFalse();
     }
 
     @Test
     void leadershipBegins_countsAsBeingAsked() {
-        readings.leadershipBegins(START + AFTER);
-        readings.settle(since -> true, START + AFTER);
-        assertThat(readings.fallAsleep(START + AFTER + 2 * SECOND)).isFalse();
+        readings.onBecameLeader(START + AFTER);
+        readings.finishProbeRoundIfDone(since -> true, START + AFTER);
+        assertThat(readings.becomeDormantIfIdle(START + AFTER + 2 * SECOND)).isFalse();
     }
 
     /** However checks and the loop meet: each sleep is ended by one alarm, and nobody waits forever. */
@@ -206,15 +208,15 @@ class FreshReadingsTest {
             clients.add(Thread.ofPlatform().start(() -> {
                 while (!over.get()) {
                     if (readings.needsNewReadings(null, STATE, START)) {
-                        waited.add(readings.newReadings());
+                        waited.add(readings.awaitNewReadings());
                     }
                 }
             }));
         }
         int sleeps = 0;
         for (int i = 0; i < 20_000; i++) {
-            sleeps += readings.fallAsleep(START + 2 * AFTER) ? 1 : 0;
-            readings.settle(since -> true, START);
+            sleeps += readings.becomeDormantIfIdle(START + 2 * AFTER) ? 1 : 0;
+            readings.finishProbeRoundIfDone(since -> true, START);
         }
         over.set(true);
         for (Thread client : clients) {
@@ -224,7 +226,7 @@ class FreshReadingsTest {
             // A client may have begun to wait right after the last sleep began.
             assertThat(readings.needsNewReadings(null, STATE, START)).isTrue();
         }
-        readings.leadershipEnds();
+        readings.onBecameFollower();
         assertThat(alarms.get()).isPositive().isEqualTo(sleeps);
         assertThat(waited).allMatch(FreshReadingsTest::isDone);
     }
@@ -233,15 +235,15 @@ class FreshReadingsTest {
     void awake_pastTheBound_doesNotWait() {
         assertThat(readings.needsNewReadings(null, STATE, sleep())).isTrue();
         for (int i = 0; i < FreshReadings.MAX_WAITING; i++) {
-            assertThat(isDone(readings.newReadings())).isFalse();
+            assertThat(isDone(readings.awaitNewReadings())).isFalse();
         }
-        assertThat(isDone(readings.newReadings())).isTrue();
+        assertThat(isDone(readings.awaitNewReadings())).isTrue();
     }
 
     @Test
     void awake_givenToAWaiter_cannotBeCompletedByIt() {
         assertThat(readings.needsNewReadings(null, STATE, sleep())).isTrue();
-        readings.newReadings().toCompletableFuture().complete(null);
-        assertThat(isDone(readings.newReadings())).isFalse();
+        readings.awaitNewReadings().toCompletableFuture().complete(null);
+        assertThat(isDone(readings.awaitNewReadings())).isFalse();
     }
 }

@@ -2,37 +2,37 @@ package dev.freno.server.stores.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.Aggregate;
 import dev.freno.core.reading.HostReading;
 import dev.freno.core.reading.HostStatus;
+import dev.freno.core.reading.MetricAggregate;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.stores.check.MetricState.JoinGrace;
+import dev.freno.server.stores.check.MetricState.NewHostGrace;
 import org.junit.jupiter.api.Test;
 
 class JoinGraceTest {
     private static final InstanceKey HOST = new InstanceKey("a", 3306);
     private static final long GRACE = 1_000_000_000_000L;
-    private static final long ABSENCE = JoinGrace.ABSENCE.toNanos();
+    private static final long ABSENCE = NewHostGrace.MIN_ABSENCE.toNanos();
 
-    private final JoinGrace newcomers = new JoinGrace(GRACE, 5);
+    private final NewHostGrace newcomers = new NewHostGrace(GRACE, 5);
 
     private static HostReading host(InstanceKey key, long sinceNanos) {
         return new HostReading(key, HostStatus.COUNTED, sinceNanos, null);
     }
 
     private HostReading join(long nanos) {
-        return newcomers.join(host(HOST, nanos), true);
+        return newcomers.applyGracePeriod(host(HOST, nanos), true);
     }
 
     private void collect(double value) {
-        newcomers.observe(new Aggregate.Collected(value, HOST, 0, 0));
+        newcomers.recordAggregate(new MetricAggregate.HighestValue(value, HOST, 0, 0));
     }
 
     @Test
     void join_beforeTheMetricWasHealthy_givesNoGrace() {
         collect(5.1);
-        newcomers.observe(Aggregate.NO_HOSTS);
-        newcomers.observe(Aggregate.NOT_COLLECTED);
+        newcomers.recordAggregate(MetricAggregate.NO_HOSTS);
+        newcomers.recordAggregate(MetricAggregate.NOT_COLLECTED);
         assertThat(join(7).graceUntilNanos()).isEqualTo(HostReading.NO_GRACE);
     }
 
@@ -46,11 +46,11 @@ class JoinGraceTest {
 
     @Test
     void join_whenNoGraceIsConfigured_givesNone() {
-        JoinGrace none = new JoinGrace(0, 5);
-        none.observe(new Aggregate.Collected(0, HOST, 0, 0));
-        assertThat(none.join(host(HOST, 7), true).graceUntilNanos()).isEqualTo(HostReading.NO_GRACE);
-        none.leave(host(HOST, 7), 8);
-        assertThat(none.remembered()).isZero();
+        NewHostGrace none = new NewHostGrace(0, 5);
+        none.recordAggregate(new MetricAggregate.HighestValue(0, HOST, 0, 0));
+        assertThat(none.applyGracePeriod(host(HOST, 7), true).graceUntilNanos()).isEqualTo(HostReading.NO_GRACE);
+        none.recordDeparture(host(HOST, 7), 8);
+        assertThat(none.departureCount()).isZero();
     }
 
     /** An inventory that flickers must not keep a host that is behind out for ever. */
@@ -58,39 +58,43 @@ class JoinGraceTest {
     void join_whenAHostWasAwayForAMoment_goesOnWithTheGraceItHad() {
         collect(1);
         HostReading first = join(0);
-        newcomers.leave(first, 10);
+        newcomers.recordDeparture(first, 10);
         HostReading again = join(10 + ABSENCE);
         assertThat(again.graceUntilNanos()).isEqualTo(GRACE);
-        newcomers.leave(again.withGraceUntil(HostReading.NO_GRACE), ABSENCE + 20);
+        newcomers.recordDeparture(again.withGraceUntil(HostReading.NO_GRACE), ABSENCE + 20);
         assertThat(join(ABSENCE + 30).graceUntilNanos()).isEqualTo(HostReading.NO_GRACE);
     }
 
     @Test
     void join_whenAHostWasAwayForLong_isNew() {
         collect(1);
-        newcomers.leave(join(0), 10);
+        newcomers.recordDeparture(join(0), 10);
         assertThat(join(11 + ABSENCE).graceUntilNanos()).isEqualTo(11 + ABSENCE + GRACE);
     }
 
     @Test
     void leave_remembersAHostForTheAbsenceAndNoLonger() {
-        newcomers.leave(host(new InstanceKey("b", 1), 0), 0);
-        newcomers.leave(host(new InstanceKey("c", 1), 0), ABSENCE);
-        assertThat(newcomers.remembered()).isEqualTo(2);
-        newcomers.leave(host(HOST, 0), ABSENCE + 1);
-        assertThat(newcomers.remembered()).isEqualTo(2);
+        newcomers.recordDeparture(host(new InstanceKey("b", 1), 0), 0);
+        newcomers.recordDeparture(host(new InstanceKey("c", 1), 0), ABSENCE);
+        assertThat(newcomers.departureCount()).isEqualTo(2);
+        newcomers.recordDeparture(host(HOST, 0), ABSENCE + 1);
+        assertThat(newcomers.departureCount()).isEqualTo(2);
     }
 
     @Test
     void leave_whenVeryManyLeave_remembersTheLast() {
         collect(1);
-        for (int i = 0; i <= JoinGrace.MAX_REMEMBERED; i++) {
-            newcomers.leave(host(new InstanceKey("h" + i, 1), 0), 1);
+        for (int i = 0; i <= NewHostGrace.MAX_REMEMBERED; i++) {
+            newcomers.recordDeparture(host(new InstanceKey("h" + i, 1), 0), 1);
         }
-        assertThat(newcomers.remembered()).isEqualTo(JoinGrace.MAX_REMEMBERED);
-        assertThat(newcomers.join(host(new InstanceKey("h0", 1), 2), true).graceUntilNanos())
+        assertThat(newcomers.departureCount()).isEqualTo(NewHostGrace.MAX_REMEMBERED);
+        assertThat(newcomers
+                        .applyGracePeriod(host(new InstanceKey("h0", 1), 2), true)
+                        .graceUntilNanos())
                 .isEqualTo(2 + GRACE);
-        assertThat(newcomers.join(host(new InstanceKey("h1", 1), 2), true).graceUntilNanos())
+        assertThat(newcomers
+                        .applyGracePeriod(host(new InstanceKey("h1", 1), 2), true)
+                        .graceUntilNanos())
                 .isEqualTo(HostReading.NO_GRACE);
     }
 }

@@ -2,14 +2,14 @@ package dev.freno.server.stores.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.Aggregate;
 import dev.freno.core.reading.FailureKind;
 import dev.freno.core.reading.HostStatus;
+import dev.freno.core.reading.MetricAggregate;
 import dev.freno.core.reading.Reading;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.core.store.Measure;
 import dev.freno.core.store.MetricSpec;
+import dev.freno.core.store.QuantityKind;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
@@ -36,23 +36,23 @@ final class LiveStoreTest {
         return new Moment(nanos, 1_700_000_000_000L);
     }
 
-    private Aggregate aggregate() {
+    private MetricAggregate aggregate() {
         return live.state().aggregates().getFirst();
     }
 
     @Test
     void state_beforeTheInventoryIsKnown_isNotCollected() {
-        live.review(at(10 * FRESHNESS));
-        assertThat(aggregate()).isEqualTo(Aggregate.NOT_COLLECTED);
+        live.reviewExpiredReadings(at(10 * FRESHNESS));
+        assertThat(aggregate()).isEqualTo(MetricAggregate.NOT_COLLECTED);
     }
 
     @Test
     void accept_whenItReturns_isVisible() {
-        live.hostsChanged(List.of(A), at(0));
-        live.accept(A, 0, new Reading.Value(1, 10), at(11));
-        assertThat(aggregate()).isEqualTo(new Aggregate.Collected(1, A, 10, 10 + FRESHNESS));
-        live.accept(A, 0, new Reading.Value(2, 12), at(13));
-        assertThat(aggregate()).isEqualTo(new Aggregate.Collected(2, A, 12, 10 + FRESHNESS));
+        live.setHosts(List.of(A), at(0));
+        live.recordReading(A, 0, new Reading.Value(1, 10), at(11));
+        assertThat(aggregate()).isEqualTo(new MetricAggregate.HighestValue(1, A, 10, 10 + FRESHNESS));
+        live.recordReading(A, 0, new Reading.Value(2, 12), at(13));
+        assertThat(aggregate()).isEqualTo(new MetricAggregate.HighestValue(2, A, 12, 10 + FRESHNESS));
     }
 
     /** While one of a thousand hosts failed, each reading of the others took a look at all of them. */
@@ -63,17 +63,17 @@ final class LiveStoreTest {
                 .toList();
         long second = Duration.ofSeconds(1).toNanos();
         LiveStore many = live(new MetricSpec("default", 5, second));
-        many.hostsChanged(hosts, at(0));
-        hosts.forEach(host -> many.accept(host, 0, new Reading.Value(1, 1), at(1)));
-        long now = many.reviewAtNanos();
-        many.review(at(now));
-        many.accept(hosts.getFirst(), 0, new Reading.Failure(FailureKind.TIMEOUT, "", now), at(now));
-        assertThat(many.state().aggregates().getFirst()).isInstanceOf(Aggregate.Failed.class);
-        many.accept(hosts.getFirst(), 0, new Reading.Value(1, now), at(now));
-        assertThat(many.state().aggregates().getFirst()).as("for a moment").isInstanceOf(Aggregate.Failed.class);
-        assertThat(many.reviewAtNanos() - now).isLessThan(second / 100);
-        many.review(at(many.reviewAtNanos()));
-        assertThat(many.state().aggregates().getFirst()).isInstanceOf(Aggregate.Collected.class);
+        many.setHosts(hosts, at(0));
+        hosts.forEach(host -> many.recordReading(host, 0, new Reading.Value(1, 1), at(1)));
+        long now = many.nextReviewNanos();
+        many.reviewExpiredReadings(at(now));
+        many.recordReading(hosts.getFirst(), 0, new Reading.Failure(FailureKind.TIMEOUT, "", now), at(now));
+        assertThat(many.state().aggregates().getFirst()).isInstanceOf(MetricAggregate.Failed.class);
+        many.recordReading(hosts.getFirst(), 0, new Reading.Value(1, now), at(now));
+        assertThat(many.state().aggregates().getFirst()).as("for a moment").isInstanceOf(MetricAggregate.Failed.class);
+        assertThat(many.nextReviewNanos() - now).isLessThan(second / 100);
+        many.reviewExpiredReadings(at(many.nextReviewNanos()));
+        assertThat(many.state().aggregates().getFirst()).isInstanceOf(MetricAggregate.HighestValue.class);
     }
 
     /** They were decided by what was known of the hosts before they had answered, and refused. */
@@ -82,63 +82,63 @@ final class LiveStoreTest {
         List<InstanceKey> hosts = IntStream.range(0, 200)
                 .mapToObj(i -> new InstanceKey("h" + i, 3306))
                 .toList();
-        FreshReadings dormancy = new FreshReadings(Dormancy.AFTER, Duration.ofSeconds(60), 0);
+        FreshReadings dormancy = new FreshReadings(DormancySettings.DEFAULT_IDLE_TIMEOUT, Duration.ofSeconds(60), 0);
         LiveStore many = new LiveStore(
                 new StoreSpec(
                         new StoreKey("mysql", "main"),
                         List.of(new MetricSpec("default", 5, FRESHNESS)),
                         IgnoreRules.NONE),
                 dormancy);
-        many.hostsChanged(hosts, at(0));
-        hosts.forEach(host -> many.accept(host, 0, new Reading.Value(1, 1), at(1)));
-        many.review(at(many.reviewAtNanos()));
+        many.setHosts(hosts, at(0));
+        hosts.forEach(host -> many.recordReading(host, 0, new Reading.Value(1, 1), at(1)));
+        many.reviewExpiredReadings(at(many.nextReviewNanos()));
         assertThat(many.state().aggregates().getFirst())
                 .as("the first answers")
-                .isInstanceOf(Aggregate.Collected.class);
+                .isInstanceOf(MetricAggregate.HighestValue.class);
 
-        long now = 2 * Dormancy.AFTER.toNanos();
-        assertThat(dormancy.fallAsleep(now)).isTrue();
-        many.review(at(now));
-        assertThat(many.state().aggregates().getFirst()).isInstanceOf(Aggregate.Failed.class);
+        long now = 2 * DormancySettings.DEFAULT_IDLE_TIMEOUT.toNanos();
+        assertThat(dormancy.becomeDormantIfIdle(now)).isTrue();
+        many.reviewExpiredReadings(at(now));
+        assertThat(many.state().aggregates().getFirst()).isInstanceOf(MetricAggregate.Failed.class);
         assertThat(many.needsNewReadings(null, now)).isTrue();
-        CompletableFuture<Void> waiting = dormancy.newReadings().toCompletableFuture();
-        hosts.forEach(host -> many.accept(host, 0, new Reading.Value(1, now), at(now)));
+        CompletableFuture<Void> waiting = dormancy.awaitNewReadings().toCompletableFuture();
+        hosts.forEach(host -> many.recordReading(host, 0, new Reading.Value(1, now), at(now)));
         assertThat(waiting).isDone();
-        assertThat(many.state().aggregates().getFirst()).isInstanceOf(Aggregate.Collected.class);
+        assertThat(many.state().aggregates().getFirst()).isInstanceOf(MetricAggregate.HighestValue.class);
     }
 
     /** The one that is behind may be the last to answer. */
     @Test
     void accept_ofTheFirstHosts_saysNothingUntilAllHaveAnsweredOrHadTheTime() {
-        live.hostsChanged(List.of(), at(0));
-        assertThat(aggregate()).isEqualTo(Aggregate.NO_HOSTS);
-        live.hostsChanged(List.of(A, B), at(0));
-        live.accept(A, 0, new Reading.Value(1, 10), at(11));
-        assertThat(aggregate()).isEqualTo(Aggregate.NOT_COLLECTED);
-        live.accept(B, 0, new Reading.Value(2, 12), at(13));
-        assertThat(aggregate()).isEqualTo(new Aggregate.Collected(2, B, 12, 10 + FRESHNESS));
-        live.hostsChanged(List.of(A, B, C), at(14));
-        assertThat(aggregate()).as("later ones join").isInstanceOf(Aggregate.Collected.class);
+        live.setHosts(List.of(), at(0));
+        assertThat(aggregate()).isEqualTo(MetricAggregate.NO_HOSTS);
+        live.setHosts(List.of(A, B), at(0));
+        live.recordReading(A, 0, new Reading.Value(1, 10), at(11));
+        assertThat(aggregate()).isEqualTo(MetricAggregate.NOT_COLLECTED);
+        live.recordReading(B, 0, new Reading.Value(2, 12), at(13));
+        assertThat(aggregate()).isEqualTo(new MetricAggregate.HighestValue(2, B, 12, 10 + FRESHNESS));
+        live.setHosts(List.of(A, B, C), at(14));
+        assertThat(aggregate()).as("later ones join").isInstanceOf(MetricAggregate.HighestValue.class);
 
         LiveStore other = live(new MetricSpec("default", 5, FRESHNESS));
-        other.hostsChanged(List.of(A, B), at(0));
-        other.accept(A, 0, new Reading.Value(1, FRESHNESS), at(FRESHNESS));
-        other.review(at(FRESHNESS + 1));
-        assertThat(other.state().aggregates().getFirst()).isInstanceOf(Aggregate.Failed.class);
+        other.setHosts(List.of(A, B), at(0));
+        other.recordReading(A, 0, new Reading.Value(1, FRESHNESS), at(FRESHNESS));
+        other.reviewExpiredReadings(at(FRESHNESS + 1));
+        assertThat(other.state().aggregates().getFirst()).isInstanceOf(MetricAggregate.Failed.class);
     }
 
     /** After a moment without hosts, the first one that answered decided alone. */
     @Test
     void accept_afterAMomentWithoutHosts_saysNothingUntilAllHaveAnswered() {
-        live.hostsChanged(List.of(A, B), at(0));
-        live.accept(A, 0, new Reading.Value(1, 10), at(10));
-        live.accept(B, 0, new Reading.Value(9, 10), at(10));
-        live.hostsChanged(List.of(), at(11));
-        live.hostsChanged(List.of(A, B), at(12));
-        live.accept(A, 0, new Reading.Value(1, 13), at(13));
-        assertThat(aggregate()).isEqualTo(Aggregate.NOT_COLLECTED);
-        live.accept(B, 0, new Reading.Value(9, 14), at(14));
-        assertThat(aggregate()).isEqualTo(new Aggregate.Collected(9, B, 14, 13 + FRESHNESS));
+        live.setHosts(List.of(A, B), at(0));
+        live.recordReading(A, 0, new Reading.Value(1, 10), at(10));
+        live.recordReading(B, 0, new Reading.Value(9, 10), at(10));
+        live.setHosts(List.of(), at(11));
+        live.setHosts(List.of(A, B), at(12));
+        live.recordReading(A, 0, new Reading.Value(1, 13), at(13));
+        assertThat(aggregate()).isEqualTo(MetricAggregate.NOT_COLLECTED);
+        live.recordReading(B, 0, new Reading.Value(9, 14), at(14));
+        assertThat(aggregate()).isEqualTo(new MetricAggregate.HighestValue(9, B, 14, 13 + FRESHNESS));
     }
 
     /**
@@ -147,97 +147,98 @@ final class LiveStoreTest {
      */
     @Test
     void statusesChanged_whenAHostCountsOfWhichNothingIsKnown_refusesUntilItIsRead() {
-        live.statusesChanged((metric, host) -> host.equals(B) ? HostStatus.SKIPPED : HostStatus.COUNTED, at(0));
-        live.hostsChanged(List.of(A, B), at(0));
-        live.accept(A, 0, new Reading.Value(1, 10), at(11));
-        assertThat(aggregate()).isInstanceOf(Aggregate.Collected.class);
-        live.statusesChanged((metric, host) -> HostStatus.COUNTED, at(12));
-        assertThat(aggregate()).isInstanceOf(Aggregate.Failed.class);
-        live.accept(B, 0, new Reading.Value(9, 13), at(14));
-        assertThat(aggregate()).isEqualTo(new Aggregate.Collected(9, B, 13, 10 + FRESHNESS));
+        live.updateHostStatuses((metric, host) -> host.equals(B) ? HostStatus.SKIPPED : HostStatus.COUNTED, at(0));
+        live.setHosts(List.of(A, B), at(0));
+        live.recordReading(A, 0, new Reading.Value(1, 10), at(11));
+        assertThat(aggregate()).isInstanceOf(MetricAggregate.HighestValue.class);
+        live.updateHostStatuses((metric, host) -> HostStatus.COUNTED, at(12));
+        assertThat(aggregate()).isInstanceOf(MetricAggregate.Failed.class);
+        live.recordReading(B, 0, new Reading.Value(9, 13), at(14));
+        assertThat(aggregate()).isEqualTo(new MetricAggregate.HighestValue(9, B, 13, 10 + FRESHNESS));
     }
 
     @Test
     void accept_ofAHostThatHasLeft_isDropped() {
-        live.hostsChanged(List.of(A, B), at(0));
-        live.accept(A, 0, new Reading.Value(1, 10), at(11));
-        live.hostsChanged(List.of(A), at(12));
-        live.accept(B, 0, new Reading.Value(9, 13), at(14));
-        assertThat(aggregate()).isEqualTo(new Aggregate.Collected(1, A, 10, 10 + FRESHNESS));
+        live.setHosts(List.of(A, B), at(0));
+        live.recordReading(A, 0, new Reading.Value(1, 10), at(11));
+        live.setHosts(List.of(A), at(12));
+        live.recordReading(B, 0, new Reading.Value(9, 13), at(14));
+        assertThat(aggregate()).isEqualTo(new MetricAggregate.HighestValue(1, A, 10, 10 + FRESHNESS));
     }
 
     /** The original kept what it knew of a host that left, and served it when the host came back (D30). */
     @Test
     void hostsChanged_whenAHostComesBack_doesNotKnowItsOldReading() {
-        live.hostsChanged(List.of(A, B), at(0));
-        live.accept(A, 0, new Reading.Value(1, 10), at(10));
-        live.accept(B, 0, new Reading.Value(7.5, 10), at(10));
-        live.hostsChanged(List.of(A), at(11));
-        live.hostsChanged(List.of(A, B), at(12));
-        assertThat(live.hosts(0))
+        live.setHosts(List.of(A, B), at(0));
+        live.recordReading(A, 0, new Reading.Value(1, 10), at(10));
+        live.recordReading(B, 0, new Reading.Value(7.5, 10), at(10));
+        live.setHosts(List.of(A), at(11));
+        live.setHosts(List.of(A, B), at(12));
+        assertThat(live.hostReadings(0))
                 .filteredOn(host -> host.host().equals(B))
                 .allSatisfy(host -> assertThat(host.reading()).isNull());
-        assertThat(aggregate()).isEqualTo(new Aggregate.Collected(1, A, 10, 10 + FRESHNESS));
+        assertThat(aggregate()).isEqualTo(new MetricAggregate.HighestValue(1, A, 10, 10 + FRESHNESS));
     }
 
     @Test
     void statusesChanged_whenAHostIsSkipped_leavesItOutAtOnce() {
-        live.hostsChanged(List.of(A, B), at(0));
-        live.accept(A, 0, new Reading.Value(1, 10), at(10));
-        live.accept(B, 0, new Reading.Value(9, 10), at(10));
-        live.statusesChanged((metric, host) -> host.equals(B) ? HostStatus.SKIPPED : HostStatus.COUNTED, at(11));
-        assertThat(aggregate()).isEqualTo(new Aggregate.Collected(1, A, 10, 10 + FRESHNESS));
-        live.statusesChanged((metric, host) -> HostStatus.SKIPPED, at(12));
-        assertThat(aggregate()).isEqualTo(Aggregate.NO_HOSTS);
+        live.setHosts(List.of(A, B), at(0));
+        live.recordReading(A, 0, new Reading.Value(1, 10), at(10));
+        live.recordReading(B, 0, new Reading.Value(9, 10), at(10));
+        live.updateHostStatuses((metric, host) -> host.equals(B) ? HostStatus.SKIPPED : HostStatus.COUNTED, at(11));
+        assertThat(aggregate()).isEqualTo(new MetricAggregate.HighestValue(1, A, 10, 10 + FRESHNESS));
+        live.updateHostStatuses((metric, host) -> HostStatus.SKIPPED, at(12));
+        assertThat(aggregate()).isEqualTo(MetricAggregate.NO_HOSTS);
     }
 
     @Test
     void standings_whenAHostJoinsLater_holdForItToo() {
-        live.statusesChanged((metric, host) -> host.equals(B) ? HostStatus.IGNORED : HostStatus.COUNTED, at(0));
-        live.hostsChanged(List.of(A, B), at(1));
-        live.accept(B, 0, new Reading.Value(9, 2), at(2));
-        live.accept(A, 0, new Reading.Value(1, 2), at(2));
-        assertThat(aggregate()).isEqualTo(new Aggregate.Collected(1, A, 2, 2 + FRESHNESS));
+        live.updateHostStatuses((metric, host) -> host.equals(B) ? HostStatus.IGNORED : HostStatus.COUNTED, at(0));
+        live.setHosts(List.of(A, B), at(1));
+        live.recordReading(B, 0, new Reading.Value(9, 2), at(2));
+        live.recordReading(A, 0, new Reading.Value(1, 2), at(2));
+        assertThat(aggregate()).isEqualTo(new MetricAggregate.HighestValue(1, A, 2, 2 + FRESHNESS));
     }
 
     @Test
     void review_whenAReadingIsPastItsDeadline_turnsItIntoAFailure() {
-        live.hostsChanged(List.of(A), at(0));
-        live.accept(A, 0, new Reading.Value(1, 10), at(10));
-        live.review(at(10 + FRESHNESS));
-        assertThat(aggregate()).isInstanceOf(Aggregate.Collected.class);
-        live.review(at(11 + FRESHNESS));
+        live.setHosts(List.of(A), at(0));
+        live.recordReading(A, 0, new Reading.Value(1, 10), at(10));
+        live.reviewExpiredReadings(at(10 + FRESHNESS));
+        assertThat(aggregate()).isInstanceOf(MetricAggregate.HighestValue.class);
+        live.reviewExpiredReadings(at(11 + FRESHNESS));
         assertThat(aggregate())
                 .isInstanceOfSatisfying(
-                        Aggregate.Failed.class,
+                        MetricAggregate.Failed.class,
                         failed -> assertThat(failed.failure().kind()).isEqualTo(FailureKind.STALE));
     }
 
     @Test
     void accept_ofOneMetric_leavesTheOthersAlone() {
         LiveStore two = live(new MetricSpec("lag", 5, FRESHNESS), new MetricSpec("load", 5, FRESHNESS));
-        two.hostsChanged(List.of(A), at(0));
-        two.accept(A, 1, new Reading.Value(3, 1), at(1));
+        two.setHosts(List.of(A), at(0));
+        two.recordReading(A, 1, new Reading.Value(3, 1), at(1));
         assertThat(two.state().aggregates())
-                .containsExactly(Aggregate.NOT_COLLECTED, new Aggregate.Collected(3, A, 1, 1 + FRESHNESS));
+                .containsExactly(
+                        MetricAggregate.NOT_COLLECTED, new MetricAggregate.HighestValue(3, A, 1, 1 + FRESHNESS));
     }
 
     @Test
     void lowPriorityMark_lastsForASecond() {
-        assertThat(live.isLowPriorityMarked(0)).isFalse();
-        live.markLowPriority(5);
-        assertThat(live.isLowPriorityMarked(1_000_000_004L)).isTrue();
-        assertThat(live.isLowPriorityMarked(1_000_000_005L)).isFalse();
+        assertThat(live.isLowPriorityBlocked(0)).isFalse();
+        live.blockLowPriority(5);
+        assertThat(live.isLowPriorityBlocked(1_000_000_004L)).isTrue();
+        assertThat(live.isLowPriorityBlocked(1_000_000_005L)).isFalse();
     }
 
     @Test
     void stores_findByTypeAndName_andKnowTypesWithoutStores() {
-        Stores stores = new Stores(Set.of("mysql", "postgresql"), List.of(live));
+        StoreRegistry stores = new StoreRegistry(Set.of("mysql", "postgresql"), List.of(live));
         assertThat(stores.find("mysql", "main")).isSameAs(live);
         assertThat(stores.find("mysql", "other")).isNull();
         assertThat(stores.find("redis", "main")).isNull();
-        assertThat(stores.knowsType("postgresql")).isTrue();
-        assertThat(stores.knowsType("redis")).isFalse();
+        assertThat(stores.hasStoreType("postgresql")).isTrue();
+        assertThat(stores.hasStoreType("redis")).isFalse();
         assertThat(stores.all()).containsExactly(live);
     }
 
@@ -248,11 +249,11 @@ final class LiveStoreTest {
     }
 
     private static void read(LiveStore live, InstanceKey host, int metric, double value, long nanos) {
-        live.accept(host, metric, new Reading.Value(value, nanos), at(nanos));
+        live.recordReading(host, metric, new Reading.Value(value, nanos), at(nanos));
     }
 
     private static double value(LiveStore live, int metric) {
-        return live.state().aggregates().get(metric) instanceof Aggregate.Collected collected
+        return live.state().aggregates().get(metric) instanceof MetricAggregate.HighestValue collected
                 ? collected.value()
                 : Double.NaN;
     }
@@ -261,9 +262,9 @@ final class LiveStoreTest {
     @Test
     void hostsChanged_whenAHostJoinsAHealthyStore_itCountsOnceItIsWithinTheThreshold() {
         LiveStore store = graceful(new MetricSpec("default", 5, 2 * GRACE));
-        store.hostsChanged(List.of(A), at(0));
+        store.setHosts(List.of(A), at(0));
         read(store, A, 0, 1, 1);
-        store.hostsChanged(List.of(A, B), at(2));
+        store.setHosts(List.of(A, B), at(2));
         read(store, B, 0, 600, 3);
         assertThat(value(store, 0)).isEqualTo(1);
         read(store, B, 0, 5, 4);
@@ -275,13 +276,13 @@ final class LiveStoreTest {
     @Test
     void review_whenTheGraceIsOver_countsTheHost() {
         LiveStore store = graceful(new MetricSpec("default", 5, 2 * GRACE));
-        store.hostsChanged(List.of(A), at(0));
+        store.setHosts(List.of(A), at(0));
         read(store, A, 0, 1, 1);
-        store.hostsChanged(List.of(A, B), at(2));
+        store.setHosts(List.of(A, B), at(2));
         read(store, B, 0, 600, 3);
-        store.review(at(2 + GRACE));
+        store.reviewExpiredReadings(at(2 + GRACE));
         assertThat(value(store, 0)).isEqualTo(1);
-        store.review(at(3 + GRACE));
+        store.reviewExpiredReadings(at(3 + GRACE));
         assertThat(value(store, 0)).isEqualTo(600);
     }
 
@@ -289,9 +290,9 @@ final class LiveStoreTest {
     @Test
     void hostsChanged_beforeTheStoreWasHealthy_givesNoGrace() {
         LiveStore store = graceful(new MetricSpec("default", 5, FRESHNESS));
-        store.hostsChanged(List.of(A), at(0));
+        store.setHosts(List.of(A), at(0));
         read(store, A, 0, 600, 1);
-        store.hostsChanged(List.of(A, B), at(2));
+        store.setHosts(List.of(A, B), at(2));
         read(store, B, 0, 700, 3);
         assertThat(value(store, 0)).isEqualTo(700);
     }
@@ -300,10 +301,10 @@ final class LiveStoreTest {
     @Test
     void hostsChanged_whenThereAreSeveralMetrics_theGraceIsOfEachByItself() {
         LiveStore store = graceful(new MetricSpec("lag", 5, FRESHNESS), new MetricSpec("load", 5, FRESHNESS));
-        store.hostsChanged(List.of(A), at(0));
+        store.setHosts(List.of(A), at(0));
         read(store, A, 0, 1, 1);
         read(store, A, 1, 1, 1);
-        store.hostsChanged(List.of(A, B), at(2));
+        store.setHosts(List.of(A, B), at(2));
         read(store, B, 0, 600, 3);
         read(store, B, 1, 2, 3);
         read(store, B, 1, 7, 4);
@@ -315,12 +316,12 @@ final class LiveStoreTest {
     @Test
     void hostsChanged_whenAllHostsAreExchanged_isNotCollectedUntilOneIsWithinTheThreshold() {
         LiveStore store = graceful(new MetricSpec("default", 5, FRESHNESS));
-        store.hostsChanged(List.of(A), at(0));
+        store.setHosts(List.of(A), at(0));
         read(store, A, 0, 1, 1);
-        store.hostsChanged(List.of(B), at(2));
-        assertThat(store.state().aggregates()).containsExactly(Aggregate.NOT_COLLECTED);
+        store.setHosts(List.of(B), at(2));
+        assertThat(store.state().aggregates()).containsExactly(MetricAggregate.NOT_COLLECTED);
         read(store, B, 0, 600, 3);
-        assertThat(store.state().aggregates()).containsExactly(Aggregate.NOT_COLLECTED);
+        assertThat(store.state().aggregates()).containsExactly(MetricAggregate.NOT_COLLECTED);
         read(store, B, 0, 3, 4);
         assertThat(value(store, 0)).isEqualTo(3);
     }
@@ -328,64 +329,64 @@ final class LiveStoreTest {
     @Test
     void statusesChanged_whenAHostIsSkippedAndRecovered_itGetsNoGraceAnew() {
         LiveStore store = graceful(new MetricSpec("default", 5, FRESHNESS));
-        store.hostsChanged(List.of(A, B), at(0));
+        store.setHosts(List.of(A, B), at(0));
         read(store, A, 0, 1, 1);
         read(store, B, 0, 1, 1);
-        store.statusesChanged((metric, host) -> host.equals(B) ? HostStatus.SKIPPED : HostStatus.COUNTED, at(2));
+        store.updateHostStatuses((metric, host) -> host.equals(B) ? HostStatus.SKIPPED : HostStatus.COUNTED, at(2));
         read(store, B, 0, 600, 3);
-        store.statusesChanged((metric, host) -> HostStatus.COUNTED, at(4));
+        store.updateHostStatuses((metric, host) -> HostStatus.COUNTED, at(4));
         assertThat(value(store, 0)).isEqualTo(600);
     }
 
     @Test
     void reviewAtNanos_isTheFirstInstantAtWhichTimeAloneChangesTheState() {
-        assertThat(live.reviewAtNanos()).isEqualTo(Long.MAX_VALUE);
-        live.hostsChanged(List.of(A), at(0));
-        assertThat(live.reviewAtNanos()).isEqualTo(FRESHNESS + 1);
-        live.accept(A, 0, new Reading.Value(1, 300), at(301));
-        assertThat(live.reviewAtNanos()).isEqualTo(300 + FRESHNESS + 1);
-        live.review(at(300 + FRESHNESS + 1));
-        assertThat(aggregate()).isInstanceOf(Aggregate.Failed.class);
-        assertThat(live.reviewAtNanos()).isEqualTo(Long.MAX_VALUE);
+        assertThat(live.nextReviewNanos()).isEqualTo(Long.MAX_VALUE);
+        live.setHosts(List.of(A), at(0));
+        assertThat(live.nextReviewNanos()).isEqualTo(FRESHNESS + 1);
+        live.recordReading(A, 0, new Reading.Value(1, 300), at(301));
+        assertThat(live.nextReviewNanos()).isEqualTo(300 + FRESHNESS + 1);
+        live.reviewExpiredReadings(at(300 + FRESHNESS + 1));
+        assertThat(aggregate()).isInstanceOf(MetricAggregate.Failed.class);
+        assertThat(live.nextReviewNanos()).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test
     void reviewAtNanos_whileChecksWait_isAllTheTime() {
-        FreshReadings dormancy = new FreshReadings(Dormancy.AFTER, Duration.ofSeconds(60), 0);
+        FreshReadings dormancy = new FreshReadings(DormancySettings.DEFAULT_IDLE_TIMEOUT, Duration.ofSeconds(60), 0);
         MetricSpec metric = new MetricSpec("default", 5, FRESHNESS);
         LiveStore sleeping = new LiveStore(
                 new StoreSpec(new StoreKey("mysql", "main"), List.of(metric), IgnoreRules.NONE), dormancy);
-        long now = 2 * Dormancy.AFTER.toNanos();
-        assertThat(dormancy.fallAsleep(now)).isTrue();
-        assertThat(sleeping.reviewAtNanos()).isEqualTo(Long.MAX_VALUE);
+        long now = 2 * DormancySettings.DEFAULT_IDLE_TIMEOUT.toNanos();
+        assertThat(dormancy.becomeDormantIfIdle(now)).isTrue();
+        assertThat(sleeping.nextReviewNanos()).isEqualTo(Long.MAX_VALUE);
         assertThat(sleeping.needsNewReadings(null, now)).isTrue();
-        assertThat(sleeping.reviewAtNanos()).isEqualTo(Long.MIN_VALUE);
-        sleeping.review(at(now));
-        assertThat(sleeping.reviewAtNanos()).isEqualTo(Long.MAX_VALUE);
+        assertThat(sleeping.nextReviewNanos()).isEqualTo(Long.MIN_VALUE);
+        sleeping.reviewExpiredReadings(at(now));
+        assertThat(sleeping.nextReviewNanos()).isEqualTo(Long.MAX_VALUE);
     }
 
     /** Two metrics, of which the second is not read by the time of the others. */
     @Test
     void accept_whileChecksWait_letsThemGoWhenAllThatCountIsReadSince() {
-        FreshReadings dormancy = new FreshReadings(Dormancy.AFTER, Duration.ofSeconds(60), 0);
+        FreshReadings dormancy = new FreshReadings(DormancySettings.DEFAULT_IDLE_TIMEOUT, Duration.ofSeconds(60), 0);
         MetricSpec lag = new MetricSpec("lag", 5, FRESHNESS);
         MetricSpec load = new MetricSpec("load", 5, FRESHNESS);
         LiveStore sleeping = new LiveStore(
                 new StoreSpec(new StoreKey("mysql", "main"), List.of(lag, load), IgnoreRules.NONE), dormancy);
-        long now = 2 * Dormancy.AFTER.toNanos();
-        sleeping.statusesChanged((metric, host) -> host.equals(B) ? HostStatus.SKIPPED : HostStatus.COUNTED, at(0));
-        sleeping.hostsChanged(List.of(A, B, C), at(0));
-        assertThat(dormancy.fallAsleep(now)).isTrue();
+        long now = 2 * DormancySettings.DEFAULT_IDLE_TIMEOUT.toNanos();
+        sleeping.updateHostStatuses((metric, host) -> host.equals(B) ? HostStatus.SKIPPED : HostStatus.COUNTED, at(0));
+        sleeping.setHosts(List.of(A, B, C), at(0));
+        assertThat(dormancy.becomeDormantIfIdle(now)).isTrue();
         assertThat(sleeping.isDormant()).isTrue();
         assertThat(sleeping.needsNewReadings(null, now)).isTrue();
-        CompletableFuture<Void> waiting = dormancy.newReadings().toCompletableFuture();
-        sleeping.accept(A, 0, new Reading.Value(1, now), at(now));
-        sleeping.accept(A, 1, new Reading.Value(1, now - 1), at(now));
-        sleeping.accept(C, 0, new Reading.Failure(FailureKind.CONNECT, "", now), at(now));
-        sleeping.accept(C, 1, new Reading.Failure(FailureKind.CONNECT, "", now), at(now));
-        sleeping.review(at(now));
+        CompletableFuture<Void> waiting = dormancy.awaitNewReadings().toCompletableFuture();
+        sleeping.recordReading(A, 0, new Reading.Value(1, now), at(now));
+        sleeping.recordReading(A, 1, new Reading.Value(1, now - 1), at(now));
+        sleeping.recordReading(C, 0, new Reading.Failure(FailureKind.CONNECT, "", now), at(now));
+        sleeping.recordReading(C, 1, new Reading.Failure(FailureKind.CONNECT, "", now), at(now));
+        sleeping.reviewExpiredReadings(at(now));
         assertThat(waiting).isNotDone();
-        sleeping.accept(A, 1, new Reading.Value(1, now), at(now));
+        sleeping.recordReading(A, 1, new Reading.Value(1, now), at(now));
         assertThat(waiting).isDone();
     }
 
@@ -397,14 +398,14 @@ final class LiveStoreTest {
             LiveStore store = new LiveStore(
                     new StoreSpec(
                             new StoreKey("mysql", "main"),
-                            List.of(new MetricSpec("lag", 2, 60_000_000_000L, Measure.AGE, false)),
+                            List.of(new MetricSpec("lag", 2, 60_000_000_000L, QuantityKind.AGE, false)),
                             IgnoreRules.NONE),
                     readings);
-            store.hostsChanged(List.of(A, B), at(0));
-            store.accept(A, 0, new Reading.Value(0, 0), at(0));
-            store.accept(B, 0, new Reading.Value(0, 0, jumps, null), at(0));
-            readings.leadershipEnds();
-            readings.leadershipBegins(1_000_000_000);
+            store.setHosts(List.of(A, B), at(0));
+            store.recordReading(A, 0, new Reading.Value(0, 0), at(0));
+            store.recordReading(B, 0, new Reading.Value(0, 0, jumps, null), at(0));
+            readings.onBecameFollower();
+            readings.onBecameLeader(1_000_000_000);
             assertThat(store.needsNewReadings(null, 1_000_000_000)).isEqualTo(jumps);
             assertThat(store.needsNewReadings(1.5, 1_000_000_000)).isEqualTo(jumps);
         }

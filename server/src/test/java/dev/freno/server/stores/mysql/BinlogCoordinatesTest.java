@@ -19,7 +19,8 @@ class BinlogCoordinatesTest {
     })
     void covers_isByFileAndThenByOffset(
             String file, long offset, String otherFile, long otherOffset, boolean expected) {
-        assertThat(new BinlogCoordinates("a", file, offset).covers(new BinlogCoordinates("a", otherFile, otherOffset)))
+        assertThat(new BinlogCoordinates("a", file, offset)
+                        .contains(new BinlogCoordinates("a", otherFile, otherOffset)))
                 .isEqualTo(expected);
     }
 
@@ -29,7 +30,7 @@ class BinlogCoordinatesTest {
         BinlogCoordinates primary = new BinlogCoordinates("a", "binlog.000003", 75_228);
         for (String name : List.of("//binlog.000003:75228", "mysql-binlog.000001", "binlog", "binlog.x")) {
             BinlogCoordinates other = new BinlogCoordinates("a", name, 75_228);
-            assertThat(other.covers(primary)).as(name).isFalse();
+            assertThat(other.contains(primary)).as(name).isFalse();
             assertThat(other.isComparableWith(primary)).as(name).isFalse();
             assertThat(primary.isComparableWith(other)).as(name).isFalse();
         }
@@ -39,8 +40,9 @@ class BinlogCoordinatesTest {
     void covers_ofTheLogOfAnotherServer_isFalse() {
         BinlogCoordinates replica = new BinlogCoordinates("a", "binlog.000009", 4);
         BinlogCoordinates primary = new BinlogCoordinates("b", "binlog.000001", 4);
-        assertThat(replica.covers(primary)).isFalse();
+        assertThat(replica.contains(primary)).isFalse();
         assertThat(replica.isComparableWith(primary)).isFalse();
-        assertThat(replica.isComparableWith(MariaDbPosition.of("0-1-1", false))).isFalse();
+        assertThat(replica.isComparableWith(MariaDbPosition.parse("0-1-1", false)))
+                .isFalse();
     }
 }

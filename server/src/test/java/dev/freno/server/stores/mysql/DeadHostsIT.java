@@ -1,6 +1,6 @@
 package dev.freno.server.stores.mysql;
 
-import static dev.freno.server.stores.mysql.ProbedStore.key;
+import static dev.freno.server.stores.mysql.ProbedStore.parseAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.reading.FailureKind;
@@ -8,8 +8,8 @@ import dev.freno.core.reading.Reading;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FreePorts;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.SharedTestCluster;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,24 +28,25 @@ class DeadHostsIT {
     private static final int READINGS = 5;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    private final LabCluster lab = SharedLab.reset();
+    private final MariaDbCluster lab = SharedTestCluster.reset();
 
     @Test
     void probes_whenAThousandHostsAreDead_keepReadingTheLiving() {
-        List<InstanceKey> living =
-                List.of(key(lab.replica(0).address()), key(lab.replica(1).address()));
+        List<InstanceKey> living = List.of(
+                parseAddress(lab.replica(0).address()),
+                parseAddress(lab.replica(1).address()));
         // A lag by position would be asked for rarely, since it stays true for a while.
-        try (SilentServer full = SilentServer.full();
+        try (UnresponsiveServer full = UnresponsiveServer.withFullBacklog();
                 ProbedStore store = ProbedStore.of(lab.probeUser(), "replication-lag")) {
             List<InstanceKey> dead = deadHosts(full);
             List<InstanceKey> all = new ArrayList<>(dead);
             all.addAll(living);
-            store.hosts(all);
+            store.setHosts(all);
             Eventually.eventually(
                     "all dead hosts found out",
                     PATIENCE,
                     () -> dead.stream()
-                            .allMatch(host -> store.latest(host) instanceof Reading.Failure failure
+                            .allMatch(host -> store.latestReading(host) instanceof Reading.Failure failure
                                     && failure.kind() == FailureKind.CONNECT));
             for (InstanceKey host : living) {
                 long before = values(store, host);
@@ -54,13 +55,15 @@ class DeadHostsIT {
         }
     }
 
-    private static List<InstanceKey> deadHosts(SilentServer full) {
-        int refused = FreePorts.next();
+    private static List<InstanceKey> deadHosts(UnresponsiveServer full) {
+        int refused = FreePorts.allocate();
         List<InstanceKey> dead = new ArrayList<>();
         IntStream.range(0, REFUSING)
                 .mapToObj(i -> new InstanceKey("127.1." + i / 250 + "." + (i % 250 + 1), refused))
                 .forEach(dead::add);
-        IntStream.range(0, HANGING).mapToObj(i -> full.at("127.2.0." + (i + 1))).forEach(dead::add);
+        IntStream.range(0, HANGING)
+                .mapToObj(i -> full.addressOn("127.2.0." + (i + 1)))
+                .forEach(dead::add);
         return dead;
     }
 
@@ -72,27 +75,27 @@ class DeadHostsIT {
 
     @Test
     void connect_whenTheHandshakeHangs_timesOutAndLeavesNoSocketsBehind() {
-        try (SilentServer silent = SilentServer.accepting();
+        try (UnresponsiveServer silent = UnresponsiveServer.acceptingConnections();
                 ProbedStore store = ProbedStore.of(lab.probeUser())) {
-            InstanceKey host = silent.at("127.0.0.1");
-            store.hosts(List.of(host));
+            InstanceKey host = silent.addressOn("127.0.0.1");
+            store.setHosts(List.of(host));
             store.awaitFailure(host, FailureKind.TIMEOUT);
-            Eventually.eventually("more attempts", PATIENCE, () -> store.failures() >= 3);
+            Eventually.eventually("more attempts", PATIENCE, () -> store.failureCount() >= 3);
             assertThat(store.readings(host))
                     .allMatch(reading ->
                             reading instanceof Reading.Failure failure && failure.kind() == FailureKind.TIMEOUT);
-            assertThat(Sockets.towards(host.port())).hasSizeLessThanOrEqualTo(1);
+            assertThat(Sockets.tcpStatesToPort(host.port())).hasSizeLessThanOrEqualTo(1);
         }
     }
 
     @Test
     void connect_whenRepeatedForHours_leavesNothingInMemory() throws Exception {
-        int port = FreePorts.next();
+        int port = FreePorts.allocate();
         List<InstanceKey> dead = IntStream.range(0, 200)
                 .mapToObj(i -> new InstanceKey("127.1.0." + (i + 1), port))
                 .toList();
-        try (ProbedStore store = ProbedStore.of(lab.probeUser()).hosts(dead)) {
-            Eventually.eventually("many attempts", PATIENCE, () -> store.failures() > 2_000);
+        try (ProbedStore store = ProbedStore.of(lab.probeUser()).setHosts(dead)) {
+            Eventually.eventually("many attempts", PATIENCE, () -> store.failureCount() > 2_000);
             assertThat(liveInstances("dev.freno.server.net.GuardedSocket")).isLessThan(1_000);
         }
     }
@@ -116,17 +119,17 @@ class DeadHostsIT {
 
     @Test
     void hosts_whenOneLeaves_closesItsConnectionAndAsksItNoMore() {
-        InstanceKey stays = key(lab.replica(0).address());
-        InstanceKey leaves = key(lab.replica(1).address());
-        try (ProbedStore store = ProbedStore.of(lab.probeUser()).hosts(List.of(stays, leaves))) {
+        InstanceKey stays = parseAddress(lab.replica(0).address());
+        InstanceKey leaves = parseAddress(lab.replica(1).address());
+        try (ProbedStore store = ProbedStore.of(lab.probeUser()).setHosts(List.of(stays, leaves))) {
             store.awaitValue(leaves);
-            store.hosts(List.of(stays));
-            lab.replica(1).hangUp();
+            store.setHosts(List.of(stays));
+            lab.replica(1).closeIdleConnection();
             int readings = store.readings(leaves).size();
             Eventually.eventually(
                     "no connection",
                     ProbedStore.SOON,
-                    () -> Sockets.towards(leaves.port()).isEmpty());
+                    () -> Sockets.tcpStatesToPort(leaves.port()).isEmpty());
             store.awaitValue(stays);
             assertThat(store.readings(leaves)).hasSize(readings);
         }

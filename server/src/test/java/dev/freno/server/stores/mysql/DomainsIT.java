@@ -1,15 +1,15 @@
 package dev.freno.server.stores.mysql;
 
-import static dev.freno.server.stores.mysql.ProbedStore.key;
+import static dev.freno.server.stores.mysql.ProbedStore.parseAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.reading.FailureKind;
 import dev.freno.core.reading.Reading.Value;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.Eventually;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.LabConfig;
-import dev.freno.lab.LabServer;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.MariaDbTestServer;
+import dev.freno.lab.TestClusterConfig;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -25,14 +25,14 @@ class DomainsIT {
     private static final double SMALL = 1;
     private static final double BEHIND = 3;
 
-    private LabCluster lab;
+    private MariaDbCluster lab;
 
     @BeforeEach
     void start() {
-        lab = LabCluster.start(LabConfig.of(2).with("slave-parallel-threads", "4"));
+        lab = MariaDbCluster.start(TestClusterConfig.ofReplicas(2).withSetting("slave-parallel-threads", "4"));
         lab.primary().execute("create table meta.audit (n int primary key auto_increment, m int)");
         lab.replica(0).execute("stop slave", "start slave");
-        lab.healAll();
+        lab.repairAllServers();
     }
 
     @AfterEach
@@ -44,65 +44,65 @@ class DomainsIT {
         lab.primary().execute("set session gtid_domain_id = 2", "insert into meta.audit (m) values (1)");
     }
 
-    private static void change(LabServer replica, String options) {
+    private static void change(MariaDbTestServer replica, String options) {
         replica.execute("stop slave", "change master to " + options, "start slave");
     }
 
-    private ProbedStore probing(LabServer server) {
-        return ProbedStore.of(lab.probeUser(), "lag").hosts(List.of(key(server.address())));
+    private ProbedStore probing(MariaDbTestServer server) {
+        return ProbedStore.of(lab.probeUser(), "lag").setHosts(List.of(parseAddress(server.address())));
     }
 
     /** A replica of one that leaves a domain out was refused indefinitely. */
     @Test
     void lag_belowAReplicaThatLeavesADomainOut_isThatOfTheOthers() {
-        LabServer above = lab.replica(0);
-        LabServer below = lab.replica(1);
+        MariaDbTestServer above = lab.replica(0);
+        MariaDbTestServer below = lab.replica(1);
         writeToDomainTwo();
-        lab.healAll();
+        lab.repairAllServers();
         change(above, "ignore_domain_ids = (2)");
         // A server refuses a replica that is ahead of it.
         lab.heartbeat().pause();
-        lab.heal(0);
-        lab.redirectReplica(1, above.port());
+        lab.repairReplica(0);
+        lab.changeReplicationSource(1, above.port());
         lab.heartbeat().resume();
         writeToDomainTwo();
         try (ProbedStore first = probing(above);
                 ProbedStore second = probing(below)) {
-            first.awaitValue(key(above.address()), lag -> lag < SMALL);
-            second.awaitValue(key(below.address()), lag -> lag < SMALL);
+            first.awaitValue(parseAddress(above.address()), lag -> lag < SMALL);
+            second.awaitValue(parseAddress(below.address()), lag -> lag < SMALL);
             lab.heartbeat().pause();
             long paused = ProbedStore.MOMENTS.now().nanos();
             // Of one that waited for this domain, the lag would be above the limit by then.
             Eventually.eventually("readings while only this domain is written to", () -> {
                 writeToDomainTwo();
-                return second.awaitValue(key(below.address())).atNanos() - paused > (BEHIND + 1) * 1e9;
+                return second.awaitValue(parseAddress(below.address())).atNanos() - paused > (BEHIND + 1) * 1e9;
             });
-            assertThat(second.readings(key(below.address())))
+            assertThat(second.readings(parseAddress(below.address())))
                     .filteredOn(reading -> reading.atNanos() > paused)
                     .allMatch(reading -> reading instanceof Value value && value.value() < BEHIND);
             lab.heartbeat().resume();
 
             below.execute("stop slave sql_thread");
-            second.awaitValue(key(below.address()), lag -> lag > BEHIND);
+            second.awaitValue(parseAddress(below.address()), lag -> lag > BEHIND);
             below.execute("start slave sql_thread");
-            second.awaitValue(key(below.address()), lag -> lag < SMALL);
+            second.awaitValue(parseAddress(below.address()), lag -> lag < SMALL);
 
             // From now on the domain comes again.
             change(above, "ignore_domain_ids = ()");
             below.execute("stop slave sql_thread");
             lab.heartbeat().pause();
             writeToDomainTwo();
-            second.awaitValue(key(below.address()), lag -> lag > BEHIND);
+            second.awaitValue(parseAddress(below.address()), lag -> lag > BEHIND);
         }
     }
 
     /** People do not believe that a replica is behind which has the newest rows: the reason has to name the domain. */
     @Test
     void lag_whereOneDomainIsHeldUp_namesIt() throws SQLException {
-        LabServer replica = lab.replica(0);
-        InstanceKey host = key(replica.address());
+        MariaDbTestServer replica = lab.replica(0);
+        InstanceKey host = parseAddress(replica.address());
         writeToDomainTwo();
-        lab.healAll();
+        lab.repairAllServers();
         try (ProbedStore store = probing(replica);
                 Connection lock = replica.connect();
                 Statement statement = lock.createStatement()) {
@@ -125,9 +125,9 @@ class DomainsIT {
      */
     @Test
     void lag_whereOneOfTwoSourcesOfDomainsIsStopped_isAFailure() {
-        LabServer between = lab.replica(0);
-        LabServer replica = lab.replica(1);
-        InstanceKey host = key(replica.address());
+        MariaDbTestServer between = lab.replica(0);
+        MariaDbTestServer replica = lab.replica(1);
+        InstanceKey host = parseAddress(replica.address());
         change(replica, "do_domain_ids = (2)");
         replica.execute(
                 "change master 'rest' to master_host='%s', master_port=%d, master_user='%s', master_password='%s',"

@@ -3,8 +3,8 @@ package dev.freno.server.stores.mysql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.stores.mysql.FilteredGtidDomains.Channel;
-import dev.freno.server.stores.topology.ServerState.Source;
+import dev.freno.server.stores.mysql.FilteredGtidDomains.FilteredChannel;
+import dev.freno.server.stores.topology.ServerStatus.SourceChannel;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -20,27 +20,27 @@ class FilteredGtidDomainsTest {
         return new InstanceKey("db" + id, 3306);
     }
 
-    private static Channel from(int id, GtidDomains filtered) {
-        return new Channel(new Source(at(id), "" + id, true), filtered);
+    private static FilteredChannel from(int id, GtidDomains filtered) {
+        return new FilteredChannel(new SourceChannel(at(id), "" + id, true), filtered);
     }
 
-    private GtidDomains of(int id, String applied, String logged, Channel... channels) {
-        return unsent.of(
+    private GtidDomains of(int id, String applied, String logged, FilteredChannel... channels) {
+        return unsent.recordReplica(
                 at(id),
                 "" + id,
                 List.of(channels),
-                MariaDbPosition.of(applied, false),
-                MariaDbPosition.of(logged, false),
+                MariaDbPosition.parse(applied, false),
+                MariaDbPosition.parse(logged, false),
                 now);
     }
 
     @Test
     void domains_areCombined() {
-        assertThat(TWO.or(ONLY_ZERO)).isEqualTo(ONLY_ZERO);
-        assertThat(TWO.and(ONLY_ZERO)).isEqualTo(TWO);
-        assertThat(ONLY_ZERO.and(TWO)).isEqualTo(TWO);
-        assertThat(ONLY_ZERO.and(TWO.rest())).isEqualTo(new GtidDomains(Set.of("0", "2"), true));
-        assertThat(TWO.or(new GtidDomains(Set.of("3"), false))).isEqualTo(new GtidDomains(Set.of("2", "3"), false));
+        assertThat(TWO.union(ONLY_ZERO)).isEqualTo(ONLY_ZERO);
+        assertThat(TWO.intersect(ONLY_ZERO)).isEqualTo(TWO);
+        assertThat(ONLY_ZERO.intersect(TWO)).isEqualTo(TWO);
+        assertThat(ONLY_ZERO.intersect(TWO.complement())).isEqualTo(new GtidDomains(Set.of("0", "2"), true));
+        assertThat(TWO.union(new GtidDomains(Set.of("3"), false))).isEqualTo(new GtidDomains(Set.of("2", "3"), false));
         assertThat(ONLY_ZERO.contains("0")).isFalse();
         assertThat(ONLY_ZERO.contains("7")).isTrue();
     }
@@ -83,7 +83,7 @@ class FilteredGtidDomainsTest {
         assertThat(of(3, "", "", from(2, GtidDomains.NONE)).contains("2")).isFalse();
         assertThat(of(2, "", "", from(1, TWO))).isEqualTo(TWO);
         assertThat(of(3, "", "", from(2, GtidDomains.NONE)).contains("2")).isTrue();
-        unsent.forget(at(2), "2");
+        unsent.forgetServer(at(2), "2");
         assertThat(of(3, "", "", from(2, GtidDomains.NONE)).contains("2")).isFalse();
     }
 
@@ -91,16 +91,22 @@ class FilteredGtidDomainsTest {
     @Test
     void of_aSourceWithACommonNumber_isWhatAllOfThemLeaveOut() {
         GtidDomains byAnotherAddress = GtidDomains.NONE;
-        var _ = unsent.of(
-                at(2), "7", List.of(from(1, TWO)), MariaDbPosition.of("", false), MariaDbPosition.of("", false), 0);
-        Channel channel = new Channel(new Source(new InstanceKey("vip", 3306), "7", true), byAnotherAddress);
+        var _ = unsent.recordReplica(
+                at(2),
+                "7",
+                List.of(from(1, TWO)),
+                MariaDbPosition.parse("", false),
+                MariaDbPosition.parse("", false),
+                0);
+        FilteredChannel channel =
+                new FilteredChannel(new SourceChannel(new InstanceKey("vip", 3306), "7", true), byAnotherAddress);
         assertThat(of(4, "", "", channel).contains("2")).isTrue();
-        var _ = unsent.of(
+        var _ = unsent.recordReplica(
                 at(3),
                 "7",
                 List.of(from(1, GtidDomains.NONE)),
-                MariaDbPosition.of("", false),
-                MariaDbPosition.of("", false),
+                MariaDbPosition.parse("", false),
+                MariaDbPosition.parse("", false),
                 0);
         assertThat(of(4, "", "", channel).contains("2")).isFalse();
     }

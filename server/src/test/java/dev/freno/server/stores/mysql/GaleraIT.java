@@ -1,13 +1,13 @@
 package dev.freno.server.stores.mysql;
 
-import static dev.freno.server.stores.mysql.ProbedStore.key;
+import static dev.freno.server.stores.mysql.ProbedStore.parseAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.store.InstanceKey;
+import dev.freno.lab.DatabaseAccount;
 import dev.freno.lab.GaleraCluster;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.LabConfig;
-import dev.freno.lab.LabUser;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.TestClusterConfig;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -26,11 +26,11 @@ class GaleraIT {
     @Test
     void lag_ofANode_isThatBehindTheOthersAndAFailureOutsideOfItsCluster() throws SQLException {
         try (GaleraCluster cluster = GaleraCluster.start()) {
-            InstanceKey first = key(cluster.primary().address());
-            InstanceKey second = key(cluster.replica(0).address());
+            InstanceKey first = parseAddress(cluster.primary().address());
+            InstanceKey second = parseAddress(cluster.replica(0).address());
             // Such a node answers only when it has caught up. It did not answer freno, which then blamed the other one.
             cluster.replica(0).execute("set global wsrep_sync_wait = 1");
-            try (ProbedStore store = ProbedStore.of(cluster.probeUser()).hosts(List.of(first, second))) {
+            try (ProbedStore store = ProbedStore.of(cluster.probeUser()).setHosts(List.of(first, second))) {
                 store.awaitValue(first, lag -> lag < 1);
                 store.awaitValue(second, lag -> lag < 1);
 
@@ -66,10 +66,11 @@ class GaleraIT {
     @Test
     void lag_ofANodeThatAlsoReplicatesFromOutside_isThatBehindBoth() {
         try (GaleraCluster cluster = GaleraCluster.start();
-                LabCluster outside = LabCluster.start(LabConfig.of(0).with("server-id", "9"))) {
-            InstanceKey first = key(cluster.primary().address());
-            InstanceKey second = key(cluster.replica(0).address());
-            LabUser freno = cluster.probeUser();
+                MariaDbCluster outside =
+                        MariaDbCluster.start(TestClusterConfig.ofReplicas(0).withSetting("server-id", "9"))) {
+            InstanceKey first = parseAddress(cluster.primary().address());
+            InstanceKey second = parseAddress(cluster.replica(0).address());
+            DatabaseAccount freno = cluster.probeUser();
             outside.heartbeat().pause();
             outside.primary()
                     .execute(
@@ -82,7 +83,7 @@ class GaleraIT {
                             "change master to master_host = '127.0.0.1', master_port = %d, master_user = '%s', master_password = '%s', master_use_gtid = slave_pos"
                                     .formatted(outside.primary().port(), freno.name(), freno.password()),
                             "start slave");
-            try (ProbedStore store = ProbedStore.of(freno, "lag").hosts(List.of(first, second))) {
+            try (ProbedStore store = ProbedStore.of(freno, "lag").setHosts(List.of(first, second))) {
                 store.awaitValue(first, lag -> lag < 1);
                 store.awaitValue(second, lag -> lag < 1);
                 cluster.replica(0).execute("stop slave sql_thread");

@@ -15,7 +15,7 @@ class GtidSetTest {
     private static final String B = "4f22ab58-71ca-11e1-9e33-c80aa9429562";
 
     private static GtidSet mySql(String text) {
-        return GtidSet.ofMySql(text.replace("A", A).replace("B", B), false);
+        return GtidSet.parse(text.replace("A", A).replace("B", B), false);
     }
 
     @ParameterizedTest
@@ -39,25 +39,23 @@ class GtidSetTest {
                 "A:backup:1-7:nightly:2 | A:nightly:2 | true"
             })
     void covers_ofMySql_holdsWhereNoTransactionIsMissing(String mine, String theirs, boolean expected) {
-        assertThat(mySql(mine).covers(mySql(theirs))).isEqualTo(expected);
+        assertThat(mySql(mine).contains(mySql(theirs))).isEqualTo(expected);
     }
 
     @Test
     void covers_ofNothing_holdsForAll() {
-        assertThat(mySql("A:1").covers(mySql(""))).isTrue();
-        assertThat(mySql("").covers(mySql("A:1"))).isFalse();
+        assertThat(mySql("A:1").contains(mySql(""))).isTrue();
+        assertThat(mySql("").contains(mySql("A:1"))).isFalse();
     }
 
     /** What a backup brought is not in the set of a replica that was set up by file and position. */
     @Test
     void isComparableWith_whenAReplicaByFileLacksWhatWasBeforeIt_isFalse() {
         GtidSet primary = mySql("A:1-100");
-        assertThat(GtidSet.ofMySql(A + ":60-100", true).isComparableWith(primary))
-                .isFalse();
-        assertThat(GtidSet.ofMySql(B + ":1-100", true).isComparableWith(primary))
-                .isFalse();
-        assertThat(GtidSet.ofMySql(A + ":1-60", true).isComparableWith(primary)).isTrue();
-        assertThat(GtidSet.ofMySql(A + ":60-100", false).isComparableWith(primary))
+        assertThat(GtidSet.parse(A + ":60-100", true).isComparableWith(primary)).isFalse();
+        assertThat(GtidSet.parse(B + ":1-100", true).isComparableWith(primary)).isFalse();
+        assertThat(GtidSet.parse(A + ":1-60", true).isComparableWith(primary)).isTrue();
+        assertThat(GtidSet.parse(A + ":60-100", false).isComparableWith(primary))
                 .as("with auto-position it will get them")
                 .isTrue();
         assertThat(primary.isComparableWith(new BinlogCoordinates("A", "binlog.000001", 4)))
@@ -82,26 +80,27 @@ class GtidSetTest {
                 "A:1-3:backup:1-2 | A:2 | A:1:3,A:backup:1-2 | A:2"
             })
     void without_andCommon_divideASet(String all, String other, String without, String common) {
-        assertThat(mySql(all).subtract(mySql(other)).shown())
-                .isEqualTo(mySql(without).shown());
-        assertThat(mySql(all).intersect(mySql(other)).shown())
-                .isEqualTo(mySql(common).shown());
+        assertThat(mySql(all).subtract(mySql(other)).toDisplayText())
+                .isEqualTo(mySql(without).toDisplayText());
+        assertThat(mySql(all).intersect(mySql(other)).toDisplayText())
+                .isEqualTo(mySql(common).toDisplayText());
         assertThat(mySql(without).union(mySql(common))).isEqualTo(mySql(all));
     }
 
     @Test
     void gap_isWhatIsMissingBeforeLaterTransactions() {
-        assertThat(mySql("A:1-7:9-20").gaps().shown()).isEqualTo(A + ":8");
-        assertThat(mySql("A:1-7:9-20").gap(mySql("A:1-15")))
+        assertThat(mySql("A:1-7:9-20").gaps().toDisplayText()).isEqualTo(A + ":8");
+        assertThat(mySql("A:1-7:9-20").describeGap(mySql("A:1-15")))
                 .isEqualTo("it lacks " + A + ":8 and has later transactions");
-        assertThat(mySql("A:1-7").gap(mySql("A:1-15"))).isNull();
-        assertThat(mySql("A:1-7:9:11:13").union(mySql("A:8,B:1")).shown()).isEqualTo(A + ":1-9:11:13," + B + ":1");
+        assertThat(mySql("A:1-7").describeGap(mySql("A:1-15"))).isNull();
+        assertThat(mySql("A:1-7:9:11:13").union(mySql("A:8,B:1")).toDisplayText())
+                .isEqualTo(A + ":1-9:11:13," + B + ":1");
     }
 
     @Test
     void shown_ofManyRanges_isBounded() {
         String many = IntStream.range(1, 1_000).mapToObj(i -> ":" + 2 * i).collect(Collectors.joining());
-        assertThat(mySql("A" + many).shown()).hasSizeLessThan(200).endsWith("…");
+        assertThat(mySql("A" + many).toDisplayText()).hasSizeLessThan(200).endsWith("…");
     }
 
     /** The set of a server with a long past: thousands of such sets are kept, so that they share what stays the same. */
@@ -111,13 +110,13 @@ class GtidSetTest {
                 .mapToObj(i -> String.format("%08x-71ca-11e1-9e33-c80aa9429562:1-%d:%d-%d", i, i + 1, i + 9, i + 99))
                 .collect(Collectors.joining(",\n"));
         GtidSet before = mySql(past + ",A:1-7");
-        GtidSet now = mySql(past + ",A:1-8,B:1").after(before);
+        GtidSet now = mySql(past + ",A:1-8,B:1").sharingMemoryWith(before);
         assertThat(now).isEqualTo(mySql(past + ",A:1-8,B:1"));
-        assertThat(now.covers(before)).isTrue();
-        assertThat(before.covers(now)).isFalse();
+        assertThat(now.contains(before)).isTrue();
+        assertThat(before.contains(now)).isFalse();
         String old = "00000007-71ca-11e1-9e33-c80aa9429562";
         assertThat(now.ranges().get(old)).isSameAs(before.ranges().get(old));
-        assertThat(mySql("B:1").after(before)).isEqualTo(mySql("B:1"));
+        assertThat(mySql("B:1").sharingMemoryWith(before)).isEqualTo(mySql("B:1"));
     }
 
     @ParameterizedTest

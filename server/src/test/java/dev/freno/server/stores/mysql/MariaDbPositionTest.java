@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class MariaDbPositionTest {
     private static MariaDbPosition position(String text) {
-        return MariaDbPosition.of(text, false);
+        return MariaDbPosition.parse(text, false);
     }
 
     /** Behind the semicolon is what the binary log has of each server. */
@@ -30,22 +30,23 @@ class MariaDbPositionTest {
                 "0-2-101;0-1-100,0-2-101 | 0-2-101;0-1-100,0-2-101 | true"
             })
     void covers_holdsOnlyWhereWhatTheSameServerWroteIsThere(String mine, String theirs, boolean expected) {
-        assertThat(position(mine).covers(position(theirs))).isEqualTo(expected);
+        assertThat(position(mine).contains(position(theirs))).isEqualTo(expected);
     }
 
     @Test
     void covers_ofNothing_holdsForAll() {
-        assertThat(position(";").covers(position(";"))).isTrue();
-        assertThat(position("0-1-7;").covers(position(";"))).isTrue();
-        assertThat(position(";").covers(position("0-1-7;"))).isFalse();
+        assertThat(position(";").contains(position(";"))).isTrue();
+        assertThat(position("0-1-7;").contains(position(";"))).isTrue();
+        assertThat(position(";").contains(position("0-1-7;"))).isFalse();
     }
 
     /** What a backup brought is not told by a replica that was set up by file and position. */
     @Test
     void isComparableWith_whenAReplicaByFileLacksADomain_isFalse() {
         MariaDbPosition primary = position("0-1-9,5-1-1;");
-        assertThat(MariaDbPosition.of("0-1-7;", true).isComparableWith(primary)).isFalse();
-        assertThat(MariaDbPosition.of("0-1-7,5-2-1;", true).isComparableWith(primary))
+        assertThat(MariaDbPosition.parse("0-1-7;", true).isComparableWith(primary))
+                .isFalse();
+        assertThat(MariaDbPosition.parse("0-1-7,5-2-1;", true).isComparableWith(primary))
                 .isTrue();
         assertThat(position("0-1-7;").isComparableWith(primary))
                 .as("by GTID it will get them")
@@ -56,31 +57,36 @@ class MariaDbPositionTest {
     void covers_whereADomainIsNeverSent_holdsWithoutIt() {
         MariaDbPosition primary = position("0-1-9,2-1-5;");
         GtidDomains two = new GtidDomains(Set.of("2"), false);
-        assertThat(position("0-1-9;").covers(primary)).isFalse();
-        assertThat(position("0-1-9;").lacking(two).covers(primary)).isTrue();
-        assertThat(position("0-1-8;").lacking(two).covers(primary)).isFalse();
-        assertThat(MariaDbPosition.of("0-1-9;", true).lacking(two).isComparableWith(primary))
+        assertThat(position("0-1-9;").contains(primary)).isFalse();
+        assertThat(position("0-1-9;").withFilteredDomains(two).contains(primary))
+                .isTrue();
+        assertThat(position("0-1-8;").withFilteredDomains(two).contains(primary))
+                .isFalse();
+        assertThat(MariaDbPosition.parse("0-1-9;", true)
+                        .withFilteredDomains(two)
+                        .isComparableWith(primary))
                 .isTrue();
     }
 
     /** A server that stands still while only such a domain is written to was taken for one of another history. */
     @Test
     void needs_whatIsWrittenToADomainThatIsNeverSent_isFalse() {
-        MariaDbPosition applied = position("0-1-9;").lacking(new GtidDomains(Set.of("2"), false));
+        MariaDbPosition applied = position("0-1-9;").withFilteredDomains(new GtidDomains(Set.of("2"), false));
         MariaDbPosition from = position("0-1-9,2-1-5;");
-        assertThat(applied.needs(from, position("0-1-9,2-1-6;"))).isFalse();
-        assertThat(applied.needs(from, position("0-1-10,2-1-6;"))).isTrue();
-        assertThat(position("0-1-9;").needs(from, position("0-1-9,2-1-6;"))).isTrue();
-        assertThat(position("0-1-9;").needs(from, from)).isFalse();
+        assertThat(applied.needsChangesBetween(from, position("0-1-9,2-1-6;"))).isFalse();
+        assertThat(applied.needsChangesBetween(from, position("0-1-10,2-1-6;"))).isTrue();
+        assertThat(position("0-1-9;").needsChangesBetween(from, position("0-1-9,2-1-6;")))
+                .isTrue();
+        assertThat(position("0-1-9;").needsChangesBetween(from, from)).isFalse();
     }
 
     @Test
     void gap_namesTheDomainsThatAreBehindWhereOthersAreNot() {
         MariaDbPosition primary = position("0-1-9,2-1-5,3-1-1;");
-        assertThat(position("0-1-9,2-1-4,3-1-1;").gap(primary)).isEqualTo("in replication domain 2 only");
-        assertThat(position("0-1-9,2-1-4;").gap(primary)).isEqualTo("in replication domains 2 and 3 only");
-        assertThat(position("0-1-8,2-1-4;").gap(primary)).isNull();
-        assertThat(position("0-1-8;").gap(position("0-1-9;"))).isNull();
+        assertThat(position("0-1-9,2-1-4,3-1-1;").describeGap(primary)).isEqualTo("in replication domain 2 only");
+        assertThat(position("0-1-9,2-1-4;").describeGap(primary)).isEqualTo("in replication domains 2 and 3 only");
+        assertThat(position("0-1-8,2-1-4;").describeGap(primary)).isNull();
+        assertThat(position("0-1-8;").describeGap(position("0-1-9;"))).isNull();
     }
 
     /**
@@ -97,23 +103,23 @@ class MariaDbPositionTest {
                 "0-2-61;0-2-61 | true"
             })
     void covers_aPrimaryThatAlsoReplicates_holdsOnlyWithWhatItWroteItself(String mine, boolean expected) {
-        MariaDbPosition primary = position("0-2-61;0-1-90,0-2-61").by("1");
-        assertThat(position(mine).covers(primary)).isEqualTo(expected);
+        MariaDbPosition primary = position("0-2-61;0-1-90,0-2-61").withWriterId("1");
+        assertThat(position(mine).contains(primary)).isEqualTo(expected);
     }
 
     @Test
     void writtenBy_leavesOutWhatOthersWrote() {
         MariaDbPosition position = position("0-2-61,5-1-3;0-1-90,0-2-61,5-1-3,0-11-7");
-        assertThat(position.writtenBy("1")).isEqualTo(position("0-1-90,5-1-3;"));
-        assertThat(position.writtenBy("3")).isEqualTo(position(";"));
+        assertThat(position.transactionsWrittenBy("1")).isEqualTo(position("0-1-90,5-1-3;"));
+        assertThat(position.transactionsWrittenBy("3")).isEqualTo(position(";"));
     }
 
     /** What is left out of one source is noted as if it had been applied. */
     @Test
     void ofLog_goesByWhatIsLoggedOfAServer() {
-        MariaDbPosition applied = MariaDbPosition.ofLog("0-1-9,2-1-5,3-1-7;0-1-9,2-1-4", false);
-        assertThat(applied.covers(position("0-1-9,2-1-5;"))).isFalse();
-        assertThat(applied.covers(position("0-1-9,2-1-4,3-1-7;"))).isTrue();
+        MariaDbPosition applied = MariaDbPosition.parsePreferringBinlog("0-1-9,2-1-5,3-1-7;0-1-9,2-1-4", false);
+        assertThat(applied.contains(position("0-1-9,2-1-5;"))).isFalse();
+        assertThat(applied.contains(position("0-1-9,2-1-4,3-1-7;"))).isTrue();
     }
 
     @Test
@@ -130,9 +136,9 @@ class MariaDbPositionTest {
 
     @Test
     void isNumberedLike_holdsWhereTwoWriteInOneDomain() {
-        assertThat(position("0-1-7;").isNumberedLike(position("0-2-9;"))).isTrue();
-        assertThat(position("0-1-7;").isNumberedLike(position("5-1-7;"))).isFalse();
-        assertThat(position("1-1-7;").isNumberedLike(position("1-1-7,2-2-9;")))
+        assertThat(position("0-1-7;").sharesSequenceWith(position("0-2-9;"))).isTrue();
+        assertThat(position("0-1-7;").sharesSequenceWith(position("5-1-7;"))).isFalse();
+        assertThat(position("1-1-7;").sharesSequenceWith(position("1-1-7,2-2-9;")))
                 .as("of a pair in which each has what the other writes")
                 .isFalse();
     }

@@ -3,10 +3,10 @@ package dev.freno.server.stores.mysql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import dev.freno.server.stores.mysql.MetricQuery.Heartbeat;
-import dev.freno.server.stores.mysql.MetricQuery.Named;
-import dev.freno.server.stores.mysql.MetricQuery.Select;
-import dev.freno.server.stores.mysql.MetricQuery.Show;
+import dev.freno.server.stores.mysql.MetricQuery.BuiltInQuery;
+import dev.freno.server.stores.mysql.MetricQuery.HeartbeatQuery;
+import dev.freno.server.stores.mysql.MetricQuery.SelectQuery;
+import dev.freno.server.stores.mysql.MetricQuery.ShowQuery;
 import dev.freno.server.stores.mysql.MetricQuery.TableName;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -20,20 +20,22 @@ class MetricQueryTest {
 
     static Stream<Arguments> queries() {
         return Stream.of(
-                Arguments.of("", Named.USUAL_LAG),
-                Arguments.of(" \n", Named.USUAL_LAG),
-                Arguments.of("Lag", Named.LAG),
-                Arguments.of("replication-lag", Named.REPLICATION_LAG),
-                Arguments.of(" Performance-Schema-LAG ", Named.PERFORMANCE_SCHEMA_LAG),
-                Arguments.of("threads-running", Named.THREADS_RUNNING),
-                Arguments.of("history-list-length", Named.HISTORY_LIST_LENGTH),
-                Arguments.of("HEARTBEAT:Meta.heart-beat$1", new Heartbeat(HEARTBEAT, false, null)),
-                Arguments.of("heartbeat-utc:Meta.heart-beat$1", new Heartbeat(HEARTBEAT, true, null)),
-                Arguments.of("heartbeat:Meta.heart-beat$1@4294967295", new Heartbeat(HEARTBEAT, false, 4294967295L)),
-                Arguments.of("\tSELECT(1)", new Select("SELECT(1)")),
+                Arguments.of("", BuiltInQuery.USUAL_LAG),
+                Arguments.of(" \n", BuiltInQuery.USUAL_LAG),
+                Arguments.of("Lag", BuiltInQuery.LAG),
+                Arguments.of("replication-lag", BuiltInQuery.REPLICATION_LAG),
+                Arguments.of(" Performance-Schema-LAG ", BuiltInQuery.PERFORMANCE_SCHEMA_LAG),
+                Arguments.of("threads-running", BuiltInQuery.THREADS_RUNNING),
+                Arguments.of("history-list-length", BuiltInQuery.HISTORY_LIST_LENGTH),
+                Arguments.of("HEARTBEAT:Meta.heart-beat$1", new HeartbeatQuery(HEARTBEAT, false, null)),
+                Arguments.of("heartbeat-utc:Meta.heart-beat$1", new HeartbeatQuery(HEARTBEAT, true, null)),
                 Arguments.of(
-                        "with t as (select 1 a) select a from t", new Select("with t as (select 1 a) select a from t")),
-                Arguments.of("Show status like 'x'", new Show("Show status like 'x'")));
+                        "heartbeat:Meta.heart-beat$1@4294967295", new HeartbeatQuery(HEARTBEAT, false, 4294967295L)),
+                Arguments.of("\tSELECT(1)", new SelectQuery("SELECT(1)")),
+                Arguments.of(
+                        "with t as (select 1 a) select a from t",
+                        new SelectQuery("with t as (select 1 a) select a from t")),
+                Arguments.of("Show status like 'x'", new ShowQuery("Show status like 'x'")));
     }
 
     @ParameterizedTest
@@ -53,10 +55,10 @@ class MetricQueryTest {
                         "select, with or show",
                         "heartbeat:schema.table",
                         "heartbeat-utc:schema.table",
-                        Named.REPLICATION_LAG.text(),
-                        Named.PERFORMANCE_SCHEMA_LAG.text(),
-                        Named.THREADS_RUNNING.text(),
-                        Named.HISTORY_LIST_LENGTH.text());
+                        BuiltInQuery.REPLICATION_LAG.text(),
+                        BuiltInQuery.PERFORMANCE_SCHEMA_LAG.text(),
+                        BuiltInQuery.THREADS_RUNNING.text(),
+                        BuiltInQuery.HISTORY_LIST_LENGTH.text());
     }
 
     @ParameterizedTest
@@ -88,7 +90,7 @@ class MetricQueryTest {
     @Test
     void tableName_pastTheLengthOfAnIdentifier_isRefused() {
         String longest = "é".repeat(64);
-        assertThat(TableName.parse(longest + ".t").quoted()).isEqualTo("`" + longest + "`.`t`");
+        assertThat(TableName.parse(longest + ".t").toQuotedSql()).isEqualTo("`" + longest + "`.`t`");
         assertThatIllegalArgumentException().isThrownBy(() -> TableName.parse(longest + "x.t"));
         assertThatIllegalArgumentException().isThrownBy(() -> new TableName("s", "a.b"));
     }

@@ -28,7 +28,7 @@ class MySqlGapsIT {
     private static final double BEHIND = 3;
 
     private static InstanceKey key(MySqlServer server) {
-        return ProbedStore.key(server.address());
+        return ProbedStore.parseAddress(server.address());
     }
 
     private static void grant(MySqlServer... servers) {
@@ -42,20 +42,20 @@ class MySqlGapsIT {
         pair.replicate(position);
         pair.replica.execute("start replica");
         grant(pair.primary, pair.replica);
-        pair.silent(false);
+        pair.setHeartbeatPaused(false);
         return pair;
     }
 
     private static ProbedStore probing(MySqlPair pair, MySqlServer server) {
-        return ProbedStore.patient(pair.replica.probeUser(), "lag").hosts(List.of(key(server)));
+        return ProbedStore.withLongDeadline(pair.replica.probeUser(), "lag").setHosts(List.of(key(server)));
     }
 
     private static String awaitUpToDate(ProbedStore store, MySqlServer server, String note) {
         Eventually.eventually(
                 "up to date, with the note '" + note + "'",
                 ProbedStore.SOON,
-                () -> String.valueOf(store.latest(key(server))),
-                latest -> store.latest(key(server)) instanceof Value value
+                () -> String.valueOf(store.latestReading(key(server))),
+                latest -> store.latestReading(key(server)) instanceof Value value
                         && value.value() < SMALL
                         && String.valueOf(value.note()).contains(note));
         return String.valueOf(store.awaitValue(key(server)).note());
@@ -63,7 +63,7 @@ class MySqlGapsIT {
 
     /** Has the replica go on after a transaction that it does not have; returns which one that is. */
     private static String skipOne(MySqlPair pair) {
-        pair.silent(true);
+        pair.setHeartbeatPaused(true);
         Eventually.eventually(
                 "the replica has all",
                 () -> pair.primary
@@ -78,7 +78,7 @@ class MySqlGapsIT {
         pair.replica.execute(
                 "change replication source to source_auto_position=0, source_log_file='" + file + "', source_log_pos=4",
                 "start replica");
-        pair.silent(false);
+        pair.setHeartbeatPaused(false);
         return skipped;
     }
 
@@ -97,15 +97,15 @@ class MySqlGapsIT {
                 pair.replica.execute("start replica sql_thread");
                 awaitUpToDate(store, pair.replica, FOR_GOOD);
 
-                pair.delay((int) BEHIND + 1);
+                pair.setSourceDelay((int) BEHIND + 1);
                 store.awaitValue(key(pair.replica), lag -> lag > BEHIND);
                 assertThat(store.awaitValue(key(pair.replica)).note())
                         .asString()
                         .startsWith("delayed by 4 s on purpose");
-                pair.delay(0);
+                pair.setSourceDelay(0);
                 awaitUpToDate(store, pair.replica, FOR_GOOD);
             }
-            pair.silent(true);
+            pair.setHeartbeatPaused(true);
             try (ProbedStore anotherFreno = probing(pair, pair.replica)) {
                 awaitUpToDate(anotherFreno, pair.replica, FOR_GOOD);
 
@@ -119,7 +119,7 @@ class MySqlGapsIT {
                 Eventually.eventually(
                         "no note",
                         ProbedStore.SOON,
-                        () -> anotherFreno.latest(key(pair.replica)) instanceof Value value
+                        () -> anotherFreno.latestReading(key(pair.replica)) instanceof Value value
                                 && value.value() < SMALL
                                 && value.note() == null);
             }
@@ -130,9 +130,9 @@ class MySqlGapsIT {
     @Test
     void lag_belowAReplicaThatLacksATransactionForGood_isThatOfTheLaterOnes() {
         try (MySqlPair pair = replicating(", gap in a chain", BY_FILE, GTIDS);
-                MySqlServer last = MySqlPair.server(3, GTIDS)) {
-            pair.admit(last);
-            MySqlPair.follow(last, pair.replica, BY_GTID);
+                MySqlServer last = MySqlPair.startServer(3, GTIDS)) {
+            pair.allowProbeLogin(last);
+            MySqlPair.changeReplicationSource(last, pair.replica, BY_GTID);
             last.execute("start replica");
             grant(last);
             String skipped = skipOne(pair);
@@ -148,8 +148,8 @@ class MySqlGapsIT {
     @Test
     void lag_ofAReplicaWithTwoSourcesThatLacksATransactionForGood_isThatOfTheLaterOnes() {
         try (MySqlPair pair = replicating(", gap and two channels", BY_FILE, GTIDS);
-                MySqlServer other = MySqlPair.server(3, GTIDS)) {
-            pair.admit(other);
+                MySqlServer other = MySqlPair.startServer(3, GTIDS)) {
+            pair.allowProbeLogin(other);
             grant(other);
             skipOne(pair);
             pair.replicateFrom(other, BY_GTID + " for channel 'other'");
@@ -192,7 +192,7 @@ class MySqlGapsIT {
                         Eventually.eventually(
                                 "a gap",
                                 ProbedStore.SOON,
-                                () -> store.latest(key(pair.replica)) instanceof Value value
+                                () -> store.latestReading(key(pair.replica)) instanceof Value value
                                         && value.value() > 3 * BEHIND
                                         && String.valueOf(value.note()).contains(note));
                         List<Reading> meanwhile = store.readings(key(pair.replica));

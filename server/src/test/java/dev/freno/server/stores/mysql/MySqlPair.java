@@ -34,30 +34,30 @@ final class MySqlPair implements AutoCloseable {
     private final String title;
     private final Map<String, ProbedStore> stores = new TreeMap<>();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-    private volatile boolean silent = true;
+    private volatile boolean isHeartbeatPaused = true;
 
     /** Starts both with these options of {@code mysqld}; freno's account has no rights but on the heartbeat. */
     MySqlPair(String title, String... options) {
-        primary = server(1, options);
+        primary = startServer(1, options);
         try {
-            replica = server(2, options);
+            replica = startServer(2, options);
         } catch (RuntimeException | Error e) {
             primary.close();
             throw e;
         }
-        host = ProbedStore.key(replica.address());
-        admit(primary);
+        host = ProbedStore.parseAddress(replica.address());
+        allowProbeLogin(primary);
         this.title = "MySQL " + replica.queryText("select version()") + title;
         primary.execute(
                 "create database meta",
                 "create table meta.heartbeat (ts varchar(26) not null, server_id int unsigned not null primary key)",
                 "create table meta.heartbeat_utc (ts datetime(6) not null, server_id int unsigned not null primary key)",
                 "grant select on meta.* to freno@'%'");
-        var _ = timer.scheduleWithFixedDelay(this::beatUnlessSilent, 0, 100, TimeUnit.MILLISECONDS);
+        var _ = timer.scheduleWithFixedDelay(this::writeHeartbeatUnlessPaused, 0, 100, TimeUnit.MILLISECONDS);
     }
 
     /** Starts a server that does not sync to disk. Concurrent tests start one at a time, to spread the load. */
-    static synchronized MySqlServer server(int id, String... options) {
+    static synchronized MySqlServer startServer(int id, String... options) {
         String root = Objects.requireNonNull(System.getProperty(ROOT), "-D" + ROOT + " must say where MySQL is");
         Stream<String> withoutSync =
                 Stream.of("--innodb-flush-method=nosync", "--innodb-doublewrite=OFF", "--sync-binlog=0");
@@ -68,7 +68,7 @@ final class MySqlPair implements AutoCloseable {
     }
 
     /** Lets freno's account of the replica also into another server, as it is where accounts are replicated. */
-    void admit(MySqlServer other) {
+    void allowProbeLogin(MySqlServer other) {
         other.execute(
                 "set sql_log_bin = 0",
                 "alter user freno@'%' identified by '" + replica.probeUser().password() + "'");
@@ -80,33 +80,33 @@ final class MySqlPair implements AutoCloseable {
     }
 
     void replicateFrom(MySqlServer source, String options) {
-        follow(replica, source, options);
+        changeReplicationSource(replica, source, options);
     }
 
-    static void follow(MySqlServer follower, MySqlServer source, String options) {
+    static void changeReplicationSource(MySqlServer follower, MySqlServer source, String options) {
         follower.execute(
                 "change replication source to source_host='%s', source_port=%d, source_user='%s', source_password='%s', get_source_public_key=1, %s"
                         .formatted(
                                 source.host(),
                                 source.port(),
-                                source.replicator().name(),
-                                source.replicator().password(),
+                                source.replicationUser().name(),
+                                source.replicationUser().password(),
                                 options));
     }
 
-    void delay(int seconds) {
+    void setSourceDelay(int seconds) {
         replica.execute("stop replica");
-        change("source_delay=" + seconds);
+        changeSourceOptions("source_delay=" + seconds);
         replica.execute("start replica");
     }
 
-    private void change(String options) {
+    private void changeSourceOptions(String options) {
         replica.execute("change replication source to " + options);
     }
 
-    void probe(List<String> queries) {
+    void startProbing(List<String> queries) {
         queries.forEach(query -> stores.put(
-                query, ProbedStore.patient(replica.probeUser(), query).hosts(List.of(host))));
+                query, ProbedStore.withLongDeadline(replica.probeUser(), query).setHosts(List.of(host))));
     }
 
     ProbedStore store(String query) {
@@ -119,49 +119,49 @@ final class MySqlPair implements AutoCloseable {
     }
 
     /** The worst of these readings, all of which must be values. */
-    static DoubleSummaryStatistics range(List<Reading> readings) {
+    static DoubleSummaryStatistics valueRange(List<Reading> readings) {
         assertThat(readings).allMatch(Value.class::isInstance);
         return readings.stream()
                 .mapToDouble(reading -> ((Value) reading).value())
                 .summaryStatistics();
     }
 
-    void beat() {
+    void writeHeartbeat() {
         primary.execute(
                 "replace into meta.heartbeat values (date_format(now(6), '%Y-%m-%dT%T.%f'), 1)",
                 "replace into meta.heartbeat_utc values (utc_timestamp(6), 1)");
     }
 
     /** Whether the heartbeat is written ten times a second; it is not in the beginning. */
-    void silent(boolean latest) {
-        silent = latest;
+    void setHeartbeatPaused(boolean latest) {
+        isHeartbeatPaused = latest;
     }
 
-    private void beatUnlessSilent() {
-        if (!silent) {
-            beat();
+    private void writeHeartbeatUnlessPaused() {
+        if (!isHeartbeatPaused) {
+            writeHeartbeat();
         }
     }
 
-    void awaitBetween(String query, double least, double most) {
+    void awaitValueBetween(String query, double least, double most) {
         var _ = store(query).awaitValue(host, value -> value >= least && value <= most);
     }
 
     void awaitFailure(String situation, String query, FailureKind kind) {
         Reading.Failure failure = store(query).awaitFailure(host, kind);
-        print(situation, query, kind.text() + " (" + failure.detail() + ")");
+        printResultRow(situation, query, kind.description() + " (" + failure.detail() + ")");
     }
 
     /** The least and the greatest of the readings of the next readings, all of them values. */
-    DoubleSummaryStatistics watch(String situation, String query) {
+    DoubleSummaryStatistics observeValueRange(String situation, String query) {
         int from = readings(query).size();
         Eventually.eventually("readings", () -> readings(query).size() >= from + WINDOW);
-        DoubleSummaryStatistics range = range(readings(query).subList(from, from + WINDOW));
-        print(situation, query, String.format(Locale.ROOT, "%.3f to %.3f s", range.getMin(), range.getMax()));
+        DoubleSummaryStatistics range = valueRange(readings(query).subList(from, from + WINDOW));
+        printResultRow(situation, query, String.format(Locale.ROOT, "%.3f to %.3f s", range.getMin(), range.getMax()));
         return range;
     }
 
-    void print(String situation, String query, String seen) {
+    void printResultRow(String situation, String query, String seen) {
         System.out.println("| " + title + " | " + situation + " | " + query + " | " + seen + " |");
     }
 

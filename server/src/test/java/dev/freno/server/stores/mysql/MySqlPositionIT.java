@@ -2,8 +2,8 @@ package dev.freno.server.stores.mysql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.Aggregate;
 import dev.freno.core.reading.FailureKind;
+import dev.freno.core.reading.MetricAggregate;
 import dev.freno.core.reading.Reading;
 import dev.freno.core.reading.Reading.Value;
 import dev.freno.core.store.InstanceKey;
@@ -36,7 +36,7 @@ class MySqlPositionIT {
     private static final double BEHIND = 3;
 
     private static InstanceKey key(MySqlServer server) {
-        return ProbedStore.key(server.address());
+        return ProbedStore.parseAddress(server.address());
     }
 
     private static ProbedStore probing(MySqlPair pair, MySqlServer... servers) {
@@ -44,8 +44,8 @@ class MySqlPositionIT {
             grant(server);
         }
         grant(pair.primary);
-        return ProbedStore.patient(pair.replica.probeUser(), "lag")
-                .hosts(Stream.of(servers).map(MySqlPositionIT::key).toList());
+        return ProbedStore.withLongDeadline(pair.replica.probeUser(), "lag")
+                .setHosts(Stream.of(servers).map(MySqlPositionIT::key).toList());
     }
 
     private static void grant(MySqlServer server) {
@@ -64,7 +64,7 @@ class MySqlPositionIT {
         MySqlPair pair = new MySqlPair(title, options);
         pair.replicate(position);
         pair.replica.execute("start replica");
-        pair.silent(false);
+        pair.setHeartbeatPaused(false);
         return pair;
     }
 
@@ -94,12 +94,12 @@ class MySqlPositionIT {
                 pair.replica.execute("start replica " + thread);
                 awaitUpToDate(store, pair.replica);
             }
-            pair.delay((int) BEHIND + 1);
+            pair.setSourceDelay((int) BEHIND + 1);
             awaitBehind(store, pair.replica);
             assertThat(store.awaitValue(key(pair.replica)).note()).asString().isEqualTo("delayed by 4 s on purpose");
-            pair.delay(0);
+            pair.setSourceDelay(0);
             awaitUpToDate(store, pair.replica);
-            pair.silent(true);
+            pair.setHeartbeatPaused(true);
             int from = store.readings(key(pair.replica)).size();
             Eventually.eventually(ProbedStore.SOON, () -> {
                 List<Reading> readings = store.readings(key(pair.replica));
@@ -115,9 +115,9 @@ class MySqlPositionIT {
     @Test
     void lag_ofAChain_isThatBehindItsTop() {
         try (MySqlPair pair = replicating(", chain", BY_GTID, GTIDS);
-                MySqlServer last = MySqlPair.server(3, GTIDS)) {
-            pair.admit(last);
-            MySqlPair.follow(last, pair.replica, BY_GTID);
+                MySqlServer last = MySqlPair.startServer(3, GTIDS)) {
+            pair.allowProbeLogin(last);
+            MySqlPair.changeReplicationSource(last, pair.replica, BY_GTID);
             last.execute("start replica");
             grant(pair.replica);
             try (ProbedStore store = probing(pair, last)) {
@@ -134,9 +134,9 @@ class MySqlPositionIT {
     @Test
     void lag_ofAChainWithoutGtids_isNotTold() {
         try (MySqlPair pair = replicating(", chain by file", BY_FILE, NO_GTIDS);
-                MySqlServer last = MySqlPair.server(3, NO_GTIDS)) {
-            pair.admit(last);
-            MySqlPair.follow(last, pair.replica, BY_FILE);
+                MySqlServer last = MySqlPair.startServer(3, NO_GTIDS)) {
+            pair.allowProbeLogin(last);
+            MySqlPair.changeReplicationSource(last, pair.replica, BY_FILE);
             last.execute("start replica");
             grant(pair.replica);
             try (ProbedStore store = probing(pair, last)) {
@@ -149,8 +149,8 @@ class MySqlPositionIT {
     @Test
     void lag_ofTwoChannels_isThatOfTheWorse() {
         try (MySqlPair pair = replicating(", two channels", BY_GTID, GTIDS);
-                MySqlServer other = MySqlPair.server(3, GTIDS)) {
-            pair.admit(other);
+                MySqlServer other = MySqlPair.startServer(3, GTIDS)) {
+            pair.allowProbeLogin(other);
             grant(other);
             pair.replicateFrom(other, BY_GTID + " for channel 'other'");
             pair.replica.execute("start replica for channel 'other'");
@@ -183,12 +183,13 @@ class MySqlPositionIT {
             Eventually.eventually(
                     "readings", () -> store.readings(key(pair.replica)).size() > from + SEVERAL);
             awaitUpToDate(store, pair.replica);
-            try (ProbedStore heartbeat = ProbedStore.patient(pair.replica.probeUser(), "heartbeat:meta.heartbeat")
-                    .hosts(List.of(key(pair.replica)))) {
+            try (ProbedStore heartbeat = ProbedStore.withLongDeadline(
+                            pair.replica.probeUser(), "heartbeat:meta.heartbeat")
+                    .setHosts(List.of(key(pair.replica)))) {
                 Eventually.eventually(
                         "the reason",
                         ProbedStore.SOON,
-                        () -> String.valueOf(heartbeat.latest(key(pair.replica))),
+                        () -> String.valueOf(heartbeat.latestReading(key(pair.replica))),
                         latest -> latest.contains("replicate_ignore_db meta"));
             }
         }
@@ -197,23 +198,23 @@ class MySqlPositionIT {
     @Test
     void lag_afterAPromotion_isThatBehindTheNewPrimary() {
         try (MySqlPair pair = replicating(", promotion", BY_GTID, GTIDS);
-                MySqlServer other = MySqlPair.server(3, GTIDS)) {
-            pair.admit(other);
-            MySqlPair.follow(other, pair.primary, BY_GTID);
+                MySqlServer other = MySqlPair.startServer(3, GTIDS)) {
+            pair.allowProbeLogin(other);
+            MySqlPair.changeReplicationSource(other, pair.primary, BY_GTID);
             other.execute("start replica");
             try (ProbedStore store = probing(pair, pair.replica, other)) {
                 awaitUpToDate(store, pair.replica);
                 awaitUpToDate(store, other);
-                pair.silent(true);
+                pair.setHeartbeatPaused(true);
                 pair.replica.execute("stop replica", "reset replica all");
                 other.execute("stop replica");
-                MySqlPair.follow(other, pair.replica, BY_GTID);
+                MySqlPair.changeReplicationSource(other, pair.replica, BY_GTID);
                 other.execute("start replica");
                 pair.replica.execute("create database after_the_promotion");
                 Eventually.eventually(
                         "no lag of the new primary",
                         ProbedStore.SOON,
-                        () -> store.aggregate() instanceof Aggregate.Collected);
+                        () -> store.aggregate() instanceof MetricAggregate.HighestValue);
                 awaitUpToDate(store, other);
                 other.execute("stop replica");
                 pair.replica.execute("create database not_everywhere");
@@ -236,7 +237,7 @@ class MySqlPositionIT {
                     "create table meta.heartbeat_utc (ts datetime(6) not null, server_id int unsigned not null primary key)");
             pair.replicate("source_log_file='" + file + "', source_log_pos=4, source_auto_position=0");
             pair.replica.execute("start replica");
-            pair.silent(false);
+            pair.setHeartbeatPaused(false);
             try (ProbedStore store = probing(pair, pair.replica)) {
                 awaitUpToDate(store, pair.replica);
                 assertThat(store.readings(key(pair.replica)))
@@ -250,7 +251,7 @@ class MySqlPositionIT {
     /** No replication status shows the channels of a group. */
     @Test
     void lag_inAGroup_isThatBehindItsPrimaryAlsoAfterAFailover() {
-        int[] ports = {FreePorts.next(), FreePorts.next()};
+        int[] ports = {FreePorts.allocate(), FreePorts.allocate()};
         try (MySqlServer first = member(1, ports[0], ports);
                 MySqlServer second = member(2, ports[1], ports)) {
             for (MySqlServer member : List.of(first, second)) {
@@ -270,14 +271,14 @@ class MySqlPositionIT {
                     "set global group_replication_bootstrap_group = off");
             second.execute("start group_replication");
             try (ProbedStore store =
-                    ProbedStore.patient(first.probeUser(), "lag").hosts(List.of(key(first), key(second)))) {
+                    ProbedStore.withLongDeadline(first.probeUser(), "lag").setHosts(List.of(key(first), key(second)))) {
                 store.awaitFailure(key(second), "replication_group_members");
                 first.execute("grant select on performance_schema.replication_group_members to freno@'%'");
                 awaitUpToDate(store, second);
                 Eventually.eventually(
                         "the primary holds nobody back",
                         ProbedStore.SOON,
-                        () -> store.aggregate() instanceof Aggregate.Collected);
+                        () -> store.aggregate() instanceof MetricAggregate.HighestValue);
                 first.execute("stop group_replication");
                 store.awaitFailure(key(first), "its state in the group is OFFLINE");
                 // Alone it follows nobody, and was refused.
@@ -303,7 +304,7 @@ class MySqlPositionIT {
         Path debian = root.resolve("usr/lib/mysql/plugin");
         Path plugins = Files.isDirectory(debian) ? debian : root.resolve("lib/plugin");
         String seeds = IntStream.of(ports).mapToObj(seed -> "127.0.0.1:" + seed).collect(Collectors.joining(","));
-        return MySqlPair.server(
+        return MySqlPair.startServer(
                 id,
                 "--gtid-mode=ON",
                 "--enforce-gtid-consistency=ON",

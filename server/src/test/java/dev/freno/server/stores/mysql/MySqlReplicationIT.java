@@ -45,13 +45,15 @@ class MySqlReplicationIT {
     private static void lagIsToldByAllMeans(MySqlPair pair, String position) {
         pair.replicate(position);
         pair.replica.execute("start replica");
-        pair.probe(ALL);
+        pair.startProbing(ALL);
         BY_THREADS.forEach(query -> pair.awaitFailure("no rights", query, FailureKind.AUTH));
         grant(pair);
-        pair.silent(false);
-        ALL.forEach(query -> pair.awaitBetween(query, 0, SMALL));
-        ALL.forEach(query ->
-                assertThat(pair.watch("no delay", query).getMax()).as(query).isLessThan(DELAY));
+        pair.setHeartbeatPaused(false);
+        ALL.forEach(query -> pair.awaitValueBetween(query, 0, SMALL));
+        ALL.forEach(
+                query -> assertThat(pair.observeValueRange("no delay", query).getMax())
+                        .as(query)
+                        .isLessThan(DELAY));
         lagOfADelayedReplica(pair);
         lagAfterASilence(pair);
         lagOfABrokenReplica(pair);
@@ -63,10 +65,10 @@ class MySqlReplicationIT {
     }
 
     private static void lagOfADelayedReplica(MySqlPair pair) {
-        pair.delay((int) DELAY);
-        ALL.forEach(query -> pair.awaitBetween(query, DELAY, 2 * DELAY));
+        pair.setSourceDelay((int) DELAY);
+        ALL.forEach(query -> pair.awaitValueBetween(query, DELAY, 2 * DELAY));
         ALL.forEach(query -> {
-            DoubleSummaryStatistics range = pair.watch("SOURCE_DELAY = 3", query);
+            DoubleSummaryStatistics range = pair.observeValueRange("SOURCE_DELAY = 3", query);
             assertThat(range.getMin()).as(query).isGreaterThan(DELAY - 1);
             assertThat(range.getMax()).as(query).isLessThan(2 * DELAY);
         });
@@ -74,29 +76,29 @@ class MySqlReplicationIT {
 
     /** A single transaction after a silence has an age of its own, though nothing is being applied while it waits. */
     private static void lagAfterASilence(MySqlPair pair) {
-        pair.silent(true);
-        pair.awaitBetween(UTC, 2 * DELAY, Double.MAX_VALUE);
-        BY_THREADS.forEach(query -> pair.awaitBetween(query, 0, 0));
+        pair.setHeartbeatPaused(true);
+        pair.awaitValueBetween(UTC, 2 * DELAY, Double.MAX_VALUE);
+        BY_THREADS.forEach(query -> pair.awaitValueBetween(query, 0, 0));
         int from = pair.readings(TABLES).size();
-        pair.beat();
-        pair.awaitBetween(TABLES, DELAY - 1, 2 * DELAY);
-        pair.awaitBetween(TABLES, 0, 0);
+        pair.writeHeartbeat();
+        pair.awaitValueBetween(TABLES, DELAY - 1, 2 * DELAY);
+        pair.awaitValueBetween(TABLES, 0, 0);
         List<Reading> seen = pair.readings(TABLES);
-        double worst = MySqlPair.range(seen.subList(from, seen.size())).getMax();
-        pair.print("SOURCE_DELAY = 3, one write after a silence", TABLES, "at most " + worst + " s, then 0 s");
+        double worst = MySqlPair.valueRange(seen.subList(from, seen.size())).getMax();
+        pair.printResultRow("SOURCE_DELAY = 3, one write after a silence", TABLES, "at most " + worst + " s, then 0 s");
         assertThat(worst).isLessThan(2 * DELAY);
     }
 
     private static void lagOfABrokenReplica(MySqlPair pair) {
-        pair.delay(0);
-        pair.silent(false);
-        BY_THREADS.forEach(query -> pair.awaitBetween(query, 0, SMALL));
+        pair.setSourceDelay(0);
+        pair.setHeartbeatPaused(false);
+        BY_THREADS.forEach(query -> pair.awaitValueBetween(query, 0, SMALL));
         for (String thread : List.of("io_thread", "sql_thread")) {
             pair.replica.execute("stop replica " + thread);
             awaitBroken(pair, "stop replica " + thread);
-            BY_HEARTBEAT.forEach(query -> pair.awaitBetween(query, DELAY, Double.MAX_VALUE));
+            BY_HEARTBEAT.forEach(query -> pair.awaitValueBetween(query, DELAY, Double.MAX_VALUE));
             pair.replica.execute("start replica " + thread);
-            BY_THREADS.forEach(query -> pair.awaitBetween(query, 0, SMALL));
+            BY_THREADS.forEach(query -> pair.awaitValueBetween(query, 0, SMALL));
         }
         pair.replica.execute("create database twice");
         pair.primary.execute("create database twice");
@@ -113,20 +115,20 @@ class MySqlReplicationIT {
     void lag_ofTwoChannels_isThatOfTheWorse() {
         String[] gtids = {"--gtid-mode=ON", "--enforce-gtid-consistency=ON"};
         try (MySqlPair pair = new MySqlPair(", two channels", gtids);
-                MySqlServer other = MySqlPair.server(3, gtids)) {
+                MySqlServer other = MySqlPair.startServer(3, gtids)) {
             pair.replicate("source_auto_position=1");
             pair.replica.execute("start replica");
             grant(pair);
-            pair.probe(BY_THREADS);
-            BY_THREADS.forEach(query -> pair.awaitBetween(query, 0, SMALL));
+            pair.startProbing(BY_THREADS);
+            BY_THREADS.forEach(query -> pair.awaitValueBetween(query, 0, SMALL));
             pair.replicateFrom(other, "source_auto_position=1, source_delay=3 for channel 'other'");
             // A channel that was never started has no part in what is replicated.
-            BY_THREADS.forEach(query -> pair.awaitBetween(query, 0, SMALL));
+            BY_THREADS.forEach(query -> pair.awaitValueBetween(query, 0, SMALL));
             pair.replica.execute("start replica for channel 'other'");
-            BY_THREADS.forEach(query -> pair.awaitBetween(query, 0, SMALL));
+            BY_THREADS.forEach(query -> pair.awaitValueBetween(query, 0, SMALL));
             other.execute("create database elsewhere");
-            pair.awaitBetween(TABLES, DELAY - 1, 2 * DELAY);
-            BY_THREADS.forEach(query -> pair.awaitBetween(query, 0, SMALL));
+            pair.awaitValueBetween(TABLES, DELAY - 1, 2 * DELAY);
+            BY_THREADS.forEach(query -> pair.awaitValueBetween(query, 0, SMALL));
             pair.replica.execute("stop replica io_thread for channel 'other'");
             awaitBroken(pair, "one of two stopped");
         }
@@ -135,11 +137,11 @@ class MySqlReplicationIT {
     @Test
     void load_isToldByTheServersCounters() {
         try (MySqlPair pair = new MySqlPair("")) {
-            pair.probe(List.of("threads-running", "history-list-length"));
-            pair.awaitBetween("threads-running", 1, 100);
+            pair.startProbing(List.of("threads-running", "history-list-length"));
+            pair.awaitValueBetween("threads-running", 1, 100);
             pair.awaitFailure("no rights", "history-list-length", FailureKind.AUTH);
             pair.replica.execute("grant process on *.* to freno@'%'");
-            pair.awaitBetween("history-list-length", 0, 1e6);
+            pair.awaitValueBetween("history-list-length", 0, 1e6);
             pair.replica.execute("set global innodb_monitor_disable = 'trx_rseg_history_len'");
             pair.awaitFailure("counter disabled", "history-list-length", FailureKind.PARSE);
         }

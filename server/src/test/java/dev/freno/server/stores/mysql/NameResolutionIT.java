@@ -4,20 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.reading.FailureKind;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.lab.LabUser;
+import dev.freno.lab.DatabaseAccount;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Hosts given by name. */
 class NameResolutionIT {
-    private static final LabUser ANYBODY = new LabUser("freno", "secret");
+    private static final DatabaseAccount ANYBODY = new DatabaseAccount("freno", "secret");
 
     @Test
     void host_whenItsNameIsLocalhost_isAsked() {
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of("8.0.36", sql -> ScriptedMySqlServer.number("1"));
                 ProbedStore store = ProbedStore.of(ANYBODY, "select n")) {
             InstanceKey host = new InstanceKey("localhost", server.key().port());
-            assertThat(store.hosts(List.of(host)).awaitValue(host).value()).isEqualTo(1);
+            assertThat(store.setHosts(List.of(host)).awaitValue(host).value()).isEqualTo(1);
         }
     }
 
@@ -25,7 +25,7 @@ class NameResolutionIT {
     void host_whenItsNameDoesNotExist_cannotBeConnected() {
         InstanceKey nowhere = new InstanceKey("no-such-host.invalid", 3306);
         try (ProbedStore store = ProbedStore.of(ANYBODY, "select n")) {
-            store.hosts(List.of(nowhere)).awaitFailure(nowhere, FailureKind.CONNECT);
+            store.setHosts(List.of(nowhere)).awaitFailure(nowhere, FailureKind.CONNECT);
         }
     }
 }

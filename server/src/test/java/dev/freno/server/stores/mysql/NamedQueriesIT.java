@@ -1,17 +1,17 @@
 package dev.freno.server.stores.mysql;
 
-import static dev.freno.server.stores.mysql.ProbedStore.key;
+import static dev.freno.server.stores.mysql.ProbedStore.parseAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.freno.core.reading.FailureKind;
 import dev.freno.core.store.InstanceKey;
+import dev.freno.lab.DatabaseAccount;
 import dev.freno.lab.Eventually;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.LabConfig;
-import dev.freno.lab.LabServer;
-import dev.freno.lab.LabUser;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.MariaDbTestServer;
+import dev.freno.lab.SharedTestCluster;
+import dev.freno.lab.TestClusterConfig;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -24,22 +24,22 @@ import org.junit.jupiter.api.Test;
 class NamedQueriesIT {
     private static final double DELAY_SECONDS = 3;
 
-    private LabCluster lab;
+    private MariaDbCluster lab;
     private InstanceKey replica;
 
     @BeforeEach
     void heal() {
-        lab = SharedLab.reset();
-        replica = key(lab.replica(0).address());
+        lab = SharedTestCluster.reset();
+        replica = parseAddress(lab.replica(0).address());
     }
 
     @AfterEach
     void healAgain() {
-        SharedLab.reset();
+        SharedTestCluster.reset();
     }
 
     private ProbedStore probing(String query) {
-        return ProbedStore.of(lab.probeUser(), query).hosts(List.of(replica));
+        return ProbedStore.of(lab.probeUser(), query).setHosts(List.of(replica));
     }
 
     @Test
@@ -53,7 +53,7 @@ class NamedQueriesIT {
             // In whole seconds, by the clocks of two servers.
             all.forEach(store -> store.awaitValue(replica, value -> value >= DELAY_SECONDS - 1));
             all.forEach(store -> assertThat(store.awaitValue(replica).value()).isLessThan(3 * DELAY_SECONDS));
-            lab.heal(0);
+            lab.repairReplica(0);
             all.forEach(store -> store.awaitValue(replica, value -> value < 2));
         }
     }
@@ -63,7 +63,7 @@ class NamedQueriesIT {
         try (ProbedStore status = probing("replication-lag");
                 ProbedStore heartbeat = probing("heartbeat:meta.heartbeat")) {
             status.awaitValue(replica);
-            lab.breakReplication(0);
+            lab.stopReplicaIoThread(0);
             status.awaitFailure(replica, FailureKind.REPLICATION_BROKEN);
             heartbeat.awaitValue(replica, value -> value > 2);
         }
@@ -79,10 +79,10 @@ class NamedQueriesIT {
 
     @Test
     void lag_whenTheRightIsGrantedLater_isReadWithoutARestart() {
-        LabUser late = new LabUser("late", "secret");
-        LabServer server = lab.replica(0);
+        DatabaseAccount late = new DatabaseAccount("late", "secret");
+        MariaDbTestServer server = lab.replica(0);
         server.execute("create or replace user late@'%' identified by 'secret'");
-        try (ProbedStore store = ProbedStore.of(late).hosts(List.of(replica))) {
+        try (ProbedStore store = ProbedStore.of(late).setHosts(List.of(replica))) {
             store.awaitFailure(replica, FailureKind.AUTH);
             server.execute("grant slave monitor on *.* to late@'%'");
             store.awaitValue(replica);
@@ -97,17 +97,17 @@ class NamedQueriesIT {
                 .execute("create or replace table meta.silent (ts varchar(26) not null, server_id int primary key)");
         lab.primary()
                 .execute("grant select on meta.silent to '" + lab.probeUser().name() + "'@'%'");
-        lab.heal(0);
+        lab.repairReplica(0);
         try (ProbedStore silent = probing("heartbeat:meta.silent");
                 ProbedStore secret = probing("heartbeat:meta.none")) {
             assertThat(silent.awaitFailure(replica, FailureKind.PARSE).detail()).isEqualTo("no row");
             secret.awaitFailure(replica, FailureKind.AUTH);
             lab.primary().execute("insert into meta.silent values ('no time', 1)");
-            lab.heal(0);
+            lab.repairReplica(0);
             silent.awaitFailure(replica, "NULL");
             lab.primary().execute("insert into meta.silent values (date_format(now(6), '%Y-%m-%dT%T.%f'), 77)");
             lab.primary().execute("delete from meta.silent where server_id = 1");
-            lab.heal(0);
+            lab.repairReplica(0);
             assertThat(silent.awaitValue(replica).value()).isLessThan(60);
         } finally {
             lab.primary().execute("drop table meta.silent");
@@ -126,7 +126,7 @@ class NamedQueriesIT {
     /** Of one that waits for a row that another one has locked, and two that work, beside the idle one that has the lock. */
     @Test
     void busy_isHowManySessionsOfThePrimaryWork() throws SQLException {
-        InstanceKey primary = key(lab.primary().address());
+        InstanceKey primary = parseAddress(lab.primary().address());
         lab.primary().execute("create or replace table meta.busy as select 1 as id");
         try (Connection owner = lab.primary().connect()) {
             owner.setAutoCommit(false);
@@ -135,7 +135,7 @@ class NamedQueriesIT {
                 Thread.startVirtualThread(
                         () -> assertThatThrownBy(() -> lab.primary().execute(statement)));
             }
-            try (ProbedStore store = ProbedStore.of(lab.rootUser(), "busy").hosts(List.of(replica))) {
+            try (ProbedStore store = ProbedStore.of(lab.rootUser(), "busy").setHosts(List.of(replica))) {
                 store.awaitValue(primary, value -> Math.abs(value - 2) < 0.1);
             } finally {
                 String ids = lab.primary()
@@ -152,7 +152,7 @@ class NamedQueriesIT {
     @Test
     void busy_forAnAccountThatSeesOnlyItsOwnSessions_isAFailure() {
         try (ProbedStore store = probing("busy")) {
-            assertThat(store.awaitFailure(key(lab.primary().address()), FailureKind.AUTH)
+            assertThat(store.awaitFailure(parseAddress(lab.primary().address()), FailureKind.AUTH)
                             .detail())
                     .contains("PROCESS");
         }
@@ -160,13 +160,13 @@ class NamedQueriesIT {
 
     @Test
     void lag_ofAReplicaOfTwoSources_isThatOfTheWorse() {
-        try (LabCluster first = LabCluster.start(LabConfig.of(1));
-                LabCluster second = LabCluster.start(LabConfig.of(0))) {
-            LabServer both = first.replica(0);
+        try (MariaDbCluster first = MariaDbCluster.start(TestClusterConfig.ofReplicas(1));
+                MariaDbCluster second = MariaDbCluster.start(TestClusterConfig.ofReplicas(0))) {
+            MariaDbTestServer both = first.replica(0);
             second.primary().execute("SET GLOBAL server_id = 77");
             connect("second", both, second);
-            InstanceKey host = key(both.address());
-            try (ProbedStore store = ProbedStore.of(first.probeUser()).hosts(List.of(host))) {
+            InstanceKey host = parseAddress(both.address());
+            try (ProbedStore store = ProbedStore.of(first.probeUser()).setHosts(List.of(host))) {
                 store.awaitValue(host, value -> value < 2);
                 both.execute("STOP SLAVE 'second'");
                 // The applier stops first.
@@ -185,7 +185,7 @@ class NamedQueriesIT {
     }
 
     /** By file, because both sources count their transactions alike. */
-    private static void connect(String name, LabServer replica, LabCluster source) {
+    private static void connect(String name, MariaDbTestServer replica, MariaDbCluster source) {
         replica.execute(
                 "CHANGE MASTER '%s' TO MASTER_HOST='%s', MASTER_PORT=%d, MASTER_USER='%s', MASTER_PASSWORD='%s',"
                                 .formatted(

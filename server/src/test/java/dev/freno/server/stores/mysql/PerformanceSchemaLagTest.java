@@ -6,7 +6,7 @@ import dev.freno.core.reading.FailureKind;
 import dev.freno.core.reading.Reading;
 import dev.freno.core.reading.Reading.Failure;
 import dev.freno.core.reading.Reading.Value;
-import dev.freno.server.net.Table;
+import dev.freno.server.net.QueryResult;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,7 +45,7 @@ class PerformanceSchemaLagTest {
             rows.add(channel.cells.values().toArray());
         }
         List<String> columns = List.copyOf(new Channel().cells.keySet());
-        return PerformanceSchemaLag.lag(new Table(columns, rows, rows.size()), AT);
+        return PerformanceSchemaLag.computeLag(new QueryResult(columns, rows, rows.size()), AT);
     }
 
     private static void assertLag(double seconds, Channel... channels) {

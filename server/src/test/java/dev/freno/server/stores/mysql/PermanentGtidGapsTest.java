@@ -2,8 +2,8 @@ package dev.freno.server.stores.mysql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.server.stores.mysql.PermanentGtidGaps.Channel;
-import dev.freno.server.stores.mysql.PermanentGtidGaps.LogEnd;
+import dev.freno.server.stores.mysql.PermanentGtidGaps.BinlogEnd;
+import dev.freno.server.stores.mysql.PermanentGtidGaps.ChannelPosition;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -16,28 +16,29 @@ class PermanentGtidGapsTest {
     private long now;
 
     private static GtidSet set(String text) {
-        return GtidSet.ofMySql(text, false);
+        return GtidSet.parse(text, false);
     }
 
-    private static Channel byFile(String source, int offset) {
-        return new Channel("", source, new BinlogCoordinates(source, "binlog.000002", offset));
+    private static ChannelPosition byFile(String source, int offset) {
+        return new ChannelPosition("", source, new BinlogCoordinates(source, "binlog.000002", offset));
     }
 
-    private static Channel byGtid(String name, String source) {
-        return new Channel(name, source, null);
+    private static ChannelPosition byGtid(String name, String source) {
+        return new ChannelPosition(name, source, null);
     }
 
     private void recordLogEnd(String server, String executed, int offset, boolean followsNobody) {
-        gaps.recordLogEnd(
+        gaps.recordBinlogEnd(
                 server,
-                new LogEnd(set(executed), new BinlogCoordinates(server, "binlog.000002", offset)),
+                new BinlogEnd(set(executed), new BinlogCoordinates(server, "binlog.000002", offset)),
                 followsNobody,
                 now);
     }
 
-    private String lacking(String replica, String executed, Channel... channels) {
+    private String lacking(String replica, String executed, ChannelPosition... channels) {
         now += SECOND;
-        return gaps.of(replica, set(executed), List.of(channels), now).shown();
+        return gaps.findPermanentGaps(replica, set(executed), List.of(channels), now)
+                .toDisplayText();
     }
 
     @BeforeEach
@@ -83,8 +84,8 @@ class PermanentGtidGapsTest {
 
     @Test
     void of_severalSources_isWhatNoneOfThemCanSend() {
-        Channel first = byFile("A", 900);
-        Channel second = byGtid("second", "Z");
+        ChannelPosition first = byFile("A", 900);
+        ChannelPosition second = byGtid("second", "Z");
         assertThat(lacking("B", "A:1-7:9", first, second)).as("Z may send it").isEmpty();
         recordLogEnd("Z", "Z:1-5", 100, false);
         assertThat(lacking("B", "A:1-7:9", first, second)).as("Z may get it").isEmpty();

@@ -1,9 +1,9 @@
 package dev.freno.server.stores.mysql;
 
-import dev.freno.core.check.Finding;
+import dev.freno.core.check.MetricFinding;
 import dev.freno.core.check.StoreState;
-import dev.freno.core.reading.Aggregate;
 import dev.freno.core.reading.FailureKind;
+import dev.freno.core.reading.MetricAggregate;
 import dev.freno.core.reading.Reading;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.InstanceKey;
@@ -11,21 +11,21 @@ import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
+import dev.freno.lab.DatabaseAccount;
 import dev.freno.lab.Eventually;
-import dev.freno.lab.LabUser;
+import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.config.Secret;
-import dev.freno.server.config.SourceSettings;
 import dev.freno.server.config.StoreConfig;
 import dev.freno.server.config.StoreConfig.ProbeSettings;
-import dev.freno.server.config.Tls;
+import dev.freno.server.config.TlsSettings;
 import dev.freno.server.counters.HostCheckMeters;
 import dev.freno.server.net.HttpFetcher;
 import dev.freno.server.stores.RunningStore;
 import dev.freno.server.stores.RunningStores;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.probe.ProbeObserver;
-import dev.freno.server.stores.probe.ServerThreads;
+import dev.freno.server.stores.probe.ProbeThreads;
 import dev.freno.server.stores.report.StoreListener;
 import io.vertx.core.Vertx;
 import java.time.Duration;
@@ -54,12 +54,12 @@ final class ProbedStore implements AutoCloseable {
             .toNanos();
 
     private static final long START = System.nanoTime();
-    static final Moments MOMENTS = () -> new Moment(System.nanoTime() - START, System.currentTimeMillis());
+    static final TimeSource MOMENTS = () -> new Moment(System.nanoTime() - START, System.currentTimeMillis());
 
     private final Vertx vertx = Vertx.vertx();
     private final HttpFetcher fetcher = new HttpFetcher(vertx);
-    private final ServerThreads threads = new ServerThreads(MOMENTS);
-    private final ScheduledExecutorService time = RunningStores.newThread();
+    private final ProbeThreads threads = new ProbeThreads(MOMENTS);
+    private final ScheduledExecutorService time = RunningStores.newTimerThread();
     private final Map<InstanceKey, List<Reading>> readings = new ConcurrentHashMap<>();
     /** The latest one of each metric, by its place. */
     private final Map<Integer, Reading> latest = new ConcurrentSkipListMap<>();
@@ -74,23 +74,23 @@ final class ProbedStore implements AutoCloseable {
 
     private ProbedStore(
             MySqlSettings settings, Duration cache, Duration deadline, IgnoreRules ignore, String... queries) {
-        MySqlSettings asking = asking(settings, queries);
+        MySqlSettings asking = withQueries(settings, queries);
         List<MetricSpec> metrics = new ArrayList<>();
         for (int i = 0; i < queries.length; i++) {
             metrics.add(new MetricSpec(
                     "m" + i,
                     1,
                     FRESHNESS_NANOS,
-                    asking.metric(i).measure(),
+                    asking.metricDefaults(i).measure(),
                     false,
-                    asking.metric(i).ask()));
+                    asking.metricDefaults(i).ask()));
         }
         StoreSpec spec = new StoreSpec(new StoreKey("mysql", "main"), metrics, ignore);
         StoreConfig config = new StoreConfig(
                 spec,
                 asking,
                 new ProbeSettings(INTERVAL, cache, deadline),
-                new SourceSettings.Static(List.of()),
+                new HostDiscoverySettings.StaticList(List.of()),
                 List.of(),
                 null);
         live = new LiveStore(spec);
@@ -106,33 +106,33 @@ final class ProbedStore implements AutoCloseable {
                         MOMENTS,
                         new SplittableRandom(1),
                         Duration.ofSeconds(1),
-                        store -> new Recorder(),
+                        store -> new ReadingRecorder(),
                         event -> {}));
-        var _ = time.scheduleWithFixedDelay(() -> store.tick(MOMENTS.now()), 10, 10, TimeUnit.MILLISECONDS);
+        var _ = time.scheduleWithFixedDelay(() -> store.runTimers(MOMENTS.now()), 10, 10, TimeUnit.MILLISECONDS);
     }
 
     /** A store with the default query, or these, and no ignore rules. */
-    static ProbedStore of(LabUser user, String... queries) {
+    static ProbedStore of(DatabaseAccount user, String... queries) {
         return new ProbedStore(settings(user), IgnoreRules.NONE, queries.length == 0 ? new String[] {""} : queries);
     }
 
     /** The same, where a good reading stands for an hour. */
-    static ProbedStore caching(LabUser user, String... queries) {
+    static ProbedStore withLongCache(DatabaseAccount user, String... queries) {
         return new ProbedStore(
                 settings(user), Duration.ofHours(1), ProbeSettings.DEFAULT_DEADLINE, IgnoreRules.NONE, queries);
     }
 
     /** A store whose probes do not time out on a busy machine. */
-    static ProbedStore patient(LabUser user, String... queries) {
+    static ProbedStore withLongDeadline(DatabaseAccount user, String... queries) {
         return new ProbedStore(settings(user), Duration.ZERO, Duration.ofSeconds(20), IgnoreRules.NONE, queries);
     }
 
     /** Nothing is asked yet. */
-    static MySqlSettings settings(LabUser user) {
-        return new MySqlSettings(user.name(), new Secret(user.password()), "", Tls.DISABLED, null, List.of());
+    static MySqlSettings settings(DatabaseAccount user) {
+        return new MySqlSettings(user.name(), new Secret(user.password()), "", TlsSettings.DISABLED, null, List.of());
     }
 
-    private static MySqlSettings asking(MySqlSettings settings, String... queries) {
+    private static MySqlSettings withQueries(MySqlSettings settings, String... queries) {
         return new MySqlSettings(
                 settings.user(),
                 settings.password(),
@@ -142,11 +142,11 @@ final class ProbedStore implements AutoCloseable {
                 Stream.of(queries).map(MetricQuery::parse).toList());
     }
 
-    static InstanceKey key(String address) {
+    static InstanceKey parseAddress(String address) {
         return InstanceKey.parse(address, 3306);
     }
 
-    ProbedStore hosts(List<InstanceKey> hosts) {
+    ProbedStore setHosts(List<InstanceKey> hosts) {
         store.hostsChanged(hosts);
         return this;
     }
@@ -155,11 +155,11 @@ final class ProbedStore implements AutoCloseable {
         return live.state();
     }
 
-    Aggregate aggregate() {
+    MetricAggregate aggregate() {
         return state().aggregates().getFirst();
     }
 
-    int failures() {
+    int failureCount() {
         return failures.get();
     }
 
@@ -172,43 +172,44 @@ final class ProbedStore implements AutoCloseable {
     }
 
     /** What was last read of each metric, in their order; of a store with one host. */
-    List<Reading> latest() {
+    List<Reading> latestReading() {
         return List.copyOf(latest.values());
     }
 
-    @Nullable Reading latest(InstanceKey host) {
+    @Nullable Reading latestReading(InstanceKey host) {
         List<Reading> all = readings(host);
         return all.isEmpty() ? null : all.getLast();
     }
 
     Reading.Value awaitValue(InstanceKey host) {
         long from = MOMENTS.now().nanos();
-        return (Reading.Value) await(host, reading -> reading instanceof Reading.Value && reading.atNanos() >= from);
+        return (Reading.Value)
+                awaitReading(host, reading -> reading instanceof Reading.Value && reading.atNanos() >= from);
     }
 
     Reading.Value awaitValue(InstanceKey host, DoublePredicate wanted) {
-        return (Reading.Value) await(
+        return (Reading.Value) awaitReading(
                 host, reading -> reading instanceof Reading.Value value && wanted.test(value.value()));
     }
 
     Reading.Failure awaitFailure(InstanceKey host, String detail) {
-        return (Reading.Failure) await(
+        return (Reading.Failure) awaitReading(
                 host,
                 reading -> reading instanceof Reading.Failure failure
                         && failure.detail().contains(detail));
     }
 
     Reading.Failure awaitFailure(InstanceKey host, FailureKind kind) {
-        return (Reading.Failure) await(
+        return (Reading.Failure) awaitReading(
                 host, reading -> reading instanceof Reading.Failure failure && failure.kind() == kind);
     }
 
-    private Reading await(InstanceKey host, Predicate<Reading> wanted) {
+    private Reading awaitReading(InstanceKey host, Predicate<Reading> wanted) {
         return Eventually.eventually(
                 "latest reading of " + host,
                 SOON,
                 () -> {
-                    Reading latest = latest(host);
+                    Reading latest = latestReading(host);
                     if (latest == null) {
                         throw new AssertionError("no reading of " + host);
                     }
@@ -226,15 +227,15 @@ final class ProbedStore implements AutoCloseable {
         vertx.close().toCompletionStage().toCompletableFuture().join();
     }
 
-    private final class Recorder implements StoreListener {
+    private final class ReadingRecorder implements StoreListener {
         @Override
         public void hostsChanged(Collection<InstanceKey> latest) {}
 
         @Override
-        public void observe(List<Finding> findings) {}
+        public void onFindings(List<MetricFinding> findings) {}
 
         @Override
-        public void accept(InstanceKey host, int metric, Reading reading) {
+        public void onReading(InstanceKey host, int metric, Reading reading) {
             latest.put(metric, reading);
             readings.computeIfAbsent(host, added -> Collections.synchronizedList(new ArrayList<>()))
                     .add(reading);
@@ -243,10 +244,10 @@ final class ProbedStore implements AutoCloseable {
 
     private final class CountingObserver implements ProbeObserver {
         @Override
-        public void succeeded(long latencyNanos) {}
+        public void countSuccess(long latencyNanos) {}
 
         @Override
-        public void failed(FailureKind kind) {
+        public void countFailure(FailureKind kind) {
             failures.incrementAndGet();
         }
     }

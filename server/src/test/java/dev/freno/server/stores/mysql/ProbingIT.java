@@ -1,16 +1,16 @@
 package dev.freno.server.stores.mysql;
 
-import static dev.freno.server.stores.mysql.ProbedStore.key;
+import static dev.freno.server.stores.mysql.ProbedStore.parseAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.reading.FailureKind;
 import dev.freno.core.reading.Reading;
 import dev.freno.core.store.InstanceKey;
+import dev.freno.lab.DatabaseAccount;
 import dev.freno.lab.Eventually;
-import dev.freno.lab.Heartbeat;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.LabUser;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.PrimaryHeartbeatWriter;
+import dev.freno.lab.SharedTestCluster;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -18,24 +18,24 @@ import org.junit.jupiter.api.Test;
 
 /** Probes against real replication. */
 class ProbingIT {
-    private LabCluster lab;
+    private MariaDbCluster lab;
     private InstanceKey replica;
 
     @BeforeEach
     void heal() {
-        lab = SharedLab.reset();
-        replica = key(lab.replica(0).address());
+        lab = SharedTestCluster.reset();
+        replica = parseAddress(lab.replica(0).address());
     }
 
     @AfterEach
     void healAgain() {
-        SharedLab.reset();
+        SharedTestCluster.reset();
     }
 
     @Test
     void lag_whenReplicasAreHealthy_isAValue() {
-        InstanceKey other = key(lab.replica(1).address());
-        try (ProbedStore store = ProbedStore.of(lab.probeUser()).hosts(List.of(replica, other))) {
+        InstanceKey other = parseAddress(lab.replica(1).address());
+        try (ProbedStore store = ProbedStore.of(lab.probeUser()).setHosts(List.of(replica, other))) {
             assertThat(store.awaitValue(replica).value()).isLessThan(5);
             assertThat(store.awaitValue(other).value()).isLessThan(5);
         }
@@ -43,8 +43,8 @@ class ProbingIT {
 
     @Test
     void lag_whenHostIsThePrimary_isAFailureAndNotZero() {
-        InstanceKey primary = key(lab.primary().address());
-        try (ProbedStore store = ProbedStore.of(lab.probeUser()).hosts(List.of(primary))) {
+        InstanceKey primary = parseAddress(lab.primary().address());
+        try (ProbedStore store = ProbedStore.of(lab.probeUser()).setHosts(List.of(primary))) {
             store.awaitFailure(primary, FailureKind.NOT_A_REPLICA);
             assertThat(store.readings(primary)).noneMatch(Reading.Value.class::isInstance);
         }
@@ -52,14 +52,14 @@ class ProbingIT {
 
     @Test
     void lag_whenReplicationStandsStill_growsUntilItIsHealedAndSaysWhy() {
-        try (ProbedStore store = ProbedStore.of(lab.probeUser()).hosts(List.of(replica))) {
+        try (ProbedStore store = ProbedStore.of(lab.probeUser()).setHosts(List.of(replica))) {
             store.awaitValue(replica);
-            lab.stallReplica(0);
+            lab.stopReplicaSqlThread(0);
             store.awaitValue(replica, value -> value > 2);
             assertThat(store.awaitValue(replica).note()).asString().contains("applier running: No");
-            lab.heal(0);
+            lab.repairReplica(0);
             store.awaitValue(replica, value -> value < 2);
-            lab.breakReplication(0);
+            lab.stopReplicaIoThread(0);
             store.awaitValue(replica, value -> value > 2);
             assertThat(store.awaitValue(replica).note()).asString().contains("receiver running: No");
         }
@@ -70,47 +70,47 @@ class ProbingIT {
     void query_whenTheAnswerIsHuge_failsAndIsNotGathered() {
         String tooLarge = "select repeat('9', " + MySqlSettings.MAX_ANSWER_BYTES + ")";
         String large = "select char_length(repeat('9', " + MySqlSettings.MAX_ANSWER_BYTES + "))";
-        try (ProbedStore store = ProbedStore.of(lab.probeUser(), tooLarge).hosts(List.of(replica))) {
+        try (ProbedStore store = ProbedStore.of(lab.probeUser(), tooLarge).setHosts(List.of(replica))) {
             assertThat(store.awaitFailure(replica, FailureKind.QUERY).detail())
                     .isEqualTo("the answer is larger than " + MySqlSettings.MAX_ANSWER_BYTES + " bytes");
         }
-        try (ProbedStore store = ProbedStore.of(lab.probeUser(), large).hosts(List.of(replica))) {
+        try (ProbedStore store = ProbedStore.of(lab.probeUser(), large).setHosts(List.of(replica))) {
             store.awaitValue(replica);
         }
     }
 
     @Test
     void query_whenServerIsFrozen_timesOutLeavesNoSocketsBehindAndRecovers() {
-        try (ProbedStore store = ProbedStore.of(lab.probeUser()).hosts(List.of(replica))) {
+        try (ProbedStore store = ProbedStore.of(lab.probeUser()).setHosts(List.of(replica))) {
             store.awaitValue(replica);
-            lab.replica(0).hangUp();
-            lab.freeze(0);
+            lab.replica(0).closeIdleConnection();
+            lab.freezeReplica(0);
             store.awaitFailure(replica, FailureKind.TIMEOUT);
-            int before = store.failures();
-            Eventually.eventually("more attempts", () -> store.failures() >= before + 3);
-            assertThat(Sockets.towards(replica.port()))
+            int before = store.failureCount();
+            Eventually.eventually("more attempts", () -> store.failureCount() >= before + 3);
+            assertThat(Sockets.tcpStatesToPort(replica.port()))
                     .as("sockets towards the frozen server")
                     .hasSizeLessThanOrEqualTo(1);
-            lab.heal(0);
+            lab.repairReplica(0);
             store.awaitValue(replica);
         }
     }
 
     @Test
     void connect_whenServerIsKilled_failsUntilItIsBack() {
-        try (ProbedStore store = ProbedStore.of(lab.probeUser()).hosts(List.of(replica))) {
+        try (ProbedStore store = ProbedStore.of(lab.probeUser()).setHosts(List.of(replica))) {
             store.awaitValue(replica);
-            lab.kill(0);
+            lab.killReplica(0);
             store.awaitFailure(replica, FailureKind.CONNECT);
-            lab.heal(0);
+            lab.repairReplica(0);
             store.awaitValue(replica);
         }
     }
 
     @Test
     void connect_whenPasswordIsWrong_isAnAccessFailure() {
-        LabUser stranger = new LabUser(lab.probeUser().name(), "wrong");
-        try (ProbedStore store = ProbedStore.of(stranger).hosts(List.of(replica))) {
+        DatabaseAccount stranger = new DatabaseAccount(lab.probeUser().name(), "wrong");
+        try (ProbedStore store = ProbedStore.of(stranger).setHosts(List.of(replica))) {
             Reading.Failure failure = store.awaitFailure(replica, FailureKind.AUTH);
             assertThat(failure.detail()).doesNotContain("wrong");
         }
@@ -119,7 +119,7 @@ class ProbingIT {
     @Test
     void query_whenTheRightIsMissing_isAnAccessFailureOnTheSameConnection() {
         try (ProbedStore store = ProbedStore.of(lab.probeUser(), "select count(*) from mysql.global_priv")
-                .hosts(List.of(replica))) {
+                .setHosts(List.of(replica))) {
             store.awaitFailure(replica, FailureKind.AUTH);
             Eventually.eventually(
                     "more readings",
@@ -135,7 +135,7 @@ class ProbingIT {
     void metrics_whenThereAreSeveral_areAllRead() {
         try (ProbedStore store = ProbedStore.of(
                         lab.probeUser(),
-                        Heartbeat.LAG_QUERY,
+                        PrimaryHeartbeatWriter.LAG_QUERY,
                         "show global status like 'Threads_connected'",
                         "select 'NaN'",
                         "select 1, 2",
@@ -145,10 +145,10 @@ class ProbingIT {
                         "select -0.5",
                         "select -2",
                         "select cast('4.25' as char)")
-                .hosts(List.of(replica))) {
+                .setHosts(List.of(replica))) {
             // The first answer of a busy machine may come too late.
             Eventually.eventually(ProbedStore.SOON, () -> {
-                List<Reading> round = store.latest();
+                List<Reading> round = store.latestReading();
                 assertThat(round).hasSize(10);
                 assertThat(value(round.get(0))).isBetween(0.0, 5.0);
                 assertThat(value(round.get(1))).isGreaterThanOrEqualTo(1);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.core.position.Position;
 import dev.freno.core.time.Moment;
 import dev.freno.server.config.Secret;
-import dev.freno.server.config.Tls;
+import dev.freno.server.config.TlsSettings;
 import dev.freno.server.stores.mysql.ScriptedMySqlServer.Answer;
 import dev.freno.server.stores.probe.ServerException;
 import dev.freno.server.stores.probe.ServerSession;
@@ -98,8 +98,13 @@ class ReplicaByFileTest {
             String primaryMode, String written, String replicaMode, String applied, String situation)
             throws ServerException {
         ServerSettings.Connector connector = new MySqlSettings(
-                        "freno", new Secret("secret"), "", Tls.DISABLED, null, List.of(MetricQuery.Named.USUAL_LAG))
-                .connector(Duration.ofSeconds(10), () -> new Moment(0, 0));
+                        "freno",
+                        new Secret("secret"),
+                        "",
+                        TlsSettings.DISABLED,
+                        null,
+                        List.of(MetricQuery.BuiltInQuery.USUAL_LAG))
+                .newConnector(Duration.ofSeconds(10), () -> new Moment(0, 0));
         String[] offset = {"4000"};
         try (ScriptedMySqlServer first = ScriptedMySqlServer.of(
                         "8.4.2", sql -> primary(sql, primaryMode, written.replace("P", P), "9000"));
@@ -115,10 +120,10 @@ class ReplicaByFileTest {
                     Objects.requireNonNull(follower.readReplicationState().applied());
             Position latest = Objects.requireNonNull(source.readLatestWrite().position());
             assertThat(behind.isComparableWith(latest)).as(situation).isTrue();
-            assertThat(behind.covers(latest)).as(situation).isFalse();
+            assertThat(behind.contains(latest)).as(situation).isFalse();
             offset[0] = "9000";
             assertThat(Objects.requireNonNull(follower.readReplicationState().applied())
-                            .covers(latest))
+                            .contains(latest))
                     .as(situation)
                     .isTrue();
         }

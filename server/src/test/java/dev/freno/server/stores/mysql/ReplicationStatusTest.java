@@ -2,15 +2,15 @@ package dev.freno.server.stores.mysql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.Cause;
 import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Note;
+import dev.freno.core.reading.KnownProblem;
 import dev.freno.core.reading.Reading;
 import dev.freno.core.reading.Reading.Failure;
 import dev.freno.core.reading.Reading.Value;
+import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.net.Table;
-import dev.freno.server.stores.topology.ServerState.Source;
+import dev.freno.server.net.QueryResult;
+import dev.freno.server.stores.topology.ServerStatus.SourceChannel;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -26,7 +26,8 @@ class ReplicationStatusTest {
             List.of("Channel_Name", "Replica_IO_Running", "Replica_SQL_Running", "Last_Error", "Seconds_Behind_Source");
 
     private static Reading lag(List<String> columns, @Nullable Object[]... channels) {
-        return new ReplicationStatus(new Table(columns, List.of(channels), channels.length)).lag(AT);
+        return new ReplicationStatus(new QueryResult(columns, List.of(channels), channels.length))
+                .secondsBehindSource(AT);
     }
 
     private static @Nullable Object[] channel(@Nullable Object... cells) {
@@ -49,8 +50,8 @@ class ReplicationStatusTest {
         List<String> columns =
                 List.of("Source_Host", "Source_Port", "Source_UUID", "Replica_IO_Running", "Source_Log_File");
         @Nullable Object[] detached = channel("//db1.example", 3306, "uuid", "No", "binlog.000003");
-        assertThat(new ReplicationStatus(new Table(columns, List.<@Nullable Object[]>of(detached), 1)).sources())
-                .containsExactly(new Source(new InstanceKey("db1.example", 3306), "uuid", true, false));
+        assertThat(new ReplicationStatus(new QueryResult(columns, List.<@Nullable Object[]>of(detached), 1)).sources())
+                .containsExactly(new SourceChannel(new InstanceKey("db1.example", 3306), "uuid", true, false));
     }
 
     /**
@@ -61,12 +62,13 @@ class ReplicationStatusTest {
     void sources_withALoopbackAddress_areOnTheMachineOfTheReplica() {
         List<String> columns = List.of("Master_Host", "Master_Port", "Master_Server_Id", "Slave_IO_Running");
         for (String loopback : List.of("127.0.0.1", "localhost", "::1")) {
-            Table status = new Table(columns, List.<@Nullable Object[]>of(channel(loopback, 3307, "1", "Yes")), 1);
+            QueryResult status =
+                    new QueryResult(columns, List.<@Nullable Object[]>of(channel(loopback, 3307, "1", "Yes")), 1);
             assertThat(new ReplicationStatus(status, "db2.example").sources())
-                    .containsExactly(new Source(new InstanceKey("db2.example", 3307), "1", true));
+                    .containsExactly(new SourceChannel(new InstanceKey("db2.example", 3307), "1", true));
             assertThat(new ReplicationStatus(status, null).sources())
                     .as("on the machine of freno")
-                    .containsExactly(new Source(new InstanceKey(loopback, 3307), "1", true));
+                    .containsExactly(new SourceChannel(new InstanceKey(loopback, 3307), "1", true));
         }
     }
 
@@ -115,13 +117,14 @@ class ReplicationStatusTest {
     @Test
     void lag_whenThereAreMoreChannelsThanAreKept_isUnusable() {
         assertFailure(
-                new ReplicationStatus(new Table(List.of("Seconds_Behind_Source"), List.of(), 1_000)).lag(AT),
+                new ReplicationStatus(new QueryResult(List.of("Seconds_Behind_Source"), List.of(), 1_000))
+                        .secondsBehindSource(AT),
                 FailureKind.PARSE,
                 "1000 replication channels");
     }
 
     private static ReplicationStatus status(List<String> columns, @Nullable Object[]... channels) {
-        return ReplicationStatus.of(new Table(columns, List.of(channels), channels.length), null);
+        return ReplicationStatus.of(new QueryResult(columns, List.of(channels), channels.length), null);
     }
 
     @Test
@@ -130,12 +133,13 @@ class ReplicationStatusTest {
                 List.of("Connection_name", "Slave_IO_Running", "Slave_SQL_Running", "Last_IO_Error", "SQL_Delay");
         String error = "error connecting to master 'repl@10.0.0.1:3306' - message: Access denied for user 'repl'@'r1'";
         assertThat(status(columns, channel("", "Yes", "Yes", "", 3600), channel("old", "Connecting", "Yes", error, 0))
-                        .note())
+                        .delayNote())
                 .asString()
                 .isEqualTo(
                         "delayed by 3600 s on purpose; channel 'old': receiver running: Connecting, applier running:"
                                 + " Yes, last error: error connecting to master 10.0.0.1:3306 - message: Access denied for user …");
-        assertThat(status(columns, channel("", "Yes", "Yes", "", 0)).note()).isNull();
+        assertThat(status(columns, channel("", "Yes", "Yes", "", 0)).delayNote())
+                .isNull();
     }
 
     /** The defect: people were told to find out what the replica waits for, although that is in its status. */
@@ -143,10 +147,11 @@ class ReplicationStatusTest {
     void note_whileTheApplierWaitsForALock_isThat() {
         List<String> columns = List.of("Slave_IO_Running", "Slave_SQL_Running", "Slave_SQL_Running_State");
         assertThat(status(columns, channel("Yes", "Yes", "Waiting for table metadata lock"))
-                        .note())
-                .isEqualTo(new Note("its applier is waiting for table metadata lock", Cause.APPLIER_WAITS));
+                        .delayNote())
+                .isEqualTo(new ReadingExplanation(
+                        "its applier is waiting for table metadata lock", KnownProblem.APPLIER_WAITS));
         String idle = "Slave has read all relay log; waiting for more updates";
-        assertThat(status(columns, channel("Yes", "Yes", idle)).note()).isNull();
+        assertThat(status(columns, channel("Yes", "Yes", idle)).delayNote()).isNull();
     }
 
     /** The defect: "after a fix, run start replica" helps nobody whose replica has the id of another server. */
@@ -160,10 +165,10 @@ class ReplicationStatusTest {
             })
     void note_ofAReplicaThatHasTheIdOfAnotherServer_isThat(String error) {
         List<String> columns = List.of("Replica_IO_Running", "Replica_SQL_Running", "Last_IO_Error");
-        assertThat(status(columns, channel("No", "Yes", error)).note())
+        assertThat(status(columns, channel("No", "Yes", error)).delayNote())
                 .isNotNull()
-                .extracting(Note::cause)
-                .isEqualTo(Cause.SAME_ID);
+                .extracting(ReadingExplanation::cause)
+                .isEqualTo(KnownProblem.SAME_ID);
     }
 
     /** The defect: people were told to run "start replica", although the primary has deleted what the replica needs. */
@@ -171,10 +176,10 @@ class ReplicationStatusTest {
     void note_ofAReplicaThatNeedsADeletedLog_isThat() {
         String error = "Got fatal error 1236 from master when reading data from binary log: 'Could not find GTID state";
         List<String> columns = List.of("Slave_IO_Running", "Slave_SQL_Running", "Last_IO_Error");
-        assertThat(status(columns, channel("No", "Yes", error)).note())
+        assertThat(status(columns, channel("No", "Yes", error)).delayNote())
                 .isNotNull()
-                .extracting(Note::cause)
-                .isEqualTo(Cause.LOG_GONE);
+                .extracting(ReadingExplanation::cause)
+                .isEqualTo(KnownProblem.LOG_GONE);
     }
 
     /**
@@ -195,18 +200,20 @@ class ReplicationStatusTest {
         @Nullable Object[] unused = channel("db2", 3306, "No", "No", "", 0, null);
         @Nullable Object[] stopped = channel("db3", 3306, "No", "No", "binlog.000007", 0, null);
         ReplicationStatus status = status(columns, working, unused);
-        assertThat(status.sources()).containsExactly(new Source(new InstanceKey("db1", 3306), "1", true));
-        assertThat(status.lag(AT)).isEqualTo(new Value(4, AT));
-        assertThat(status.note()).isNull();
+        assertThat(status.sources()).containsExactly(new SourceChannel(new InstanceKey("db1", 3306), "1", true));
+        assertThat(status.secondsBehindSource(AT)).isEqualTo(new Value(4, AT));
+        assertThat(status.delayNote()).isNull();
         assertThat(status(columns, working, stopped).sources())
                 .containsExactly(
-                        new Source(new InstanceKey("db1", 3306), "1", true),
-                        new Source(new InstanceKey("db3", 3306), "", true, false));
+                        new SourceChannel(new InstanceKey("db1", 3306), "1", true),
+                        new SourceChannel(new InstanceKey("db3", 3306), "", true, false));
         assertFailure(
-                status(columns, working, stopped).lag(AT), FailureKind.REPLICATION_BROKEN, "receiver running: No");
+                status(columns, working, stopped).secondsBehindSource(AT),
+                FailureKind.REPLICATION_BROKEN,
+                "receiver running: No");
         assertThat(status(columns, unused).sources())
                 .as("there is no other")
-                .containsExactly(new Source(new InstanceKey("db2", 3306), "", false));
+                .containsExactly(new SourceChannel(new InstanceKey("db2", 3306), "", false));
     }
 
     /**
@@ -229,10 +236,10 @@ class ReplicationStatusTest {
                 columns,
                 channel("db1", 3306, "Yes", "Yes", "binlog.000001", 1, "", 0),
                 channel("db3", 3306, "No", applier, "", 2, error, null));
-        assertFailure(status.lag(AT), FailureKind.REPLICATION_BROKEN, "receiver running: No");
+        assertFailure(status.secondsBehindSource(AT), FailureKind.REPLICATION_BROKEN, "receiver running: No");
         assertThat(status.sources())
                 .as("the number is that of the source before")
-                .contains(new Source(new InstanceKey("db3", 3306), "", true, false));
+                .contains(new SourceChannel(new InstanceKey("db3", 3306), "", true, false));
     }
 
     @Test
@@ -244,7 +251,7 @@ class ReplicationStatusTest {
                                 MYSQL,
                                 channel("group_replication_applier", "", "Yes", "", 0),
                                 channel("", "Yes", "Yes", "", 4))
-                        .lag(AT))
+                        .secondsBehindSource(AT))
                 .isEqualTo(new Value(4, AT));
     }
 }

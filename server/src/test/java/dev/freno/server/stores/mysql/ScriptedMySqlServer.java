@@ -56,7 +56,7 @@ public final class ScriptedMySqlServer implements AutoCloseable {
     private final InetAddress address;
     private final Function<String, Answer> script;
     private final List<String> queries = new CopyOnWriteArrayList<>();
-    private final List<String> loot = new CopyOnWriteArrayList<>();
+    private final List<String> leakedSecrets = new CopyOnWriteArrayList<>();
     private final List<Socket> clients = new CopyOnWriteArrayList<>();
     private volatile boolean passwordInClear;
     private volatile @Nullable String method;
@@ -87,34 +87,34 @@ public final class ScriptedMySqlServer implements AutoCloseable {
     }
 
     /** A server that has too many connections to greet another one. */
-    static ScriptedMySqlServer full() {
+    static ScriptedMySqlServer withTooManyConnections() {
         return of("", sql -> new Answer.HangUp());
     }
 
     /** From now on it asks everybody for the password in clear. */
-    public ScriptedMySqlServer askingForPasswords() {
+    public ScriptedMySqlServer requestingCleartextPassword() {
         passwordInClear = true;
         return this;
     }
 
     /** From now on all accounts have this login method; whoever signs by ed25519 is let in, and nobody else. */
-    ScriptedMySqlServer loggingInBy(String plugin) {
+    ScriptedMySqlServer withAuthPlugin(String plugin) {
         method = plugin;
         return this;
     }
 
     /** How many clients have broken their login off: a real server bars their machine when there are too many. */
-    int brokenLogins() {
+    int abortedLoginCount() {
         return brokenLogins.get();
     }
 
     /** What it was given that it should not have asked for: files and passwords. */
-    public List<String> loot() {
-        return List.copyOf(loot);
+    public List<String> leakedSecrets() {
+        return List.copyOf(leakedSecrets);
     }
 
     /** How many connections it was asked for so far. */
-    public int connections() {
+    public int connectionCount() {
         return clients.size();
     }
 
@@ -149,7 +149,7 @@ public final class ScriptedMySqlServer implements AutoCloseable {
             }
             send(out, 0, greeting());
             readPacket(in);
-            if (method != null && !switchTo(method, in, out)) {
+            if (method != null && !switchAuthPlugin(method, in, out)) {
                 return;
             }
             send(out, method == null ? 2 : 4, OK);
@@ -172,7 +172,7 @@ public final class ScriptedMySqlServer implements AutoCloseable {
                 if (answer instanceof Answer.AskForFile) {
                     byte[] file = readPacket(in);
                     if (file.length > 0) {
-                        loot.add(new String(file, StandardCharsets.UTF_8));
+                        leakedSecrets.add(new String(file, StandardCharsets.UTF_8));
                     }
                     send(out, 3, OK);
                 }
@@ -184,7 +184,7 @@ public final class ScriptedMySqlServer implements AutoCloseable {
     }
 
     /** Whether the client has signed what it was sent. */
-    private boolean switchTo(String plugin, DataInputStream in, OutputStream out) throws IOException {
+    private boolean switchAuthPlugin(String plugin, DataInputStream in, OutputStream out) throws IOException {
         send(
                 out,
                 2,
@@ -211,10 +211,10 @@ public final class ScriptedMySqlServer implements AutoCloseable {
         both.writeTo(out);
         out.flush();
         readPacket(in);
-        byte[] told = new byte[64]; // the driver forgets to put it into a packet
-        int length = in.read(told);
-        if (length > 0 && told[0] != TLS_HANDSHAKE) {
-            loot.add(new String(told, 0, length, StandardCharsets.UTF_8));
+        byte[] received = new byte[64]; // the driver forgets to put it into a packet
+        int length = in.read(received);
+        if (length > 0 && received[0] != TLS_HANDSHAKE) {
+            leakedSecrets.add(new String(received, 0, length, StandardCharsets.UTF_8));
         }
     }
 
@@ -248,7 +248,12 @@ public final class ScriptedMySqlServer implements AutoCloseable {
         packets.add(new byte[] {(byte) table.columns().size()});
         for (String column : table.columns()) {
             Packet packet = new Packet();
-            packet.sized("def").sized("").sized("").sized("").sized(column).sized(column);
+            packet.lengthPrefixed("def")
+                    .lengthPrefixed("")
+                    .lengthPrefixed("")
+                    .lengthPrefixed("")
+                    .lengthPrefixed(column)
+                    .lengthPrefixed(column);
             packet.bytes(0x0c)
                     .number(UTF8MB4, 2)
                     .number(255, 4)
@@ -260,7 +265,7 @@ public final class ScriptedMySqlServer implements AutoCloseable {
         packets.add(END_OF_ROWS);
         for (List<@Nullable String> row : table.rows()) {
             Packet packet = new Packet();
-            row.forEach(packet::sizedOrNull);
+            row.forEach(packet::lengthPrefixedOrNull);
             packets.add(packet.toByteArray());
         }
         packets.add(END_OF_ROWS);
@@ -328,15 +333,15 @@ public final class ScriptedMySqlServer implements AutoCloseable {
             return this;
         }
 
-        Packet sized(String text) {
+        Packet lengthPrefixed(String text) {
             return bytes(text.getBytes(StandardCharsets.UTF_8).length).text(text);
         }
 
-        void sizedOrNull(@Nullable String text) {
+        void lengthPrefixedOrNull(@Nullable String text) {
             if (text == null) {
                 write(0xfb);
             } else {
-                var _ = sized(text);
+                var _ = lengthPrefixed(text);
             }
         }
     }

@@ -6,17 +6,17 @@ import dev.freno.core.position.Position;
 import dev.freno.core.reading.FailureKind;
 import dev.freno.core.reading.Reading;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
+import dev.freno.lab.DatabaseAccount;
 import dev.freno.lab.Eventually;
-import dev.freno.lab.LabUser;
 import dev.freno.server.config.Secret;
-import dev.freno.server.config.Tls;
+import dev.freno.server.config.TlsSettings;
 import dev.freno.server.group.MovableMoments;
 import dev.freno.server.stores.mysql.ScriptedMySqlServer.Answer;
 import dev.freno.server.stores.probe.ServerException;
 import dev.freno.server.stores.probe.ServerSession;
 import dev.freno.server.stores.probe.ServerSettings;
-import dev.freno.server.stores.topology.ServerState;
+import dev.freno.server.stores.topology.ServerStatus;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Servers that the lab does not have, played by a script that speaks the protocol. */
 @Execution(ExecutionMode.CONCURRENT)
 class ServerKindsIT {
-    private static final LabUser ANYBODY = new LabUser("freno", "secret");
+    private static final DatabaseAccount ANYBODY = new DatabaseAccount("freno", "secret");
     private static final String NEW = "SHOW REPLICA STATUS";
     private static final String OLD = "SHOW SLAVE STATUS";
 
@@ -57,7 +57,7 @@ class ServerKindsIT {
     }
 
     private static ProbedStore probing(ScriptedMySqlServer server, String... queries) {
-        return ProbedStore.of(ANYBODY, queries).hosts(List.of(server.key()));
+        return ProbedStore.of(ANYBODY, queries).setHosts(List.of(server.key()));
     }
 
     @Test
@@ -97,12 +97,17 @@ class ServerKindsIT {
     @Test
     void lag_whereTheThresholdIsTooLowForPositions_saysWhoseWordItIs() throws ServerException {
         MySqlSettings settings = new MySqlSettings(
-                "freno", new Secret("secret"), "", Tls.DISABLED, null, List.of(MetricQuery.Named.COARSE_LAG));
+                "freno",
+                new Secret("secret"),
+                "",
+                TlsSettings.DISABLED,
+                null,
+                List.of(MetricQuery.BuiltInQuery.COARSE_LAG));
         try (ScriptedMySqlServer server =
                         ScriptedMySqlServer.of("8.4.2", knowing(NEW, status("Seconds_Behind_Source", "0")));
-                ServerSession session = settings.connector(Duration.ofSeconds(10), ProbedStore.MOMENTS)
+                ServerSession session = settings.newConnector(Duration.ofSeconds(10), ProbedStore.MOMENTS)
                         .connect(server.key())) {
-            assertThat(session.ask(0, 0)).asString().contains("the replica itself reports, in whole seconds");
+            assertThat(session.readMetric(0, 0)).asString().contains("the replica itself reports, in whole seconds");
         }
     }
 
@@ -112,9 +117,9 @@ class ServerKindsIT {
         Answer denied = new Answer.Refusal(1227, "42000", "Access denied; you need (at least one of) the PROCESS");
         MovableMoments moments = new MovableMoments();
         MySqlSettings settings = new MySqlSettings(
-                "freno", new Secret("secret"), "", Tls.DISABLED, null, List.of(MetricQuery.Named.BUSY));
+                "freno", new Secret("secret"), "", TlsSettings.DISABLED, null, List.of(MetricQuery.BuiltInQuery.BUSY));
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of("8.4.2", sql -> denied)) {
-            ServerSettings.Connector connector = settings.connector(Duration.ofSeconds(10), moments);
+            ServerSettings.Connector connector = settings.newConnector(Duration.ofSeconds(10), moments);
             ServerSession session = connector.connect(server.key());
             List<Integer> logins = new ArrayList<>();
             for (int second = 0; second < 600; second++) {
@@ -123,12 +128,12 @@ class ServerKindsIT {
                     session.close();
                     session = connector.connect(server.key());
                 }
-                moments.move(Duration.ofSeconds(1));
+                moments.moveMonotonicClock(Duration.ofSeconds(1));
             }
             assertThat(logins).startsWith(5, 16, 37).hasSizeBetween(10, 14);
             assertThat(isUseless(session)).isFalse();
-            moments.move(Duration.ofSeconds(6));
-            session.tryAgain();
+            moments.moveMonotonicClock(Duration.ofSeconds(6));
+            session.retryRejectedQueries();
             assertThat(isUseless(session))
                     .as("after a reload, by an operator who has granted the right")
                     .isTrue();
@@ -138,7 +143,7 @@ class ServerKindsIT {
 
     private static boolean isUseless(ServerSession session) {
         try {
-            assertThat(session.ask(0, 0)).isInstanceOf(Reading.Failure.class);
+            assertThat(session.readMetric(0, 0)).isInstanceOf(Reading.Failure.class);
             return false;
         } catch (ServerException hopeless) {
             return true;
@@ -164,14 +169,14 @@ class ServerKindsIT {
                 "select @@global.gtid_mode", row(List.of("m"), "ON"),
                 "@@log_bin", row(List.of("r", "b", "g", "m"), "0", "1", counted + ":5-9", "ON")));
         MySqlSettings settings = new MySqlSettings(
-                "freno", new Secret("secret"), "", Tls.DISABLED, null, List.of(MetricQuery.Named.LAG));
+                "freno", new Secret("secret"), "", TlsSettings.DISABLED, null, List.of(MetricQuery.BuiltInQuery.LAG));
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of("8.4.2", primary);
-                ServerSession session = settings.connector(Duration.ofSeconds(10), ProbedStore.MOMENTS)
+                ServerSession session = settings.newConnector(Duration.ofSeconds(10), ProbedStore.MOMENTS)
                         .connect(server.key())) {
             assertThat(session.readLatestWrite().position()).isNotNull();
             Position applied =
                     Objects.requireNonNull(session.readReplicationState().applied());
-            assertThat(applied.isComparableWith(GtidSet.ofMySql(counted + ":1-9", false)))
+            assertThat(applied.isComparableWith(GtidSet.parse(counted + ":1-9", false)))
                     .isFalse();
         }
     }
@@ -201,9 +206,9 @@ class ServerKindsIT {
                     .apply(sql);
         };
         MySqlSettings settings = new MySqlSettings(
-                "freno", new Secret("secret"), "", Tls.DISABLED, null, List.of(MetricQuery.Named.LAG));
+                "freno", new Secret("secret"), "", TlsSettings.DISABLED, null, List.of(MetricQuery.BuiltInQuery.LAG));
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of(version, replica);
-                ServerSession session = settings.connector(Duration.ofSeconds(10), ProbedStore.MOMENTS)
+                ServerSession session = settings.newConnector(Duration.ofSeconds(10), ProbedStore.MOMENTS)
                         .connect(server.key())) {
             assertThat(session.readReplicationState().sources()).hasSize(1);
             isPromoted.set(true);
@@ -214,7 +219,7 @@ class ServerKindsIT {
     /** With its primary dead, a replica says 0 for a minute: freno took its word for it after a start. */
     @Test
     void lag_whereThePrimarysMachineIsSilent_isNotTheZeroThatTheReplicaSays() {
-        try (SilentServer dead = SilentServer.full()) {
+        try (UnresponsiveServer dead = UnresponsiveServer.withFullBacklog()) {
             Answer status = row(
                     List.of(
                             "Source_Host",
@@ -226,7 +231,7 @@ class ServerKindsIT {
                             "Auto_Position",
                             "Seconds_Behind_Source"),
                     "127.0.0.1",
-                    String.valueOf(dead.at("127.0.0.1").port()),
+                    String.valueOf(dead.addressOn("127.0.0.1").port()),
                     "u1",
                     "Yes",
                     "Yes",
@@ -273,7 +278,7 @@ class ServerKindsIT {
 
     @Test
     void connect_whenTheServerHasTooManyConnections_isNotTakenForADeadHost() {
-        try (ScriptedMySqlServer server = ScriptedMySqlServer.full();
+        try (ScriptedMySqlServer server = ScriptedMySqlServer.withTooManyConnections();
                 ProbedStore store = probing(server, "replication-lag")) {
             assertThat(store.awaitFailure(server.key(), FailureKind.AUTH).detail())
                     .isEqualTo("it has no connection left for freno: Too many connections");
@@ -284,10 +289,10 @@ class ServerKindsIT {
     void connect_whenTheAccountIsOfEd25519_logsIn() {
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of(
                                 "11.4.5-MariaDB", sql -> ScriptedMySqlServer.number("1"))
-                        .loggingInBy("client_ed25519");
+                        .withAuthPlugin("client_ed25519");
                 ProbedStore store = probing(server, "select n")) {
             assertThat(store.awaitValue(server.key()).value()).isEqualTo(1);
-            assertThat(server.brokenLogins()).isZero();
+            assertThat(server.abortedLoginCount()).isZero();
         }
     }
 
@@ -300,13 +305,13 @@ class ServerKindsIT {
     })
     void connect_whenTheLoginMethodCannotBeUsed_namesItAndHardlyTriesAgain(String method, String why) {
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of("8.0.36", sql -> ScriptedMySqlServer.number("1"))
-                        .loggingInBy(method);
+                        .withAuthPlugin(method);
                 ProbedStore store = probing(server, "select n")) {
             assertThat(store.awaitFailure(server.key(), FailureKind.LOGIN_METHOD)
                             .detail())
                     .isEqualTo("the account's login method " + method + " " + why
                             + "; use mysql_native_password, caching_sha2_password or ed25519");
-            assertThat(server.brokenLogins()).isLessThanOrEqualTo(1);
+            assertThat(server.abortedLoginCount()).isLessThanOrEqualTo(1);
         }
     }
 
@@ -321,7 +326,7 @@ class ServerKindsIT {
                         : ScriptedMySqlServer.number("1");
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of("8.0.36", moody);
                 ProbedStore store = probing(server, "select n")) {
-            Eventually.eventually("connections", ProbedStore.SOON, () -> server.connections() > 3);
+            Eventually.eventually("connections", ProbedStore.SOON, () -> server.connectionCount() > 3);
             assertThat(store.readings(server.key())).allMatch(Reading.Value.class::isInstance);
             isBroken.set(true);
             store.awaitFailure(server.key(), FailureKind.QUERY);
@@ -340,7 +345,7 @@ class ServerKindsIT {
                     "a failure",
                     ProbedStore.SOON,
                     () -> !store.readings(server.key()).isEmpty());
-            assertThat(store.latest(server.key())).isInstanceOf(Reading.Failure.class);
+            assertThat(store.latestReading(server.key())).isInstanceOf(Reading.Failure.class);
         }
     }
 
@@ -349,7 +354,7 @@ class ServerKindsIT {
         Function<String, Answer> one = sql -> ScriptedMySqlServer.number("1");
         try (ScriptedMySqlServer server = new ScriptedMySqlServer(InetAddress.ofLiteral("::1"), "9.1.0", one)) {
             InstanceKey host = InstanceKey.parse("[::1]:" + server.key().port(), 3306);
-            try (ProbedStore store = ProbedStore.of(ANYBODY, "select n").hosts(List.of(host))) {
+            try (ProbedStore store = ProbedStore.of(ANYBODY, "select n").setHosts(List.of(host))) {
                 assertThat(store.awaitValue(host).value()).isEqualTo(1);
             }
         }
@@ -360,8 +365,10 @@ class ServerKindsIT {
         // Defect: a cached result was shared by host and query, so that only one of two stores ever had a value.
         Function<String, Answer> one = sql -> ScriptedMySqlServer.number("1");
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of("8.0.36", one);
-                ProbedStore left = ProbedStore.caching(ANYBODY, "select n").hosts(List.of(server.key()));
-                ProbedStore right = ProbedStore.caching(ANYBODY, "select n").hosts(List.of(server.key()))) {
+                ProbedStore left =
+                        ProbedStore.withLongCache(ANYBODY, "select n").setHosts(List.of(server.key()));
+                ProbedStore right =
+                        ProbedStore.withLongCache(ANYBODY, "select n").setHosts(List.of(server.key()))) {
             Eventually.eventually(
                     "readings of both",
                     ProbedStore.SOON,
@@ -410,7 +417,7 @@ class ServerKindsIT {
                         "wsrep_ready", galera("2", addresses.formatted(port.get()))))
                 .apply(sql);
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of("8.4.2", node);
-                ProbedStore store = ProbedStore.of(ANYBODY, "lag").hosts(List.of(server.key()))) {
+                ProbedStore store = ProbedStore.of(ANYBODY, "lag").setHosts(List.of(server.key()))) {
             port.set(server.key().port());
             store.awaitValue(server.key());
         }
@@ -422,7 +429,7 @@ class ServerKindsIT {
     void lag_ofNodesInTwoParts_isAFailureThatNamesBoth(String kind, String value) {
         try (ScriptedMySqlServer first = ScriptedMySqlServer.of("8.4.2", inPartWith("127.0.0.1", kind, value));
                 ScriptedMySqlServer second = ScriptedMySqlServer.of("8.4.2", inPartWith("127.0.0.2", kind, value));
-                ProbedStore store = ProbedStore.of(ANYBODY, "lag").hosts(List.of(first.key(), second.key()))) {
+                ProbedStore store = ProbedStore.of(ANYBODY, "lag").setHosts(List.of(first.key(), second.key()))) {
             store.awaitFailure(first.key(), "it does not get what " + second.key() + " may write");
             store.awaitFailure(second.key(), "it does not get what " + first.key() + " may write");
         }
@@ -474,16 +481,16 @@ class ServerKindsIT {
                 "wsrep_ready", galera("2", "db1:3306,db2:3306")));
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of("8.0.36-28.1", node);
                 ServerSession session = asking(server)) {
-            ServerState state = session.readReplicationState();
+            ServerStatus state = session.readReplicationState();
             assertThat(state.sources())
                     .extracting(source -> source.address().host())
                     .containsExactly("db1", "db2", "outside");
-            assertThat(state.view()).isEqualTo(new ServerState.View(2));
+            assertThat(state.view()).isEqualTo(new ServerStatus.ClusterView(2));
             Position applied = Objects.requireNonNull(state.applied());
-            assertThat(applied.covers(new GaleraPosition("aaaa-bbbb", 7))).isTrue();
-            assertThat(applied.covers(new GaleraPosition("aaaa-bbbb", 8))).isFalse();
-            assertThat(applied.covers(GtidSet.ofMySql("u9:1-9", false))).isTrue();
-            assertThat(applied.covers(GtidSet.ofMySql("u9:1-10", false))).isFalse();
+            assertThat(applied.contains(new GaleraPosition("aaaa-bbbb", 7))).isTrue();
+            assertThat(applied.contains(new GaleraPosition("aaaa-bbbb", 8))).isFalse();
+            assertThat(applied.contains(GtidSet.parse("u9:1-9", false))).isTrue();
+            assertThat(applied.contains(GtidSet.parse("u9:1-10", false))).isFalse();
         }
     }
 
@@ -560,7 +567,7 @@ class ServerKindsIT {
                 ServerSession session = asking(first, moments)) {
             assertThat(session.readReplicationState().sources()).isEmpty();
             group.set("g");
-            moments.move(Duration.ofSeconds(1));
+            moments.moveMonotonicClock(Duration.ofSeconds(1));
             assertThat(session.readReplicationState().sources()).hasSize(1);
         }
     }
@@ -569,10 +576,10 @@ class ServerKindsIT {
         return asking(server, ProbedStore.MOMENTS);
     }
 
-    private static ServerSession asking(ScriptedMySqlServer server, Moments moments) throws ServerException {
+    private static ServerSession asking(ScriptedMySqlServer server, TimeSource moments) throws ServerException {
         MySqlSettings settings = new MySqlSettings(
-                "freno", new Secret("secret"), "", Tls.DISABLED, null, List.of(MetricQuery.Named.LAG));
-        return settings.connector(Duration.ofSeconds(10), moments).connect(server.key());
+                "freno", new Secret("secret"), "", TlsSettings.DISABLED, null, List.of(MetricQuery.BuiltInQuery.LAG));
+        return settings.newConnector(Duration.ofSeconds(10), moments).connect(server.key());
     }
 
     /** The greeting decided which statements a server was asked, and that of a proxy is the proxy's own. */
@@ -691,7 +698,7 @@ class ServerKindsIT {
     @ParameterizedTest
     @ValueSource(strings = {"group_replication_group_name", "wsrep_on", "aurora_server_id"})
     void lag_ofAClusterThatFollowsAServerOutside_isThatBehindIt(String kind) {
-        try (ScriptedMySqlServer unreadable = ScriptedMySqlServer.full()) {
+        try (ScriptedMySqlServer unreadable = ScriptedMySqlServer.withTooManyConnections()) {
             Answer status = row(
                     List.of(
                             "Source_Host",

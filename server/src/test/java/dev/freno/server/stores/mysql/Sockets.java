@@ -18,10 +18,10 @@ public final class Sockets {
      * The states, as in Linux' {@code tcp_states.h}, of the sockets connected or connecting to this port; without those
      * that were closed in good order by both sides.
      */
-    public static List<String> towards(int port) {
+    public static List<String> tcpStatesToPort(int port) {
         String wanted = String.format(Locale.ROOT, ":%04X", port);
         return Stream.of("tcp", "tcp6")
-                .flatMap(table -> lines(Path.of("/proc/self/net", table)))
+                .flatMap(table -> readSocketTable(Path.of("/proc/self/net", table)))
                 .map(line -> line.strip().split("\\s+", 5))
                 .filter(fields -> fields[2].endsWith(wanted) && !fields[3].equals(TIME_WAIT))
                 .map(fields -> fields[3])
@@ -29,15 +29,15 @@ public final class Sockets {
     }
 
     /** How many sockets for datagrams are connected to this port. */
-    public static long ofDatagramsTowards(int port) {
+    public static long countUdpSocketsToPort(int port) {
         String wanted = String.format(Locale.ROOT, ":%04X", port);
         return Stream.of("udp", "udp6")
-                .flatMap(table -> lines(Path.of("/proc/self/net", table)))
+                .flatMap(table -> readSocketTable(Path.of("/proc/self/net", table)))
                 .filter(line -> line.strip().split("\\s+", 4)[2].endsWith(wanted))
                 .count();
     }
 
-    private static Stream<String> lines(Path table) {
+    private static Stream<String> readSocketTable(Path table) {
         try {
             return Files.readAllLines(table).stream().skip(1);
         } catch (IOException e) {

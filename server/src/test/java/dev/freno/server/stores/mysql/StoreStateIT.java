@@ -1,15 +1,15 @@
 package dev.freno.server.stores.mysql;
 
-import static dev.freno.server.stores.mysql.ProbedStore.key;
+import static dev.freno.server.stores.mysql.ProbedStore.parseAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.Aggregate;
 import dev.freno.core.reading.FailureKind;
+import dev.freno.core.reading.MetricAggregate;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.Eventually;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.SharedTestCluster;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -19,20 +19,20 @@ import org.junit.jupiter.api.Test;
 class StoreStateIT {
     private static final IgnoreRules ONE = new IgnoreRules(1, 0, false);
 
-    private LabCluster lab;
+    private MariaDbCluster lab;
     private InstanceKey first;
     private InstanceKey second;
 
     @BeforeEach
     void heal() {
-        lab = SharedLab.reset();
-        first = key(lab.replica(0).address());
-        second = key(lab.replica(1).address());
+        lab = SharedTestCluster.reset();
+        first = parseAddress(lab.replica(0).address());
+        second = parseAddress(lab.replica(1).address());
     }
 
     @AfterEach
     void healAgain() {
-        SharedLab.reset();
+        SharedTestCluster.reset();
     }
 
     private ProbedStore store(IgnoreRules ignore) {
@@ -44,46 +44,47 @@ class StoreStateIT {
     }
 
     private static boolean isCollected(ProbedStore store) {
-        return store.aggregate() instanceof Aggregate.Collected collected
+        return store.aggregate() instanceof MetricAggregate.HighestValue collected
                 && ProbedStore.MOMENTS.now().nanos() <= collected.staleAfterNanos();
     }
 
     @Test
     void state_whenAHostIsKilled_failsUnlessAHostMayBeIgnored() {
-        try (ProbedStore strict = store(IgnoreRules.NONE).hosts(List.of(first, second));
-                ProbedStore lenient = store(ONE).hosts(List.of(first, second))) {
+        try (ProbedStore strict = store(IgnoreRules.NONE).setHosts(List.of(first, second));
+                ProbedStore lenient = store(ONE).setHosts(List.of(first, second))) {
             awaitCollected(strict);
             awaitCollected(lenient);
-            lab.kill(0);
-            Eventually.eventually("failed", ProbedStore.SOON, () -> strict.aggregate() instanceof Aggregate.Failed);
+            lab.killReplica(0);
+            Eventually.eventually(
+                    "failed", ProbedStore.SOON, () -> strict.aggregate() instanceof MetricAggregate.Failed);
             lenient.awaitFailure(first, FailureKind.CONNECT);
             awaitCollected(lenient);
-            lab.heal(0);
+            lab.repairReplica(0);
             awaitCollected(strict);
         }
     }
 
     @Test
     void state_whenAReplicaIsFrozen_provesNothingFromItsDeadlineOn() {
-        try (ProbedStore store = store(IgnoreRules.NONE).hosts(List.of(first, second))) {
+        try (ProbedStore store = store(IgnoreRules.NONE).setHosts(List.of(first, second))) {
             awaitCollected(store);
-            lab.freeze(0);
+            lab.freezeReplica(0);
             long frozenAt = ProbedStore.MOMENTS.now().nanos();
             Eventually.eventually(
                     "deadline passed",
                     ProbedStore.SOON,
                     () -> ProbedStore.MOMENTS.now().nanos() > frozenAt + ProbedStore.FRESHNESS_NANOS);
             assertThat(isCollected(store)).isFalse();
-            lab.heal(0);
+            lab.repairReplica(0);
             awaitCollected(store);
         }
     }
 
     @Test
     void state_whenAHostJoins_isNotDisturbed() {
-        try (ProbedStore store = store(IgnoreRules.NONE).hosts(List.of(first))) {
+        try (ProbedStore store = store(IgnoreRules.NONE).setHosts(List.of(first))) {
             store.awaitValue(first); // so that the state does not grow old meanwhile
-            store.hosts(List.of(first, second));
+            store.setHosts(List.of(first, second));
             assertThat(isCollected(store)).isTrue();
             store.awaitValue(second);
             awaitCollected(store);
@@ -92,16 +93,17 @@ class StoreStateIT {
 
     @Test
     void state_whenAJoiningHostNeverAnswers_failsAfterItsDeadlineUnlessItMayBeIgnored() {
-        try (SilentServer silent = SilentServer.accepting();
-                ProbedStore strict = store(IgnoreRules.NONE).hosts(List.of(first));
-                ProbedStore lenient = store(ONE).hosts(List.of(first))) {
+        try (UnresponsiveServer silent = UnresponsiveServer.acceptingConnections();
+                ProbedStore strict = store(IgnoreRules.NONE).setHosts(List.of(first));
+                ProbedStore lenient = store(ONE).setHosts(List.of(first))) {
             awaitCollected(lenient);
-            InstanceKey hung = silent.at("127.0.0.1");
-            lenient.hosts(List.of(first, hung));
+            InstanceKey hung = silent.addressOn("127.0.0.1");
+            lenient.setHosts(List.of(first, hung));
             strict.awaitValue(first);
-            strict.hosts(List.of(first, hung));
+            strict.setHosts(List.of(first, hung));
             assertThat(isCollected(strict)).isTrue();
-            Eventually.eventually("failed", ProbedStore.SOON, () -> strict.aggregate() instanceof Aggregate.Failed);
+            Eventually.eventually(
+                    "failed", ProbedStore.SOON, () -> strict.aggregate() instanceof MetricAggregate.Failed);
             lenient.awaitFailure(hung, FailureKind.TIMEOUT);
             awaitCollected(lenient);
         }

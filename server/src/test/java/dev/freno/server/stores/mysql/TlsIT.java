@@ -1,6 +1,6 @@
 package dev.freno.server.stores.mysql;
 
-import static dev.freno.server.stores.mysql.ProbedStore.key;
+import static dev.freno.server.stores.mysql.ProbedStore.parseAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -9,11 +9,11 @@ import dev.freno.core.reading.Reading;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.LabCertificates;
-import dev.freno.lab.LabCluster;
-import dev.freno.lab.LabConfig;
-import dev.freno.lab.SharedLab;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.SharedTestCluster;
+import dev.freno.lab.TestClusterConfig;
 import dev.freno.server.config.Secret;
-import dev.freno.server.config.Tls;
+import dev.freno.server.config.TlsSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,12 +31,12 @@ class TlsIT {
     private static final String CIPHER =
             "select length(variable_value) from session_status where variable_name = 'Ssl_cipher'";
 
-    private static LabCluster lab;
+    private static MariaDbCluster lab;
     private static LabCertificates certificates;
 
     @BeforeAll
     static void start() {
-        lab = LabCluster.start(LabConfig.of(0).withTls().withExtraAddresses(List.of(OTHER_NAME)));
+        lab = MariaDbCluster.start(TestClusterConfig.ofReplicas(0).withTls().withExtraAddresses(List.of(OTHER_NAME)));
         certificates = lab.certificates().orElseThrow();
     }
 
@@ -45,48 +45,50 @@ class TlsIT {
         lab.close();
     }
 
-    private static ProbedStore store(LabCluster cluster, Tls.Mode mode, @Nullable Path ca, InstanceKey host) {
+    private static ProbedStore store(
+            MariaDbCluster cluster, TlsSettings.Mode mode, @Nullable Path ca, InstanceKey host) {
         MySqlSettings plain = ProbedStore.settings(cluster.probeUser());
         MySqlSettings settings =
-                new MySqlSettings(plain.user(), plain.password(), "", new Tls(mode, ca), null, List.of());
-        return new ProbedStore(settings, IgnoreRules.NONE, CIPHER).hosts(List.of(host));
+                new MySqlSettings(plain.user(), plain.password(), "", new TlsSettings(mode, ca), null, List.of());
+        return new ProbedStore(settings, IgnoreRules.NONE, CIPHER).setHosts(List.of(host));
     }
 
     private static InstanceKey server() {
-        return key(lab.primary().address());
+        return parseAddress(lab.primary().address());
     }
 
     @Test
     void connect_whenTlsIsDisabled_isPlain() {
-        try (ProbedStore store = store(lab, Tls.Mode.DISABLED, null, server())) {
+        try (ProbedStore store = store(lab, TlsSettings.Mode.DISABLED, null, server())) {
             assertThat(store.awaitValue(server()).value()).isZero();
         }
     }
 
     @Test
     void connect_whenTlsIsRequired_isEncryptedWithoutLookingAtTheCertificate() {
-        try (ProbedStore store = store(lab, Tls.Mode.REQUIRED, null, server())) {
+        try (ProbedStore store = store(lab, TlsSettings.Mode.REQUIRED, null, server())) {
             assertThat(store.awaitValue(server()).value()).isPositive();
         }
     }
 
     @Test
     void connect_whenVerifiedByItsAuthority_isEncrypted() {
-        try (ProbedStore store = store(lab, Tls.Mode.VERIFY_FULL, certificates.authority(), server())) {
+        try (ProbedStore store = store(lab, TlsSettings.Mode.VERIFY_FULL, certificates.authority(), server())) {
             assertThat(store.awaitValue(server()).value()).isPositive();
         }
     }
 
     @Test
     void connect_whenAuthorityIsAnother_isRefused() {
-        try (ProbedStore store = store(lab, Tls.Mode.VERIFY_FULL, certificates.stranger(), server())) {
+        try (ProbedStore store =
+                store(lab, TlsSettings.Mode.VERIFY_FULL, certificates.unrelatedAuthority(), server())) {
             store.awaitFailure(server(), FailureKind.AUTH);
         }
     }
 
     @Test
     void connect_whenAuthorityIsUnknownToTheJvm_isRefused() {
-        try (ProbedStore store = store(lab, Tls.Mode.VERIFY_FULL, null, server())) {
+        try (ProbedStore store = store(lab, TlsSettings.Mode.VERIFY_FULL, null, server())) {
             store.awaitFailure(server(), FailureKind.AUTH);
         }
     }
@@ -94,7 +96,7 @@ class TlsIT {
     @Test
     void connect_whenCertificateIsForAnotherName_isRefused() {
         InstanceKey other = new InstanceKey(OTHER_NAME, lab.primary().port());
-        try (ProbedStore store = store(lab, Tls.Mode.VERIFY_FULL, certificates.authority(), other)) {
+        try (ProbedStore store = store(lab, TlsSettings.Mode.VERIFY_FULL, certificates.authority(), other)) {
             assertThat(store.awaitFailure(other, FailureKind.AUTH).detail())
                     .startsWith("TLS failed: ")
                     .contains(OTHER_NAME)
@@ -106,10 +108,10 @@ class TlsIT {
     @Test
     void connect_whenOnlyTheAuthorityIsLookedAt_takesAnotherName() {
         InstanceKey other = new InstanceKey(OTHER_NAME, lab.primary().port());
-        try (ProbedStore store = store(lab, Tls.Mode.VERIFY_CA, certificates.authority(), other)) {
+        try (ProbedStore store = store(lab, TlsSettings.Mode.VERIFY_CA, certificates.authority(), other)) {
             assertThat(store.awaitValue(other).value()).isPositive();
         }
-        try (ProbedStore store = store(lab, Tls.Mode.VERIFY_CA, certificates.stranger(), other)) {
+        try (ProbedStore store = store(lab, TlsSettings.Mode.VERIFY_CA, certificates.unrelatedAuthority(), other)) {
             store.awaitFailure(other, FailureKind.AUTH);
         }
     }
@@ -118,19 +120,19 @@ class TlsIT {
     void store_whenTheFileOfAuthoritiesCannotBeUsed_isRefusedByItsName(@TempDir Path directory) throws IOException {
         Path garbled = Files.writeString(directory.resolve("ca.pem"), "no certificate");
         for (Path file : List.of(garbled, directory.resolve("none.pem"))) {
-            MySqlSettings settings =
-                    new MySqlSettings("", new Secret(""), "", new Tls(Tls.Mode.VERIFY_FULL, file), null, List.of());
+            MySqlSettings settings = new MySqlSettings(
+                    "", new Secret(""), "", new TlsSettings(TlsSettings.Mode.VERIFY_FULL, file), null, List.of());
             assertThatIllegalArgumentException()
-                    .isThrownBy(() -> settings.connector(Duration.ofSeconds(1), ProbedStore.MOMENTS))
+                    .isThrownBy(() -> settings.newConnector(Duration.ofSeconds(1), ProbedStore.MOMENTS))
                     .withMessageContaining(file.toString());
         }
     }
 
     @Test
     void connect_whenServerOffersNoTls_isRefused() {
-        LabCluster plain = SharedLab.cluster();
-        InstanceKey host = key(plain.replica(0).address());
-        try (ProbedStore store = store(plain, Tls.Mode.REQUIRED, null, host)) {
+        MariaDbCluster plain = SharedTestCluster.cluster();
+        InstanceKey host = parseAddress(plain.replica(0).address());
+        try (ProbedStore store = store(plain, TlsSettings.Mode.REQUIRED, null, host)) {
             store.awaitFailure(host, FailureKind.AUTH);
             assertThat(store.readings(host)).noneMatch(Reading.Value.class::isInstance);
         }

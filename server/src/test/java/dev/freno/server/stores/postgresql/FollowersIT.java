@@ -7,15 +7,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.freno.core.reading.Reading.Value;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moment;
-import dev.freno.lab.LabConfig;
-import dev.freno.lab.LabUser;
+import dev.freno.lab.DatabaseAccount;
 import dev.freno.lab.PostgresCluster;
+import dev.freno.lab.TestClusterConfig;
 import dev.freno.server.config.Secret;
-import dev.freno.server.config.Tls;
+import dev.freno.server.config.TlsSettings;
 import dev.freno.server.net.SqlConnection;
-import dev.freno.server.stores.postgresql.PostgresQuery.Named;
+import dev.freno.server.stores.postgresql.PostgresQuery.BuiltInMetric;
 import dev.freno.server.stores.probe.ServerException;
-import dev.freno.server.stores.probe.ServerSession.Follower;
+import dev.freno.server.stores.probe.ServerSession.ConsumerReading;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -42,11 +42,11 @@ class FollowersIT {
 
     @BeforeAll
     static void start() throws ServerException {
-        lab = PostgresCluster.start(LabConfig.of(0)
+        lab = PostgresCluster.start(TestClusterConfig.ofReplicas(0)
                 .withVersion(Integer.getInteger("postgresql", 0))
-                .with("max_prepared_transactions", "2")
-                .with("archive_mode", "on")
-                .with("archive_command", "true"));
+                .withSetting("max_prepared_transactions", "2")
+                .withSetting("archive_mode", "on")
+                .withSetting("archive_command", "true"));
         lab.primary().execute("create table t as select n from generate_series(1, 10) n");
         lab.primary().execute("create role plain login password 'plain'");
         monitor = connect(lab.probeUser().name(), lab.probeUser().password());
@@ -66,12 +66,12 @@ class FollowersIT {
 
     private static SqlConnection connect(String user, String password, String database) throws ServerException {
         PostgresSettings settings =
-                new PostgresSettings(user, new Secret(password), database, Tls.DISABLED, 1, 1, List.of());
+                new PostgresSettings(user, new Secret(password), database, TlsSettings.DISABLED, 1, 1, List.of());
         return new PostgresLogin(settings, LIMIT, () -> new Moment(System.nanoTime(), 0))
                 .connect(InstanceKey.parse(lab.primary().address(), 0));
     }
 
-    private static Value only(Map<InstanceKey, Follower> told) {
+    private static Value only(Map<InstanceKey, ConsumerReading> told) {
         assertThat(told).hasSize(1);
         return (Value) told.values().iterator().next().reading();
     }
@@ -85,7 +85,7 @@ class FollowersIT {
 
     private Value archiver(SqlConnection account) {
         try {
-            return only(followers.archiver(account, System.nanoTime()));
+            return only(followers.readArchiveBacklog(account, System.nanoTime()));
         } catch (SQLException failed) {
             throw new AssertionError(failed);
         }
@@ -107,7 +107,7 @@ class FollowersIT {
             lab.primary().execute("select pg_stat_reset_shared('archiver')");
             awaitToArchive(account, 0, false);
 
-            lab.primary().set("archive_command", "");
+            lab.primary().alterSystemSetting("archive_command", "");
             fill(3);
             var _ = eventually(
                     "nothing that waits without a command",
@@ -116,11 +116,11 @@ class FollowersIT {
                     archiver -> archiver.value() == 0
                             && String.valueOf(archiver.note()).contains("no archive_command"));
 
-            lab.primary().set("archive_command", "false");
+            lab.primary().alterSystemSetting("archive_command", "false");
             fill(1);
             awaitToArchive(account, 4, true);
 
-            lab.primary().set("archive_command", "true");
+            lab.primary().alterSystemSetting("archive_command", "true");
             fill(1);
             awaitToArchive(account, 0, false);
         }
@@ -136,7 +136,8 @@ class FollowersIT {
                 LIMIT,
                 () -> {
                     try {
-                        Map<InstanceKey, Follower> told = followers.snapshot(account, System.nanoTime());
+                        Map<InstanceKey, ConsumerReading> told =
+                                followers.readOldestSnapshot(account, System.nanoTime());
                         return told.isEmpty()
                                 ? "nobody"
                                 : String.valueOf(only(told).note());
@@ -175,7 +176,7 @@ class FollowersIT {
     @Test
     void snapshot_inAnotherDatabase_isSeenUnlessFrenoKnowsThatOfTheJobs() throws Exception {
         lab.primary().execute("create database shop", "create database other");
-        LabUser root = lab.rootUser();
+        DatabaseAccount root = lab.rootUser();
         String url = "jdbc:postgresql://" + lab.primary().address() + "/shop?sslmode=disable";
         try (Connection session = DriverManager.getConnection(url, root.name(), root.password());
                 SqlConnection shop = connect("freno", lab.probeUser().password(), "shop");
@@ -184,7 +185,7 @@ class FollowersIT {
             session.createStatement().execute("create table forgotten (n bigint)");
             awaitHolder(" in shop, pid ");
             awaitHolder(shop, "idle in transaction");
-            assertThat(followers.snapshot(other, System.nanoTime())).isEmpty();
+            assertThat(followers.readOldestSnapshot(other, System.nanoTime())).isEmpty();
         }
     }
 
@@ -203,13 +204,13 @@ class FollowersIT {
     @Test
     void slots_thatNobodyReads_tellWhatTheyKeep() throws SQLException {
         lab.primary().execute("select pg_create_physical_replication_slot('unused')");
-        assertThat(only(followers.slots(plain, 1)).note()).asString().isEqualTo("was never used");
+        assertThat(only(followers.readSlots(plain, 1)).note()).asString().isEqualTo("was never used");
         lab.primary().execute("select pg_drop_replication_slot('unused')");
 
         lab.checkpoint();
         lab.primary().execute("select pg_create_physical_replication_slot('unread', true)");
         fill(2);
-        Value unread = only(followers.slots(plain, 1));
+        Value unread = only(followers.readSlots(plain, 1));
         assertThat(unread.value() * 10e9).isBetween(SEGMENT, 3 * SEGMENT);
         assertThat(unread.note()).asString().contains("its consumer is not connected");
         lab.primary().execute("select pg_drop_replication_slot('unread')");
@@ -218,8 +219,8 @@ class FollowersIT {
     /** Of one that waits for a lock, and two that work, beside the idle one that has the lock. */
     @Test
     void busy_isHowManySessionsWork() throws Exception {
-        PostgresServer server =
-                new PostgresServer(monitor, List.of(Named.BUSY), its -> followers, () -> new Moment(0, 0));
+        PostgresSession server =
+                new PostgresSession(monitor, List.of(BuiltInMetric.BUSY), its -> followers, () -> new Moment(0, 0));
         try (Connection owner = lab.primary().connect()) {
             owner.setAutoCommit(false);
             owner.createStatement().execute("lock table t");
@@ -229,7 +230,8 @@ class FollowersIT {
             }
             eventually(
                     "two sessions work",
-                    () -> server.ask(0, System.nanoTime()) instanceof Value value && Math.abs(value.value() - 2) < 0.1);
+                    () -> server.readMetric(0, System.nanoTime()) instanceof Value value
+                            && Math.abs(value.value() - 2) < 0.1);
             lab.primary()
                     .execute(
                             "select pg_terminate_backend(pid) from pg_stat_activity where state = 'active' and pid <> pg_backend_pid()");
@@ -238,8 +240,8 @@ class FollowersIT {
 
     @Test
     void busy_forAnAccountThatDoesNotSeeOtherSessions_isAFailure() throws ServerException {
-        PostgresServer server =
-                new PostgresServer(plain, List.of(Named.BUSY), its -> followers, () -> new Moment(0, 0));
-        assertThat(server.ask(0, 1)).asString().contains("grant pg_monitor");
+        PostgresSession server =
+                new PostgresSession(plain, List.of(BuiltInMetric.BUSY), its -> followers, () -> new Moment(0, 0));
+        assertThat(server.readMetric(0, 1)).asString().contains("grant pg_monitor");
     }
 }

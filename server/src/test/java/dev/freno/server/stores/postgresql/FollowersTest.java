@@ -6,11 +6,11 @@ import dev.freno.core.reading.Reading.Failure;
 import dev.freno.core.reading.Reading.Value;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moment;
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.Secret;
-import dev.freno.server.config.Tls;
-import dev.freno.server.net.Table;
-import dev.freno.server.stores.probe.ServerSession.Follower;
+import dev.freno.server.config.TlsSettings;
+import dev.freno.server.net.QueryResult;
+import dev.freno.server.stores.probe.ServerSession.ConsumerReading;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,35 +28,35 @@ class FollowersTest {
 
     private final WalConsumers followers = new WalConsumers(10e9, () -> new Moment(START, NOON));
 
-    private static Table rows(@Nullable Object... cells) {
+    private static QueryResult rows(@Nullable Object... cells) {
         List<@Nullable Object[]> rows = new ArrayList<>();
         rows.add(cells);
-        return new Table(List.of(), rows, 1);
+        return new QueryResult(List.of(), rows, 1);
     }
 
-    private Follower slot(Duration after, @Nullable Object... cells) {
-        Map<InstanceKey, Follower> all = followers.slots(rows(cells), START + after.toNanos());
+    private ConsumerReading slot(Duration after, @Nullable Object... cells) {
+        Map<InstanceKey, ConsumerReading> all = followers.readSlots(rows(cells), START + after.toNanos());
         assertThat(all).containsOnlyKeys(new InstanceKey("slot.orders", InstanceKey.NO_PORT));
         return all.values().iterator().next();
     }
 
-    private static String text(Follower follower) {
+    private static String text(ConsumerReading follower) {
         return String.valueOf(((Value) follower.reading()).note());
     }
 
-    private static double value(Follower follower) {
+    private static double value(ConsumerReading follower) {
         return ((Value) follower.reading()).value();
     }
 
     /** As its slot is after so long: the consumer has read up to {@code confirmed}, and lacks so much. */
-    private Follower slot(Duration after, boolean isConnected, String kept, String unread, String confirmed) {
+    private ConsumerReading slot(Duration after, boolean isConnected, String kept, String unread, String confirmed) {
         String room = "" + (4_000_000_000L - Long.parseLong(kept));
         return slot(after, "orders", isConnected ? "t" : "f", "reserved", kept, room, unread, null, confirmed);
     }
 
     @Test
     void slots_ofASlowConsumer_tellWhatIsLeft() {
-        Follower slot = slot(Duration.ZERO, true, "1000000000", "900000000", "0/1");
+        ConsumerReading slot = slot(Duration.ZERO, true, "1000000000", "900000000", "0/1");
 
         assertThat(value(slot)).isEqualTo(0.25);
         assertThat(text(slot)).isEqualTo("can take 3 GB more; its consumer is connected but slow");
@@ -65,7 +65,7 @@ class FollowersTest {
 
     @Test
     void slots_whereTheServerHasNoLimit_areMeasuredByOurs() {
-        Follower slot = slot(Duration.ZERO, "orders", "t", "extended", "4000000000", null, "0", null, "0/1");
+        ConsumerReading slot = slot(Duration.ZERO, "orders", "t", "extended", "4000000000", null, "0", null, "0/1");
 
         assertThat(value(slot)).isEqualTo(0.4);
         assertThat(text(slot))
@@ -83,8 +83,8 @@ class FollowersTest {
     @Test
     void slots_withoutAConsumer_holdForTenMinutesAndAreThenToldOf() {
         slot(Duration.ZERO, false, "1000000000", "0", "0/1");
-        Follower patient = slot(Duration.ofMinutes(9), false, "1000000000", "0", "0/1");
-        Follower abandoned = slot(Duration.ofMinutes(10), false, "1500000000", "0", "0/1");
+        ConsumerReading patient = slot(Duration.ofMinutes(9), false, "1000000000", "0", "0/1");
+        ConsumerReading abandoned = slot(Duration.ofMinutes(10), false, "1500000000", "0", "0/1");
 
         assertThat(patient.isAbandoned()).isFalse();
         assertThat(text(patient))
@@ -101,8 +101,8 @@ class FollowersTest {
     void slots_whoseConsumerIsConnectedAndConfirmsNothing_holdForTenMinutes() {
         slot(Duration.ZERO, true, "1000", "1000", "0/1");
         slot(Duration.ofMinutes(60), true, "1000", "1000", "0/1");
-        Follower patient = slot(Duration.ofMinutes(69), true, "3000000000", "3000000000", "0/1");
-        Follower abandoned = slot(Duration.ofMinutes(70), true, "3000000000", "3000000000", "0/1");
+        ConsumerReading patient = slot(Duration.ofMinutes(69), true, "3000000000", "3000000000", "0/1");
+        ConsumerReading abandoned = slot(Duration.ofMinutes(70), true, "3000000000", "3000000000", "0/1");
 
         assertThat(patient.isAbandoned()).isFalse();
         assertThat(text(patient))
@@ -141,7 +141,8 @@ class FollowersTest {
      */
     @Test
     void slots_thatMayKeepLittle_holdForTenMinutesToo() {
-        Follower slot = slot(Duration.ZERO, "orders", "t", "reserved", "12000000", "8000000", "12000000", null, "0/1");
+        ConsumerReading slot =
+                slot(Duration.ZERO, "orders", "t", "reserved", "12000000", "8000000", "12000000", null, "0/1");
         assertThat(slot.isAbandoned()).isFalse();
         slot = slot(Duration.ofMinutes(10), "orders", "t", "reserved", "12000000", "8000000", "12000000", null, "0/1");
         assertThat(slot.isAbandoned()).isTrue();
@@ -151,17 +152,23 @@ class FollowersTest {
     @Test
     void succeed_goesOnWithTheTimeForWhichASlotHadNoConsumer() {
         PostgresSettings settings = new PostgresSettings(
-                "freno", new Secret(""), "postgres", Tls.DISABLED, 10e9, 1, List.of(PostgresQuery.Named.SLOTS));
-        Moments moments = () -> new Moment(START, 0);
-        var before = (PostgresSettings.StoreConnector) settings.connector(Duration.ofSeconds(1), moments);
-        var after = (PostgresSettings.StoreConnector) settings.connector(Duration.ofSeconds(1), moments);
-        Table slot = rows("orders", "f", "reserved", "1000000000", ROOM, "0", null, "0/1");
-        before.followers("7").slots(slot, START);
+                "freno",
+                new Secret(""),
+                "postgres",
+                TlsSettings.DISABLED,
+                10e9,
+                1,
+                List.of(PostgresQuery.BuiltInMetric.SLOTS));
+        TimeSource moments = () -> new Moment(START, 0);
+        var before = (PostgresSettings.StoreConnector) settings.newConnector(Duration.ofSeconds(1), moments);
+        var after = (PostgresSettings.StoreConnector) settings.newConnector(Duration.ofSeconds(1), moments);
+        QueryResult slot = rows("orders", "f", "reserved", "1000000000", ROOM, "0", null, "0/1");
+        before.consumersOfCluster("7").readSlots(slot, START);
         after.inheritFrom(before);
         long later = START + Duration.ofMinutes(11).toNanos();
-        assertThat(after.followers("7").slots(slot, later).values())
+        assertThat(after.consumersOfCluster("7").readSlots(slot, later).values())
                 .singleElement()
-                .matches(Follower::isAbandoned);
+                .matches(ConsumerReading::isAbandoned);
     }
 
     @Test
@@ -193,7 +200,11 @@ class FollowersTest {
     }
 
     private double toArchive(@Nullable Object... cells) {
-        return value(followers.archiver(rows(cells), START).values().iterator().next());
+        return value(followers
+                .readArchiveBacklog(rows(cells), START)
+                .values()
+                .iterator()
+                .next());
     }
 
     /** Writes were refused until the next file was archived, which may take as long as nobody writes. */
@@ -211,7 +222,7 @@ class FollowersTest {
     @Test
     void archiver_thatFailsWithNobodyKnowsWhat_hasNoValue() {
         assertThat(followers
-                        .archiver(rows(null, "t", "5000"), START)
+                        .readArchiveBacklog(rows(null, "t", "5000"), START)
                         .values()
                         .iterator()
                         .next()
@@ -222,20 +233,20 @@ class FollowersTest {
     /** It has no time of its own, as a query on a standby. */
     @Test
     void snapshot_ofTheSameHolder_growsFromWhenItWasFirstSeen() {
-        Table holder = rows("slot standby1", null, "750");
-        followers.snapshot(holder, START);
-        Map<InstanceKey, Follower> later =
-                followers.snapshot(holder, START + Duration.ofMinutes(12).toNanos());
+        QueryResult holder = rows("slot standby1", null, "750");
+        followers.readOldestSnapshot(holder, START);
+        Map<InstanceKey, ConsumerReading> later = followers.readOldestSnapshot(
+                holder, START + Duration.ofMinutes(12).toNanos());
 
         assertThat(value(later.values().iterator().next())).isEqualTo(720);
-        assertThat(followers.snapshot(Table.EMPTY, START)).isEmpty();
+        assertThat(followers.readOldestSnapshot(QueryResult.EMPTY, START)).isEmpty();
     }
 
     /** A standby that always reports what it needs was said to have kept the same rows since it was first seen. */
     @Test
     void snapshot_ofAHolderThatNeedsOtherRowsNow_beginsAgain() {
-        followers.snapshot(rows("a query on standby standby1", null, "750"), START);
-        Map<InstanceKey, Follower> later = followers.snapshot(
+        followers.readOldestSnapshot(rows("a query on standby standby1", null, "750"), START);
+        Map<InstanceKey, ConsumerReading> later = followers.readOldestSnapshot(
                 rows("a query on standby standby1", null, "760"),
                 START + Duration.ofMinutes(12).toNanos());
 

@@ -17,7 +17,7 @@ class OnlyPrimaryTest {
     private static StoreConfig store(String hosts, String keys) {
         String stores = "{\"PostgreSQL\": {\"Clusters\": {\"c\": {\"StaticHostsSettings\": {\"Hosts\": [" + hosts
                 + "]}, " + keys + "}}}}";
-        return ConfigLoader.stores(stores, Map.of(), Features.PLUGINS).getFirst();
+        return ConfigLoader.parseStores(stores, Map.of(), Features.PLUGINS).getFirst();
     }
 
     /** A store that listed only its primary answered 200 while the standby was behind. */
@@ -30,15 +30,15 @@ class OnlyPrimaryTest {
                 .getLast();
         assertThat(added.name()).isEqualTo("standbys");
         assertThat(added.threshold()).isEqualTo(3);
-        assertThat(added.watch()).isFalse();
+        assertThat(added.watchOnly()).isFalse();
     }
 
     @Test
     void read_ofOneHost_asksNoOtherServerForItsStandbys() {
         PostgresQuery added =
                 ((PostgresSettings) store("\"db1\"", "").kind()).queries().getLast();
-        assertThat(added.on(new InstanceKey("db1", 5432))).isEqualTo(PostgresQuery.Named.STANDBYS);
-        assertThat(added.on(new InstanceKey("db2", 5432))).isNotEqualTo(PostgresQuery.Named.STANDBYS);
+        assertThat(added.forServer(new InstanceKey("db1", 5432))).isEqualTo(PostgresQuery.BuiltInMetric.STANDBYS);
+        assertThat(added.forServer(new InstanceKey("db2", 5432))).isNotEqualTo(PostgresQuery.BuiltInMetric.STANDBYS);
     }
 
     @ParameterizedTest

@@ -3,13 +3,13 @@ package dev.freno.server.stores.postgresql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import dev.freno.core.reading.Cause;
 import dev.freno.core.reading.FailureKind;
+import dev.freno.core.reading.KnownProblem;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moment;
 import dev.freno.server.config.Secret;
-import dev.freno.server.config.Tls;
-import dev.freno.server.net.Retry;
+import dev.freno.server.config.TlsSettings;
+import dev.freno.server.net.ReconnectPolicy;
 import dev.freno.server.stores.probe.ServerException;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -32,7 +32,7 @@ class PostgresLoginTest {
 
     private static ServerException refused(int port) {
         PostgresSettings settings =
-                new PostgresSettings("freno", new Secret("geheim"), "postgres", Tls.DISABLED, 1, 1, List.of());
+                new PostgresSettings("freno", new Secret("geheim"), "postgres", TlsSettings.DISABLED, 1, 1, List.of());
         PostgresLogin login = new PostgresLogin(settings, Duration.ofSeconds(5), () -> new Moment(0, 0));
         return catchThrowableOfType(ServerException.class, () -> login.connect(new InstanceKey("127.0.0.1", port)));
     }
@@ -76,21 +76,22 @@ class PostgresLoginTest {
     @Test
     void cause_whereTheServerLetsNobodyInWithoutTls_isNotThatItDemandsTls() {
         String no = "FATAL: no pg_hba.conf entry for host \"10.0.0.7\", user \"freno\", database \"postgres\"";
-        assertThat(PostgresLogin.failure(new SQLException(no + ", no encryption", "28000"))
-                        .reading(0)
+        assertThat(PostgresLogin.toServerException(new SQLException(no + ", no encryption", "28000"))
+                        .toFailedReading(0)
                         .cause())
-                .isEqualTo(Cause.NOT_LET_IN_PLAIN);
-        assertThat(PostgresLogin.failure(new SQLException(no + ", SSL encryption", "28000"))
-                        .reading(0)
+                .isEqualTo(KnownProblem.NOT_LET_IN_PLAIN);
+        assertThat(PostgresLogin.toServerException(new SQLException(no + ", SSL encryption", "28000"))
+                        .toFailedReading(0)
                         .cause())
-                .isEqualTo(Cause.NOT_LET_IN);
+                .isEqualTo(KnownProblem.NOT_LET_IN);
     }
 
     /** A standby logged one to two attempts a second, for as long as it accepted no connections. */
     @Test
     void failure_ofAServerThatAcceptsNoConnectionsYet_isTriedAgainSlowly() {
         SQLException starting = new SQLException("FATAL: the database system is starting up", "57P03");
-        assertThat(PostgresLogin.failure(starting)).hasFieldOrPropertyWithValue("retry", Retry.SLOWLY);
+        assertThat(PostgresLogin.toServerException(starting))
+                .hasFieldOrPropertyWithValue("retry", ReconnectPolicy.SLOWLY);
     }
 
     @Test

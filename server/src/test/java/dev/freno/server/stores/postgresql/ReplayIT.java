@@ -6,15 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.core.reading.Reading.Value;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moment;
-import dev.freno.lab.LabConfig;
 import dev.freno.lab.PostgresCluster;
+import dev.freno.lab.TestClusterConfig;
 import dev.freno.server.config.Secret;
-import dev.freno.server.config.Tls;
-import dev.freno.server.stores.postgresql.PostgresQuery.Select;
+import dev.freno.server.config.TlsSettings;
+import dev.freno.server.stores.postgresql.PostgresQuery.CustomSelect;
 import dev.freno.server.stores.probe.ServerException;
 import dev.freno.server.stores.probe.ServerSession;
 import dev.freno.server.stores.probe.ServerSettings;
-import dev.freno.server.stores.topology.ServerState;
+import dev.freno.server.stores.topology.ServerStatus;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
@@ -39,22 +39,22 @@ class ReplayIT {
 
     @BeforeAll
     static void start() throws ServerException {
-        lab = PostgresCluster.start(LabConfig.of(1)
+        lab = PostgresCluster.start(TestClusterConfig.ofReplicas(1)
                 .withVersion(Integer.getInteger("postgresql", 0))
-                .with("autovacuum", "off")
-                .with("max_standby_streaming_delay", "-1")
-                .with("archive_mode", "on")
-                .with("archive_command", "true"));
+                .withSetting("autovacuum", "off")
+                .withSetting("max_standby_streaming_delay", "-1")
+                .withSetting("archive_mode", "on")
+                .withSetting("archive_command", "true"));
         lab.primary().execute("create role report in role pg_read_all_data login password 'report'");
         PostgresSettings settings = new PostgresSettings(
                 lab.probeUser().name(),
                 new Secret(lab.probeUser().password()),
                 "postgres",
-                Tls.DISABLED,
+                TlsSettings.DISABLED,
                 1,
                 1,
-                List.of(new Select("select sum(confl_snapshot) from pg_stat_database_conflicts", false)));
-        connector = settings.connector(LIMIT, () -> new Moment(System.nanoTime(), 0));
+                List.of(new CustomSelect("select sum(confl_snapshot) from pg_stat_database_conflicts", false)));
+        connector = settings.newConnector(LIMIT, () -> new Moment(System.nanoTime(), 0));
         connect();
     }
 
@@ -73,12 +73,12 @@ class ReplayIT {
                 note, LIMIT, () -> String.valueOf(readReplicationState().note()), latest -> latest.contains(note));
     }
 
-    private static ServerState readReplicationState() {
+    private static ServerStatus readReplicationState() {
         return answer(() -> standby.readReplicationState());
     }
 
     private static double endedQueries() {
-        return answer(() -> ((Value) standby.ask(0, 0)).value());
+        return answer(() -> ((Value) standby.readMetric(0, 0)).value());
     }
 
     /** The standby may also end the connection: freno makes another one then. */
@@ -137,10 +137,10 @@ class ReplayIT {
 
     @Test
     void note_ofADelayOnPurpose_saysSo() {
-        lab.standby(0).set("recovery_min_apply_delay", "1h");
+        lab.standby(0).alterSystemSetting("recovery_min_apply_delay", "1h");
         lab.primary().execute("create table late (n bigint)");
         awaitNote("delayed on purpose");
-        lab.standby(0).set("recovery_min_apply_delay", "0");
+        lab.standby(0).alterSystemSetting("recovery_min_apply_delay", "0");
     }
 
     /** Jobs had to wait each time that a standby ended a question of freno, which sees rows as any query does. */
@@ -148,7 +148,7 @@ class ReplayIT {
     void look_atAStandbyThatEndsQueriesInItsWay_succeeds() throws Exception {
         lab.primary().execute("create table busy as select 0 as n, repeat('x', 1500) as filler");
         lab.awaitCaughtUp(lab.standby(0), lab.primary());
-        lab.standby(0).set("max_standby_streaming_delay", "0");
+        lab.standby(0).alterSystemSetting("max_standby_streaming_delay", "0");
         AtomicBoolean isOver = new AtomicBoolean();
         Thread job = Thread.ofVirtual().start(() -> {
             while (!isOver.get()) {
@@ -171,7 +171,7 @@ class ReplayIT {
         } finally {
             isOver.set(true);
             job.join();
-            lab.standby(0).set("max_standby_streaming_delay", "-1");
+            lab.standby(0).alterSystemSetting("max_standby_streaming_delay", "-1");
         }
         assertThat(refusals).containsExactly("null");
     }
@@ -181,12 +181,12 @@ class ReplayIT {
     void note_ofAStandbyThatLivesFromTheArchive_saysSo() {
         Path archive = lab.directory().resolve("archive");
         String conninfo = lab.standby(0).queryText("show primary_conninfo");
-        lab.primary().set("archive_command", "mkdir -p %1$s && cp %%p %1$s/%%f".formatted(archive));
-        lab.standby(0).set("restore_command", "cp " + archive + "/%f %p");
-        lab.standby(0).set("primary_conninfo", "");
+        lab.primary().alterSystemSetting("archive_command", "mkdir -p %1$s && cp %%p %1$s/%%f".formatted(archive));
+        lab.standby(0).alterSystemSetting("restore_command", "cp " + archive + "/%f %p");
+        lab.standby(0).alterSystemSetting("primary_conninfo", "");
         awaitNote("it gets its log from the archive");
-        lab.standby(0).set("primary_conninfo", conninfo);
-        lab.standby(0).set("restore_command", "");
-        lab.primary().set("archive_command", "true");
+        lab.standby(0).alterSystemSetting("primary_conninfo", conninfo);
+        lab.standby(0).alterSystemSetting("restore_command", "");
+        lab.primary().alterSystemSetting("archive_command", "true");
     }
 }

@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.core.reading.FailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moment;
-import dev.freno.lab.LabConfig;
 import dev.freno.lab.PostgresCluster;
+import dev.freno.lab.TestClusterConfig;
 import dev.freno.server.config.Secret;
-import dev.freno.server.config.Tls;
+import dev.freno.server.config.TlsSettings;
 import dev.freno.server.stores.probe.ServerException;
-import dev.freno.server.stores.topology.LatestWrite;
+import dev.freno.server.stores.topology.WritePosition;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -33,10 +33,10 @@ class WalStatusReaderIT {
 
     @BeforeAll
     static void start() {
-        lab = PostgresCluster.start(LabConfig.of(0)
+        lab = PostgresCluster.start(TestClusterConfig.ofReplicas(0)
                 .withVersion(Integer.getInteger("postgresql", 0))
-                .with("autovacuum", "off")
-                .with("wal_writer_delay", "10s"));
+                .withSetting("autovacuum", "off")
+                .withSetting("wal_writer_delay", "10s"));
         lab.primary().execute("create database shop", "create role job", "create table t (n bigint)");
     }
 
@@ -70,20 +70,20 @@ class WalStatusReaderIT {
                 "select pg_reload_conf()");
     }
 
-    private static PostgresServer connect(String database) throws ServerException {
+    private static PostgresSession connect(String database) throws ServerException {
         PostgresSettings settings = new PostgresSettings(
                 lab.probeUser().name(),
                 new Secret(lab.probeUser().password()),
                 database,
-                Tls.DISABLED,
+                TlsSettings.DISABLED,
                 1,
                 1,
                 List.of());
-        return (PostgresServer) settings.connector(LIMIT, () -> new Moment(System.nanoTime(), 0))
+        return (PostgresSession) settings.newConnector(LIMIT, () -> new Moment(System.nanoTime(), 0))
                 .connect(InstanceKey.parse(lab.primary().address(), 0));
     }
 
-    private static LatestWrite written(PostgresServer server) throws ServerException {
+    private static WritePosition written(PostgresSession server) throws ServerException {
         return Objects.requireNonNull(server.readReplicationState().written());
     }
 
@@ -118,7 +118,7 @@ class WalStatusReaderIT {
                 .replace("G", "grant execute on function pg_show_all_file_settings() to freno")
                 .split("; "));
         eventually("that the server has read its settings", () -> {
-            try (PostgresServer server = connect(database)) {
+            try (PostgresSession server = connect(database)) {
                 return written(server).readOnly() == isReadOnly;
             } catch (ServerException failed) {
                 throw new AssertionError(failed);
@@ -129,7 +129,7 @@ class WalStatusReaderIT {
     @Test
     void look_whereFrenosAccountHidesWhatTheServerHas_saysThat() throws ServerException {
         change("alter system set " + SETTING + " = on", "alter role freno set " + SETTING + " = on");
-        try (PostgresServer server = connect("shop")) {
+        try (PostgresSession server = connect("shop")) {
             assertThat(server.readReplicationState().note())
                     .asString()
                     .isEqualTo("its " + SETTING + " is hidden by that of freno's account or database");
@@ -140,7 +140,7 @@ class WalStatusReaderIT {
     @Test
     void look_onAConnectionWhoseSettingsArePast_asksForAnotherOne() throws ServerException {
         change("alter database shop set " + SETTING + " = on");
-        try (PostgresServer server = connect("shop")) {
+        try (PostgresSession server = connect("shop")) {
             assertThat(written(server).readOnly()).isTrue();
             change(
                     "alter database shop reset " + SETTING,
@@ -155,7 +155,7 @@ class WalStatusReaderIT {
                 }
             });
         }
-        try (PostgresServer server = connect("shop")) {
+        try (PostgresSession server = connect("shop")) {
             assertThat(written(server).readOnly()).isTrue();
         }
     }
@@ -166,7 +166,7 @@ class WalStatusReaderIT {
      */
     @Test
     void look_afterCommitsThatAreNotOnDisk_tellsSinceWhenThePositionIsComplete() throws Exception {
-        try (PostgresServer server = connect("postgres");
+        try (PostgresSession server = connect("postgres");
                 Connection job = lab.primary().connect()) {
             awaitLogOnDisk(server);
             job.createStatement().execute("set synchronous_commit = off");
@@ -183,7 +183,7 @@ class WalStatusReaderIT {
     /** What a transaction has written that has not ended stays in memory, and nobody misses it. */
     @Test
     void look_duringATransactionThatHasWritten_isComplete() throws Exception {
-        try (PostgresServer server = connect("postgres");
+        try (PostgresSession server = connect("postgres");
                 Connection job = lab.primary().connect()) {
             awaitLogOnDisk(server);
             job.setAutoCommit(false);
@@ -193,16 +193,16 @@ class WalStatusReaderIT {
     }
 
     /** A commit that waits for the disk takes all with it that was written before. */
-    private static void awaitLogOnDisk(PostgresServer server) {
+    private static void awaitLogOnDisk(PostgresSession server) {
         eventually("a log that is on disk", () -> {
             lab.primary().execute("insert into t values (1)");
             return lackingNanos(server) == 0;
         });
     }
 
-    private static long lackingNanos(PostgresServer server) {
+    private static long lackingNanos(PostgresSession server) {
         try {
-            return written(server).lackingNanos();
+            return written(server).unflushedNanos();
         } catch (ServerException failed) {
             throw new AssertionError(failed);
         }
@@ -211,7 +211,7 @@ class WalStatusReaderIT {
     @Test
     void look_withoutTheDatabaseOfJobs_namesThoseThatAreReadOnly() throws ServerException {
         change("alter database shop set " + SETTING + " = on");
-        try (PostgresServer server = connect("postgres")) {
+        try (PostgresSession server = connect("postgres")) {
             assertThat(server.readReplicationState().note()).asString().isEqualTo("read-only databases: shop");
         }
     }

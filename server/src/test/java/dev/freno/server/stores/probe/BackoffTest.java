@@ -2,44 +2,45 @@ package dev.freno.server.stores.probe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.server.net.Retry;
-import dev.freno.server.stores.probe.ServerLoop.Backoff;
+import dev.freno.server.net.ReconnectPolicy;
+import dev.freno.server.stores.probe.ProbeLoop.Backoff;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class BackoffTest {
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
-    private static final long FIRST = Retry.SOON.firstNanos();
+    private static final long FIRST = ReconnectPolicy.SOON.initialDelayNanos();
 
     private final Backoff backoff = new Backoff(new SplittableRandom(7));
 
     @Test
     void retryAt_whenAttemptsFailAtOnce_doublesUpToTheCapWithJitter() {
         for (long step = FIRST; step < 100 * SECOND; step *= 2) {
-            long bounded = Math.min(step, Retry.SOON.longestNanos());
-            assertThat(backoff.retryAt(Retry.SOON, 0, 0)).isBetween(bounded / 2, bounded);
+            long bounded = Math.min(step, ReconnectPolicy.SOON.maxDelayNanos());
+            assertThat(backoff.nextRetryNanos(ReconnectPolicy.SOON, 0, 0)).isBetween(bounded / 2, bounded);
         }
     }
 
     @Test
     void retryAt_whenTheAttemptTookItsTime_followsAlmostAtOnce() {
         for (int i = 0; i < 20; i++) {
-            assertThat(backoff.retryAt(Retry.SOON, 0, SECOND)).isBetween(SECOND + FIRST / 2, SECOND + FIRST);
+            assertThat(backoff.nextRetryNanos(ReconnectPolicy.SOON, 0, SECOND))
+                    .isBetween(SECOND + FIRST / 2, SECOND + FIRST);
         }
     }
 
     @Test
     void cap_whenAHostIsBack_leavesTimeToReadItWithinASecond() {
-        assertThat(Retry.SOON.longestNanos()).isLessThan(SECOND);
+        assertThat(ReconnectPolicy.SOON.maxDelayNanos()).isLessThan(SECOND);
     }
 
     @Test
     void reset_whenTheHostAnswers_beginsWithTheShortestWait() {
         for (int i = 0; i < 10; i++) {
-            var _ = backoff.retryAt(Retry.SOON, 0, 0);
+            var _ = backoff.nextRetryNanos(ReconnectPolicy.SOON, 0, 0);
         }
         backoff.reset();
-        assertThat(backoff.retryAt(Retry.SOON, 0, 0)).isLessThanOrEqualTo(FIRST);
+        assertThat(backoff.nextRetryNanos(ReconnectPolicy.SOON, 0, 0)).isLessThanOrEqualTo(FIRST);
     }
 }

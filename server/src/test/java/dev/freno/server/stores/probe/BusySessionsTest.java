@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import dev.freno.core.reading.Reading.Failure;
 import dev.freno.core.reading.Reading.Value;
-import dev.freno.server.net.Table;
+import dev.freno.server.net.QueryResult;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,12 +16,12 @@ class BusySessionsTest {
 
     private final BusySessions busy = new BusySessions();
 
-    private static Table count(@Nullable Object count) {
-        return new Table(List.of("count"), List.<@Nullable Object[]>of(new @Nullable Object[] {count}), 1);
+    private static QueryResult count(@Nullable Object count) {
+        return new QueryResult(List.of("count"), List.<@Nullable Object[]>of(new @Nullable Object[] {count}), 1);
     }
 
     private double mean(int count, long atNanos) {
-        return ((Value) busy.add(count(count), atNanos)).value();
+        return ((Value) busy.addSample(count(count), atNanos)).value();
     }
 
     @Test
@@ -47,7 +47,7 @@ class BusySessionsTest {
     @Test
     void add_ofNoNumber_isAFailureAndChangesNothing() {
         mean(8, 0);
-        assertThat(busy.add(count(null), STEP)).isInstanceOf(Failure.class);
+        assertThat(busy.addSample(count(null), STEP)).isInstanceOf(Failure.class);
         assertThat(mean(8, 2 * STEP)).isEqualTo(8);
     }
 }

@@ -3,16 +3,16 @@ package dev.freno.server.stores.topology;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.server.stores.mysql.GtidSet;
-import dev.freno.server.stores.topology.LocalWrites.Circumstances;
+import dev.freno.server.stores.topology.LocalWrites.ProbeContext;
 import org.junit.jupiter.api.Test;
 
 class WriteHistoryTest {
-    private static final Circumstances WRITABLE = new Circumstances(false, false, false, false, false);
+    private static final ProbeContext WRITABLE = new ProbeContext(false, false, false, false, false);
     private static final WriteHistory HISTORY =
             WriteHistory.UNKNOWN.recordPosition(gtids("id1:1-18"), "id1", WRITABLE, 1);
 
     private static GtidSet gtids(String text) {
-        return GtidSet.ofMySql(text, false);
+        return GtidSet.parse(text, false);
     }
 
     /** An old primary that was up again counted as one, until it had reported its position. */
@@ -39,7 +39,7 @@ class WriteHistoryTest {
     /** After a reset of the binary log, no write was noticed until the GTIDs had passed the old ones. */
     @Test
     void lastWriteNanos_afterAResetOfTheLog_isThatOfTheNextWrite() {
-        WriteHistory reset = HISTORY.recordLogReset()
+        WriteHistory reset = HISTORY.recordBinlogReset()
                 .recordPosition(gtids(""), "id1", WRITABLE, 2)
                 .recordPosition(gtids("id1:1"), "id1", WRITABLE, 3);
         assertThat(reset.lastWriteNanos()).isEqualTo(3);

@@ -10,8 +10,8 @@ import dev.freno.core.rules.RuleCommand.ThrottleApp;
 import dev.freno.core.rules.RuleCommand.UnexemptApp;
 import dev.freno.core.rules.RuleCommand.UnthrottleApp;
 import dev.freno.core.rules.RuleOrigin;
+import dev.freno.core.rules.RuleScope;
 import dev.freno.core.rules.Rules;
-import dev.freno.core.rules.Scope;
 import dev.freno.server.group.raft.ratis.RaftPeerClient;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *   9:  as 2: unexempt
  * </pre>
  *
- * <p>Times are epoch milliseconds, and {@link StoredBytes} defines the origin. Trailing bytes are an error. Version 1
+ * <p>Times are epoch milliseconds, and {@link BinaryFields} defines the origin. Trailing bytes are an error. Version 1
  * is still readable: instead of an origin, it has a timestamp in throttles and nothing in other commands.
  *
  * <p>A command that older nodes cannot read needs a new version, so that such a node stops instead of skipping the
@@ -80,28 +80,28 @@ public final class RuleCommandCodec {
      * @throws IllegalArgumentException if a name in the command is invalid; the message is meant for the client
      */
     public static byte[] encode(RuleCommand command) {
-        return StoredBytes.write(out -> {
+        return BinaryFields.encode(out -> {
             out.writeByte(versionOf(command));
-            write(command, out);
+            writeCommand(command, out);
         });
     }
 
-    private static void write(RuleCommand command, DataOutputStream out) throws IOException {
+    private static void writeCommand(RuleCommand command, DataOutputStream out) throws IOException {
         switch (command) {
-            case ThrottleApp throttle -> write(throttle, out);
-            case UnthrottleApp end -> writeApp(UNTHROTTLE, end.app(), end.scope(), null, end.origin(), out);
-            case ExemptApp app -> writeApp(EXEMPT, app.app(), app.store(), app.expiry(), app.origin(), out);
-            case UnexemptApp end -> writeApp(UNEXEMPT, end.app(), end.store(), null, end.origin(), out);
+            case ThrottleApp throttle -> writeCommand(throttle, out);
+            case UnthrottleApp end -> writeAppCommand(UNTHROTTLE, end.app(), end.scope(), null, end.origin(), out);
+            case ExemptApp app -> writeAppCommand(EXEMPT, app.app(), app.store(), app.expiry(), app.origin(), out);
+            case UnexemptApp end -> writeAppCommand(UNEXEMPT, end.app(), end.store(), null, end.origin(), out);
             case SkipHost skip -> {
                 out.writeByte(SKIP);
                 out.writeUTF(validateName("host", skip.host()));
                 out.writeLong(skip.expiry().epochMillis());
-                StoredBytes.writeOrigin(skip.origin(), out);
+                BinaryFields.writeOrigin(skip.origin(), out);
             }
             case RecoverHost recover -> {
                 out.writeByte(RECOVER);
                 out.writeUTF(validateName("host", recover.host()));
-                StoredBytes.writeOrigin(recover.origin(), out);
+                BinaryFields.writeOrigin(recover.origin(), out);
             }
             case DropExpired drop -> {
                 out.writeByte(DROP_EXPIRED);
@@ -110,7 +110,7 @@ public final class RuleCommandCodec {
         }
     }
 
-    private static void writeApp(
+    private static void writeAppCommand(
             int op,
             String app,
             @Nullable String store,
@@ -119,17 +119,17 @@ public final class RuleCommandCodec {
             DataOutputStream out)
             throws IOException {
         out.writeByte(op);
-        out.writeUTF(app(app));
-        StoredBytes.writeOptional(store(store), out);
+        out.writeUTF(validateAppName(app));
+        BinaryFields.writeOptional(validateStoreName(store), out);
         if (expiry != null) {
             out.writeLong(expiry.epochMillis());
         }
-        StoredBytes.writeOrigin(origin, out);
+        BinaryFields.writeOrigin(origin, out);
     }
 
-    private static void write(ThrottleApp throttle, DataOutputStream out) throws IOException {
+    private static void writeCommand(ThrottleApp throttle, DataOutputStream out) throws IOException {
         out.writeByte(THROTTLE);
-        out.writeUTF(app(throttle.app()));
+        out.writeUTF(validateAppName(throttle.app()));
         String scope = throttle.scope();
         out.writeByte((scope == null ? 0 : HAS_STORE)
                 | (throttle.ratio() == null ? 0 : HAS_RATIO)
@@ -144,7 +144,7 @@ public final class RuleCommandCodec {
             out.writeLong(throttle.expiry().epochMillis());
         }
         out.writeLong(throttle.defaultExpiry().epochMillis());
-        StoredBytes.writeOrigin(throttle.origin(), out);
+        BinaryFields.writeOrigin(throttle.origin(), out);
     }
 
     /**
@@ -153,10 +153,10 @@ public final class RuleCommandCodec {
      * @throws UnreadableException if the bytes are not exactly one valid command
      */
     public static RuleCommand decode(byte[] bytes) throws UnreadableException {
-        return StoredBytes.read("a rule command", bytes, 0, bytes.length, RuleCommandCodec::read);
+        return BinaryFields.decode("a rule command", bytes, 0, bytes.length, RuleCommandCodec::readCommand);
     }
 
-    private static RuleCommand read(DataInputStream in) throws IOException {
+    private static RuleCommand readCommand(DataInputStream in) throws IOException {
         int version = in.readUnsignedByte();
         if (version < WITHOUT_ORIGINS || version > VERSION) {
             throw new UnreadableException.OtherVersion("a rule command of version " + version
@@ -166,13 +166,17 @@ public final class RuleCommandCodec {
         return switch (op) { // The reads below rely on Java evaluating arguments from left to right.
             case THROTTLE -> readThrottle(version, in);
             case UNTHROTTLE -> {
-                String app = app(in.readUTF());
-                Scope scope = Scope.parse(readStore(in));
+                String app = validateAppName(in.readUTF());
+                RuleScope scope = RuleScope.parse(readStore(in));
                 yield new UnthrottleApp(app, scope.store(), scope.alert(), readOrigin(version, in));
             }
             case EXEMPT ->
-                new ExemptApp(app(in.readUTF()), readStore(in), new Expiry(in.readLong()), readOrigin(version, in));
-            case UNEXEMPT -> new UnexemptApp(app(in.readUTF()), readStore(in), readOrigin(version, in));
+                new ExemptApp(
+                        validateAppName(in.readUTF()),
+                        readStore(in),
+                        new Expiry(in.readLong()),
+                        readOrigin(version, in));
+            case UNEXEMPT -> new UnexemptApp(validateAppName(in.readUTF()), readStore(in), readOrigin(version, in));
             case SKIP ->
                 new SkipHost(validateName("host", in.readUTF()), new Expiry(in.readLong()), readOrigin(version, in));
             case RECOVER -> new RecoverHost(validateName("host", in.readUTF()), readOrigin(version, in));
@@ -184,22 +188,22 @@ public final class RuleCommandCodec {
     }
 
     private static ThrottleApp readThrottle(int version, DataInputStream in) throws IOException {
-        String app = app(in.readUTF());
-        int present = StoredBytes.readPresent(in, HAS_STORE | HAS_RATIO | HAS_EXPIRY);
-        Scope scope = Scope.parse((present & HAS_STORE) == 0 ? null : validateName("store", in.readUTF()));
+        String app = validateAppName(in.readUTF());
+        int present = BinaryFields.readPresenceBits(in, HAS_STORE | HAS_RATIO | HAS_EXPIRY);
+        RuleScope scope = RuleScope.parse((present & HAS_STORE) == 0 ? null : validateName("store", in.readUTF()));
         Double ratio = (present & HAS_RATIO) == 0 ? null : in.readDouble();
         Expiry expiry = (present & HAS_EXPIRY) == 0 ? null : new Expiry(in.readLong());
         Expiry byDefault = new Expiry(in.readLong());
-        RuleOrigin origin = version == WITHOUT_ORIGINS ? RuleOrigin.at(in.readLong()) : StoredBytes.readOrigin(in);
+        RuleOrigin origin = version == WITHOUT_ORIGINS ? RuleOrigin.ofTime(in.readLong()) : BinaryFields.readOrigin(in);
         return new ThrottleApp(app, scope.store(), scope.alert(), ratio, expiry, byDefault, origin);
     }
 
     private static @Nullable String readStore(DataInputStream in) throws IOException {
-        return store(StoredBytes.readOptional(in));
+        return validateStoreName(BinaryFields.readOptional(in));
     }
 
     private static RuleOrigin readOrigin(int version, DataInputStream in) throws IOException {
-        return version == WITHOUT_ORIGINS ? RuleOrigin.UNKNOWN : StoredBytes.readOrigin(in);
+        return version == WITHOUT_ORIGINS ? RuleOrigin.UNKNOWN : BinaryFields.readOrigin(in);
     }
 
     /**
@@ -207,19 +211,19 @@ public final class RuleCommandCodec {
      * replaying the log gives the original result. Format version 1 reserved no room for throttles that block an app
      * completely.
      */
-    public static Rules.Change apply(Rules rules, byte[] command) throws UnreadableException {
-        return rules.apply(decode(command), command[0] == WITHOUT_ORIGINS ? 0 : Rules.KEPT_FOR_WHOLE_THROTTLES);
+    public static Rules.ApplyResult apply(Rules rules, byte[] command) throws UnreadableException {
+        return rules.apply(decode(command), command[0] == WITHOUT_ORIGINS ? 0 : Rules.RESERVED_FOR_FULL_THROTTLES);
     }
 
     /** Validates an app name. It must not contain a slash, which separates app and store in a rule's name. */
-    private static String app(String app) {
+    private static String validateAppName(String app) {
         if (app.indexOf('/') >= 0) {
             throw new IllegalArgumentException("an app name has no '/'");
         }
         return validateName("app", app);
     }
 
-    private static @Nullable String store(@Nullable String store) {
+    private static @Nullable String validateStoreName(@Nullable String store) {
         return store == null ? null : validateName("store", store);
     }
 

@@ -5,8 +5,8 @@ import dev.freno.core.rules.Exemption;
 import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.Rule;
 import dev.freno.core.rules.RuleOrigin;
+import dev.freno.core.rules.RuleScope;
 import dev.freno.core.rules.Rules;
-import dev.freno.core.rules.Scope;
 import dev.freno.core.rules.SkippedHost;
 import dev.freno.core.rules.Throttle;
 import java.io.DataInputStream;
@@ -40,13 +40,13 @@ import org.jspecify.annotations.Nullable;
  *   digest   32 bytes  SHA-256 of everything before it
  * </pre>
  *
- * <p>{@link StoredBytes} defines the origin. Older versions are still readable: version 2 has no origins, and version 1
+ * <p>{@link BinaryFields} defines the origin. Older versions are still readable: version 2 has no origins, and version 1
  * also has no announcement. Rules are sorted by name, so equal rules give equal bytes. The first sixteen bytes have the
  * same layout in every version.
  *
  * @param announced the latest leader announcement, or null if there was none
  */
-public record RulesSnapshot(long term, long index, Rules rules, LeaderNote.@Nullable Announced announced) {
+public record RulesSnapshot(long term, long index, Rules rules, LeaderLogEntry.@Nullable Announced announced) {
     /** The highest version of the snapshot format that this freno can read. */
     public static final int VERSION = 4;
 
@@ -67,15 +67,15 @@ public record RulesSnapshot(long term, long index, Rules rules, LeaderNote.@Null
                 .put(MAGIC)
                 .putInt(rules.exemptions().isEmpty() ? WITHOUT_EXEMPTIONS : VERSION)
                 .array();
-        byte[] content = StoredBytes.write(out -> {
+        byte[] content = BinaryFields.encode(out -> {
             out.write(magicAndVersion);
             out.writeInt(headerChecksum(magicAndVersion));
             out.writeLong(term);
             out.writeLong(index);
-            write(rules.throttles(), out);
-            write(rules.skippedHosts(), out);
+            writeRules(rules.throttles(), out);
+            writeRules(rules.skippedHosts(), out);
             if (!rules.exemptions().isEmpty()) {
-                write(rules.exemptions(), out);
+                writeRules(rules.exemptions(), out);
             }
             out.writeByte(announced == null ? 0 : 1);
             if (announced != null) {
@@ -87,13 +87,13 @@ public record RulesSnapshot(long term, long index, Rules rules, LeaderNote.@Null
         return bytes;
     }
 
-    private static void write(List<? extends Rule> rules, DataOutputStream out) throws IOException {
+    private static void writeRules(List<? extends Rule> rules, DataOutputStream out) throws IOException {
         out.writeInt(rules.size());
         for (Rule rule : rules) {
             switch (rule) {
                 case AppRule app -> {
                     out.writeUTF(app.app());
-                    StoredBytes.writeOptional(app.scope(), out);
+                    BinaryFields.writeOptional(app.scope(), out);
                 }
                 case SkippedHost host -> out.writeUTF(host.host());
             }
@@ -101,7 +101,7 @@ public record RulesSnapshot(long term, long index, Rules rules, LeaderNote.@Null
                 out.writeDouble(throttle.ratio());
             }
             out.writeLong(rule.expiry().epochMillis());
-            StoredBytes.writeOrigin(rule.origin(), out);
+            BinaryFields.writeOrigin(rule.origin(), out);
         }
     }
 
@@ -127,12 +127,12 @@ public record RulesSnapshot(long term, long index, Rules rules, LeaderNote.@Null
                 || !Arrays.equals(digest(bytes, length), Arrays.copyOfRange(bytes, length, bytes.length))) {
             throw new UnreadableException("its checksum does not match its " + bytes.length + " bytes");
         }
-        return StoredBytes.read("it has content", bytes, HEADER_LENGTH, length, in -> {
+        return BinaryFields.decode("it has content", bytes, HEADER_LENGTH, length, in -> {
             long term = in.readLong();
             long index = in.readLong();
             Rules rules = readRules(version, in);
-            boolean announced = version > WITHOUT_ANNOUNCEMENT && StoredBytes.readPresent(in, 1) != 0;
-            return new RulesSnapshot(term, index, rules, announced ? LeaderNote.Announced.read(in) : null);
+            boolean announced = version > WITHOUT_ANNOUNCEMENT && BinaryFields.readPresenceBits(in, 1) != 0;
+            return new RulesSnapshot(term, index, rules, announced ? LeaderLogEntry.Announced.read(in) : null);
         });
     }
 
@@ -140,7 +140,7 @@ public record RulesSnapshot(long term, long index, Rules rules, LeaderNote.@Null
         List<Rule> rules = new ArrayList<>(); // The reads below rely on Java evaluating arguments from left to right.
         for (int left = in.readInt(); left > 0; left--) {
             String app = in.readUTF();
-            Scope scope = Scope.parse(StoredBytes.readOptional(in));
+            RuleScope scope = RuleScope.parse(BinaryFields.readOptional(in));
             rules.add(new Throttle(
                     app,
                     scope.store(),
@@ -154,13 +154,16 @@ public record RulesSnapshot(long term, long index, Rules rules, LeaderNote.@Null
         }
         for (int left = version > WITHOUT_EXEMPTIONS ? in.readInt() : 0; left > 0; left--) {
             rules.add(new Exemption(
-                    in.readUTF(), StoredBytes.readOptional(in), new Expiry(in.readLong()), StoredBytes.readOrigin(in)));
+                    in.readUTF(),
+                    BinaryFields.readOptional(in),
+                    new Expiry(in.readLong()),
+                    BinaryFields.readOrigin(in)));
         }
         return Rules.of(rules);
     }
 
     private static RuleOrigin readOrigin(int version, DataInputStream in) throws IOException {
-        return version <= WITHOUT_ORIGINS ? RuleOrigin.UNKNOWN : StoredBytes.readOrigin(in);
+        return version <= WITHOUT_ORIGINS ? RuleOrigin.UNKNOWN : BinaryFields.readOrigin(in);
     }
 
     private static int headerChecksum(byte[] magicAndVersion) {

@@ -30,21 +30,21 @@ public record SnapshotStore(Path directory) {
 
     /** Writes a snapshot atomically and durably: after a crash, the file is either complete or absent. */
     public Path write(RulesSnapshot snapshot) throws IOException {
-        return DataDirectory.write(directory, name(snapshot), snapshot.encode());
+        return RaftDataDirectory.writeAtomically(directory, fileName(snapshot), snapshot.encode());
     }
 
     public Path fileOf(RulesSnapshot snapshot) {
-        return directory.resolve(name(snapshot));
+        return directory.resolve(fileName(snapshot));
     }
 
-    private static String name(RulesSnapshot snapshot) {
+    private static String fileName(RulesSnapshot snapshot) {
         return "snapshot." + snapshot.term() + "_" + snapshot.index();
     }
 
     /**
      * Returns the term and index in the newest snapshot's file name, even if it is damaged; index −1 if there is none.
      */
-    TermIndex newestEntry() throws IOException {
+    TermIndex newestTermAndIndex() throws IOException {
         return listNewestFirst().stream()
                 .findFirst()
                 .map(newest -> TermIndex.valueOf(newest.term(), newest.index()))
@@ -54,15 +54,15 @@ public record SnapshotStore(Path directory) {
     /**
      * Syncs and reads the newest snapshot, which must be intact. Ratis does not fsync the snapshots that it installs.
      */
-    public RulesSnapshot newest() throws IOException {
+    public RulesSnapshot readNewest() throws IOException {
         List<SnapshotFile> newestFirst = listNewestFirst();
         if (newestFirst.isEmpty()) {
             throw new StoredStateException("there is no snapshot in " + directory);
         }
         SnapshotFile newest = newestFirst.getFirst();
-        DataDirectory.sync(newest.file());
-        DataDirectory.sync(directory);
-        DataDirectory.sync(directory.resolve("..")); // Ratis has renamed the directory, so sync its parent too.
+        RaftDataDirectory.fsync(newest.file());
+        RaftDataDirectory.fsync(directory);
+        RaftDataDirectory.fsync(directory.resolve("..")); // Ratis has renamed the directory, so sync its parent too.
         return read(newest);
     }
 
@@ -72,7 +72,7 @@ public record SnapshotStore(Path directory) {
      *
      * @throws StoredStateException if acknowledged rules would be lost
      */
-    public @Nullable RulesSnapshot restore(LogFiles log) throws IOException {
+    public @Nullable RulesSnapshot recoverSnapshot(RaftLogFiles log) throws IOException {
         List<SnapshotFile> newestFirst = listNewestFirst();
         List<SnapshotFile> damaged = new ArrayList<>();
         RulesSnapshot found = null;
@@ -92,8 +92,8 @@ public record SnapshotStore(Path directory) {
         // index of the newest snapshot, even if that one is damaged.
         long from = found == null ? -1 : found.index();
         long needed = newestFirst.isEmpty() ? -1 : newestFirst.getFirst().index();
-        if (!log.covers(from, needed) || (!log.isEmpty() && log.firstIndex() > from + 1)) {
-            throw StoredStateException.damaged(
+        if (!log.containsRange(from, needed) || (!log.isEmpty() && log.firstIndex() > from + 1)) {
+            throw StoredStateException.forDamagedData(
                     (damaged.isEmpty()
                                     ? "there is no snapshot in " + directory + " to begin with"
                                     : "the snapshot " + damaged.getFirst().file() + " is damaged")
@@ -112,9 +112,9 @@ public record SnapshotStore(Path directory) {
                 LOG.warn("set the damaged snapshot aside as {}; the log makes up for it", aside);
                 Files.move(candidate.file(), aside, StandardCopyOption.ATOMIC_MOVE);
             }
-            DataDirectory.sync(directory);
+            RaftDataDirectory.fsync(directory);
         }
-        log.deleteBeforeHole();
+        log.deleteSegmentsBeforeGap();
         deleteMatching("snapshot.*.tmp");
         return found;
     }

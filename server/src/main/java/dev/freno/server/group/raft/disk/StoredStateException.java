@@ -21,12 +21,12 @@ public final class StoredStateException extends IOException {
      *
      * @param part the affected subdirectory of the group's directory
      */
-    public static StoredStateException damaged(String what, Path part) {
+    public static StoredStateException forDamagedData(String what, Path part) {
         Path group = Objects.requireNonNull(part.toAbsolutePath().getParent());
-        return new StoredStateException(what + ". " + advice(group, members(group)));
+        return new StoredStateException(what + ". " + recoveryAdvice(group, countMembers(group)));
     }
 
-    private static String advice(Path group, int members) {
+    private static String recoveryAdvice(Path group, int members) {
         String alone = "restore the data directory from a copy, or move " + group + " away to start without rules";
         String ofTwo = "copy " + group + " from the other node while that is stopped";
         String ofMore = "move " + group + " away and start this node again: it gets all rules from the others. Do not"
@@ -40,9 +40,9 @@ public final class StoredStateException extends IOException {
     }
 
     /** Returns the number of members in the stored membership, or 0 if it is unreadable. */
-    private static int members(Path group) {
+    private static int countMembers(Path group) {
         try {
-            Set<InstanceKey> members = StoredGroup.committedMembers(group);
+            Set<InstanceKey> members = RaftDataReader.readCommittedMembers(group);
             return members.size();
         } catch (IOException | RuntimeException e) { // The membership file may be damaged too.
             return 0;

@@ -7,14 +7,14 @@ import dev.freno.core.rules.Rules;
 import dev.freno.core.rules.SkippedHost;
 import dev.freno.core.rules.Throttle;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import dev.freno.server.group.GroupReport;
 import dev.freno.server.group.PeerState;
-import dev.freno.server.group.raft.disk.DataDirectory;
+import dev.freno.server.group.raft.disk.RaftDataDirectory;
+import dev.freno.server.group.raft.disk.RaftDataReader;
 import dev.freno.server.group.raft.disk.RuleCommandCodec;
 import dev.freno.server.group.raft.disk.RulesSnapshot;
-import dev.freno.server.group.raft.disk.StoredGroup;
-import dev.freno.server.group.raft.ratis.Membership;
+import dev.freno.server.group.raft.ratis.ConfiguredMembers;
 import dev.freno.server.group.raft.ratis.RaftPeerClient;
 import java.io.IOException;
 import java.time.Duration;
@@ -34,13 +34,14 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>A node that stays alone starts a group under its new name, with the rules in its first snapshot. The snapshot
  *       is on disk before the node can become leader.
- *   <li>A node that gets peers enters their group like any empty node. Only {@link Admission} decides whether to
+ *   <li>A node that gets peers enters their group like any empty node. Only {@link JoinPlanner} decides whether to
  *       bootstrap a group, so there are never two. Then {@link #copyRulesToGroup} copies the rules to the group.
  * </ul>
  *
  * <p>Not thread-safe. If the process stops at any point, the migration resumes after a restart.
  */
-record SingleNodeMigration(Membership configured, DataDirectory directory, RaftPeerClient port, Moments moments) {
+record SingleNodeMigration(
+        ConfiguredMembers configured, RaftDataDirectory directory, RaftPeerClient peerClient, TimeSource moments) {
     private static final Logger LOG = LoggerFactory.getLogger(SingleNodeMigration.class);
 
     /** The longest wait for a raft group to elect a leader. */
@@ -55,45 +56,50 @@ record SingleNodeMigration(Membership configured, DataDirectory directory, RaftP
             directory.undoRenaming(); // The previous process stopped while renaming the node.
         }
         if (directory.isJoining()
-                && directory.hasGroup()
-                && StoredGroup.isEmpty(directory.group())
-                && (configured.isSole() || port.look(configured.others()).isBeginning())) {
+                && directory.hasGroupData()
+                && RaftDataReader.isEmpty(directory.groupDirectory())
+                && (configured.isSingleNode()
+                        || peerClient.queryNodeStates(configured.otherNodes()).areAllNodesEmpty())) {
             // The raft group that this node was joining no longer exists. This node has acknowledged no log entries, so
             // its data can be deleted safely.
-            directory.deleteGroup();
+            directory.deleteGroupData();
         }
-        if (configured.isSole() && directory.isJoining() && !directory.hasGroup()) {
+        if (configured.isSingleNode() && directory.isJoining() && !directory.hasGroupData()) {
             directory.markJoined();
         }
-        if (configured.isSole() && isSetAside() && !directory.hasGroup()) {
-            directory.takeGroupBack();
+        if (configured.isSingleNode() && hasSingleNodeData() && !directory.hasGroupData()) {
+            directory.restoreSingleNodeData();
         }
         // Only the data of a single-node group needs migrating. Read the small membership file first, so that the log
         // of a multi-node group need not be read.
-        if (!directory.hasGroup()
+        if (!directory.hasGroupData()
                 || directory.isJoining()
-                || StoredGroup.committedMembers(directory.group()).size() != 1) {
+                || RaftDataReader.readCommittedMembers(directory.groupDirectory())
+                                .size()
+                        != 1) {
             return;
         }
-        Set<InstanceKey> members = StoredGroup.members(directory.group());
+        Set<InstanceKey> members = RaftDataReader.readMembers(directory.groupDirectory());
         if (members.size() != 1 || members.equals(Set.copyOf(configured.all()))) {
             return;
         }
         InstanceKey name = members.iterator().next();
-        int rules = inForce(StoredGroup.rules(directory.group()).rules()).size();
-        if (configured.isSole()) {
-            LOG.info("{} was {} before, and keeps its {} rules", configured.name(), name, rules);
+        int rules = activeRules(
+                        RaftDataReader.replayRules(directory.groupDirectory()).rules())
+                .size();
+        if (configured.isSingleNode()) {
+            LOG.info("{} was {} before, and keeps its {} rules", configured.ownName(), name, rules);
             directory.beginRenaming();
         } else if (name.equals(configured.self())
                 ? isOtherGroupForming()
                 : !configured.all().contains(name)) {
             LOG.info(
                     "{} was alone before, as {}. It comes into the group {}, with its {} rules",
-                    configured.name(),
+                    configured.ownName(),
                     name,
                     configured,
                     rules);
-            directory.setGroupAside();
+            directory.setSingleNodeDataAside();
         }
     }
 
@@ -103,7 +109,7 @@ record SingleNodeMigration(Membership configured, DataDirectory directory, RaftP
      */
     void endRenaming() throws IOException {
         long deadline = moments.now().nanos() + ELECTION.toNanos();
-        while (StoredGroup.committedMembers(directory.group()).isEmpty()) {
+        while (RaftDataReader.readCommittedMembers(directory.groupDirectory()).isEmpty()) {
             if (moments.now().nanos() >= deadline) {
                 throw new IOException("the group under the new name has not begun in time");
             }
@@ -117,27 +123,27 @@ record SingleNodeMigration(Membership configured, DataDirectory directory, RaftP
      * keeps its single-node group, and the peers are added to that.
      */
     private boolean isOtherGroupForming() {
-        GroupReport report = port.look(configured.others());
+        GroupReport report = peerClient.queryNodeStates(configured.otherNodes());
         if (isElecting(report)) {
             LOG.info("the group elects a leader at present: waiting for that, {} s at most", ELECTION.toSeconds());
         }
         long deadline = moments.now().nanos() + ELECTION.toNanos();
         while (isElecting(report) && moments.now().nanos() < deadline) {
             LockSupport.parkNanos(PAUSE.toNanos());
-            report = port.look(configured.others());
+            report = peerClient.queryNodeStates(configured.otherNodes());
         }
-        GroupReport.Leader leader = report.leader();
-        return (leader != null && leader.view().members().size() > 1)
+        GroupReport.Leader leader = report.findLeader();
+        return (leader != null && leader.state().members().size() > 1)
                 || report.nodes().containsValue(new PeerState.Empty(false));
     }
 
     private static boolean isElecting(GroupReport report) {
-        return report.leader() == null && report.members().size() > 1;
+        return report.findLeader() == null && report.members().size() > 1;
     }
 
     /** Returns whether this node has data of a former single-node group, whose rules are not yet in the new group. */
-    boolean isSetAside() {
-        return directory.hasGroupOfOne();
+    boolean hasSingleNodeData() {
+        return directory.hasSingleNodeData();
     }
 
     /**
@@ -146,47 +152,50 @@ record SingleNodeMigration(Membership configured, DataDirectory directory, RaftP
      * that run an older freno. Expired rules are copied, because this node's clock may be wrong.
      */
     void copyRulesToGroup(InstanceKey leader) throws IOException {
-        List<Rule> own = StoredGroup.rules(directory.groupOfOne()).rules().all().stream()
-                .filter(rule -> !(rule instanceof Exemption))
-                .toList();
-        if (!own.isEmpty()) {
-            Rules groupRules = RulesSnapshot.decode(
-                            port.query(leader, RaftPeerClient.RULES).toByteArray())
+        List<Rule> localRules =
+                RaftDataReader.replayRules(directory.singleNodeDataDirectory()).rules().allRules().stream()
+                        .filter(rule -> !(rule instanceof Exemption))
+                        .toList();
+        if (!localRules.isEmpty()) {
+            Rules groupRules = RulesSnapshot.decode(peerClient
+                            .queryLinearizable(leader, RaftPeerClient.RULES)
+                            .toByteArray())
                     .rules();
-            Rules activeGroupRules = inForce(groupRules);
-            List<Rule> missing = own.stream()
-                    .filter(rule -> !activeGroupRules.has(rule) && (isInForce(rule) || !groupRules.has(rule)))
+            Rules activeGroupRules = activeRules(groupRules);
+            List<Rule> missing = localRules.stream()
+                    .filter(rule ->
+                            !activeGroupRules.containsRule(rule) && (isActive(rule) || !groupRules.containsRule(rule)))
                     .toList();
-            port.submit(
+            peerClient.submitEntries(
                     leader,
                     missing.stream()
                             .map(rule -> RuleCommandCodec.encode(toCommand(rule)))
                             .toList());
-            LOG.info("{} has brought its rules into the group: {}", configured.name(), keys(missing));
-            Set<Rule> inGroup = new HashSet<>(groupRules.all());
+            LOG.info("{} has brought its rules into the group: {}", configured.ownName(), ruleKeys(missing));
+            Set<Rule> inGroup = new HashSet<>(groupRules.allRules());
             inGroup.addAll(missing);
-            List<Rule> dropped = own.stream()
-                    .filter(rule -> isInForce(rule) && !inGroup.contains(rule))
+            List<Rule> dropped = localRules.stream()
+                    .filter(rule -> isActive(rule) && !inGroup.contains(rule))
                     .toList();
             if (!dropped.isEmpty()) {
                 LOG.warn(
                         "the group had rules of its own for {}. They stay, and those that {} had are gone",
-                        keys(dropped),
-                        configured.name());
+                        ruleKeys(dropped),
+                        configured.ownName());
             }
         }
-        directory.deleteGroupOfOne();
+        directory.deleteSingleNodeData();
     }
 
-    private static List<String> keys(List<Rule> rules) {
+    private static List<String> ruleKeys(List<Rule> rules) {
         return rules.stream().map(Rule::key).toList();
     }
 
-    private Rules inForce(Rules rules) {
-        return rules.activeAt(moments.now().epochMillis());
+    private Rules activeRules(Rules rules) {
+        return rules.withoutExpiredRules(moments.now().epochMillis());
     }
 
-    private boolean isInForce(Rule rule) {
+    private boolean isActive(Rule rule) {
         return rule.isActiveAt(moments.now().epochMillis());
     }
 

@@ -13,43 +13,43 @@ import java.util.Set;
  * <p>Not thread-safe.
  */
 public final class PeerReconnector {
-    public static final Duration LOOK_EVERY = Duration.ofSeconds(1);
+    public static final Duration INTERVAL = Duration.ofSeconds(1);
 
     private final InstanceKey self;
     private final RaftNode node;
-    private final Quorum quorum;
-    private Set<String> silent = Set.of();
+    private final QuorumTracker quorum;
+    private Set<String> unresponsive = Set.of();
 
-    public PeerReconnector(InstanceKey self, RaftNode node, Quorum quorum) {
+    public PeerReconnector(InstanceKey self, RaftNode node, QuorumTracker quorum) {
         this.self = self;
         this.node = node;
         this.quorum = quorum;
     }
 
     /** Reconnects to the raft members that were unresponsive at both this call and the previous one. */
-    public void reconnect() {
-        if (!node.takesPart() || !node.isAlive()) {
+    public void reconnectUnresponsiveMembers() {
+        if (!node.hasGroup() || !node.isAlive()) {
             return;
         }
-        Set<String> before = silent;
-        silent = new HashSet<>();
+        Set<String> before = unresponsive;
+        unresponsive = new HashSet<>();
         boolean leads = node.isLeaderReady();
-        if (!leads && node.leader() != null) {
+        if (!leads && node.leaderName() != null) {
             return; // A follower that has a leader needs no other connections.
         }
-        Map<String, Quorum.Progress> followers = quorum.progress();
+        Map<String, QuorumTracker.FollowerProgress> followers = quorum.progress();
         for (InstanceKey member : node.members()) {
             String name = member.toString();
-            Quorum.Progress follower = followers.get(name);
+            QuorumTracker.FollowerProgress follower = followers.get(name);
             boolean answered =
-                    leads && follower != null && follower.sinceAnswer().compareTo(LOOK_EVERY) < 0;
+                    leads && follower != null && follower.sinceAnswer().compareTo(INTERVAL) < 0;
             if (answered || member.equals(self)) {
                 continue;
             }
             if (before.contains(name)) {
                 node.reconnect(name);
             } else {
-                silent.add(name);
+                unresponsive.add(name);
             }
         }
     }

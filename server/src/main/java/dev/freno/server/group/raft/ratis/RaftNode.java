@@ -1,7 +1,7 @@
 package dev.freno.server.group.raft.ratis;
 
 import dev.freno.core.store.InstanceKey;
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -65,10 +65,10 @@ public final class RaftNode implements AutoCloseable {
     private static final Duration CLOSE_CONNECTIONS = Duration.ofMillis(500);
     private static final Duration POLL = Duration.ofMillis(5);
 
-    private final Membership members;
+    private final ConfiguredMembers members;
     private final Parameters parameters;
     private final RaftTuning tuning;
-    private final Moments moments;
+    private final TimeSource moments;
     private final ClientId client = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
     private volatile boolean started;
@@ -81,7 +81,7 @@ public final class RaftNode implements AutoCloseable {
      *
      * @param parameters the TLS settings of the raft port
      */
-    public RaftNode(Membership members, Parameters parameters, RaftTuning tuning, Moments moments) {
+    public RaftNode(ConfiguredMembers members, Parameters parameters, RaftTuning tuning, TimeSource moments) {
         this.members = members;
         this.parameters = parameters;
         this.tuning = tuning;
@@ -92,10 +92,10 @@ public final class RaftNode implements AutoCloseable {
      * Prevents Ratis from calling {@code System.exit}. By default Ratis exits if it cannot bind its port, and installs
      * a handler that exits on any uncaught exception in any thread.
      */
-    public static void keepProcessAlive() {
-        Thread.UncaughtExceptionHandler ours = Thread.getDefaultUncaughtExceptionHandler();
+    public static void disableRatisSystemExit() {
+        Thread.UncaughtExceptionHandler previousHandler = Thread.getDefaultUncaughtExceptionHandler();
         ExitUtils.disableSystemExit();
-        Thread.setDefaultUncaughtExceptionHandler(ours);
+        Thread.setDefaultUncaughtExceptionHandler(previousHandler);
     }
 
     /**
@@ -105,9 +105,13 @@ public final class RaftNode implements AutoCloseable {
      * @param onMessage receives each message from another node before Ratis handles it; must not block
      */
     public void start(
-            @Nullable RaftGroup group, Path storage, StateMachine machine, Quorum quorum, Consumer<Object> onMessage)
+            @Nullable RaftGroup group,
+            Path storage,
+            StateMachine machine,
+            QuorumTracker quorum,
+            Consumer<Object> onMessage)
             throws IOException {
-        server = build(group, storage, machine, quorum, onMessage);
+        server = buildServer(group, storage, machine, quorum, onMessage);
         server().start();
         for (RaftGroupId stored : server().getGroupIds()) {
             info = server().getDivision(stored).getInfo();
@@ -115,8 +119,12 @@ public final class RaftNode implements AutoCloseable {
         started = true;
     }
 
-    private RaftServer build(
-            @Nullable RaftGroup group, Path storage, StateMachine machine, Quorum quorum, Consumer<Object> onMessage)
+    private RaftServer buildServer(
+            @Nullable RaftGroup group,
+            Path storage,
+            StateMachine machine,
+            QuorumTracker quorum,
+            Consumer<Object> onMessage)
             throws IOException {
         // Supply one event loop. Ratis' default would start several threads, and take two seconds to shut down.
         EventLoopGroup loop =
@@ -125,19 +133,19 @@ public final class RaftNode implements AutoCloseable {
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, new GrpcServices.Customizer() {
             @Override
             public NettyServerBuilder customize(NettyServerBuilder builder, EnumSet<GrpcServices.Type> types) {
-                return builder.intercept(new RaftPortInterceptor(RaftNode.this::lastOnDisk, onMessage))
+                return builder.intercept(new RaftPortInterceptor(RaftNode.this::lastFlushedIndex, onMessage))
                         .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS)
                         .channelType(NioServerSocketChannel.class)
                         .bossEventLoopGroup(loop)
                         .workerEventLoopGroup(loop);
             }
         });
-        RaftRpc.prepare(parameters, quorum, moments);
+        RaftRpc.installFactory(parameters, quorum, moments);
         return RaftServer.newBuilder()
-                .setServerId(members.id())
+                .setServerId(members.peerId())
                 .setGroup(group)
                 .setStateMachine(machine)
-                .setProperties(RatisSettings.of(members, storage, tuning))
+                .setProperties(RatisSettings.buildProperties(members, storage, tuning))
                 .setParameters(parameters)
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .build();
@@ -149,14 +157,14 @@ public final class RaftNode implements AutoCloseable {
 
     private RaftServer.Division division() {
         try {
-            return server().getDivision(Membership.GROUP);
+            return server().getDivision(ConfiguredMembers.GROUP);
         } catch (IOException closed) {
             throw new UncheckedIOException(closed);
         }
     }
 
     /** Returns the index of the last log entry flushed to disk, or {@link RaftLog#INVALID_LOG_INDEX} if unknown. */
-    private long lastOnDisk() {
+    private long lastFlushedIndex() {
         try {
             return division().getRaftLog().getFlushIndex();
         } catch (UncheckedIOException noPart) {
@@ -169,9 +177,9 @@ public final class RaftNode implements AutoCloseable {
      *
      * @param group the initial members; empty if this node waits to be added to an existing group
      */
-    public void takePart(RaftGroup group) throws IOException {
+    public void createGroup(RaftGroup group) throws IOException {
         RaftClientReply reply = server().groupManagement(
-                        GroupManagementRequest.newAdd(client, members.id(), calls.incrementAndGet(), group, false));
+                        GroupManagementRequest.newAdd(client, members.peerId(), calls.incrementAndGet(), group, false));
         if (!reply.isSuccess()) {
             throw new IOException("cannot make this node's part of the group: " + reply.getException());
         }
@@ -179,31 +187,31 @@ public final class RaftNode implements AutoCloseable {
     }
 
     /** Returns whether this node's server runs the raft group, as a voter or not. */
-    public boolean takesPart() {
+    public boolean hasGroup() {
         return info != null;
     }
 
     /** Returns whether this node is a voter in its current raft membership, with no membership change in progress. */
-    public boolean isMember() {
+    public boolean isVoter() {
         DivisionInfo divisionInfo = info;
         if (divisionInfo == null || divisionInfo.getLifeCycleState() != LifeCycle.State.RUNNING) {
             return false;
         }
         RaftConfiguration membership = division().getRaftConf();
-        return membership.getPreviousPeers().isEmpty() && membership.getPeer(members.id()) != null;
+        return membership.getPreviousPeers().isEmpty() && membership.getPeer(members.peerId()) != null;
     }
 
     /** Returns all members of the current raft membership; empty if this node does not run the group yet. */
     public Set<InstanceKey> members() {
-        return !takesPart()
+        return !hasGroup()
                 ? Set.of()
                 : division().getRaftConf().getAllPeers().stream()
-                        .map(peer -> InstanceKey.parse(peer.getAddress(), Membership.DEFAULT_PORT))
+                        .map(peer -> InstanceKey.parse(peer.getAddress(), ConfiguredMembers.DEFAULT_PORT))
                         .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** Returns whether this node is the only member of the current raft membership. */
-    public boolean isSole() {
+    public boolean isOnlyMember() {
         return members().equals(Set.of(members.self()));
     }
 
@@ -226,7 +234,7 @@ public final class RaftNode implements AutoCloseable {
     /**
      * Returns the name of the leader according to Ratis; null if there is none, or this node's raft server has stopped.
      */
-    public @Nullable String leader() {
+    public @Nullable String leaderName() {
         DivisionInfo divisionInfo = info;
         RaftPeerId leader = divisionInfo == null || !divisionInfo.isAlive() ? null : divisionInfo.getLeaderId();
         return leader == null ? null : leader.toString();
@@ -241,11 +249,11 @@ public final class RaftNode implements AutoCloseable {
     }
 
     /** Proposes a raft log entry. Blocks until Ratis accepts it; the future completes when the entry is applied. */
-    public CompletableFuture<RaftClientReply> write(byte[] entry) {
+    public CompletableFuture<RaftClientReply> appendEntry(byte[] entry) {
         RaftClientRequest request = RaftClientRequest.newBuilder()
                 .setClientId(client)
-                .setServerId(members.id())
-                .setGroupId(Membership.GROUP)
+                .setServerId(members.peerId())
+                .setGroupId(ConfiguredMembers.GROUP)
                 .setCallId(calls.incrementAndGet())
                 .setType(RaftClientRequest.writeRequestType())
                 .setMessage(Message.valueOf(ByteString.copyFrom(entry)))
@@ -263,10 +271,15 @@ public final class RaftNode implements AutoCloseable {
      *
      * @param limit the timeout after which the transfer fails, and this node remains the Ratis leader
      */
-    public CompletableFuture<RaftClientReply> transfer(RaftPeerId target, Duration limit) {
+    public CompletableFuture<RaftClientReply> transferLeadership(RaftPeerId target, Duration limit) {
         try {
             return server().transferLeadershipAsync(new TransferLeadershipRequest(
-                    client, members.id(), Membership.GROUP, calls.incrementAndGet(), target, limit.toMillis()));
+                    client,
+                    members.peerId(),
+                    ConfiguredMembers.GROUP,
+                    calls.incrementAndGet(),
+                    target,
+                    limit.toMillis()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -275,7 +288,12 @@ public final class RaftNode implements AutoCloseable {
     /** Requests a snapshot if the log has any entry after the latest snapshot. */
     public void takeSnapshot() {
         var _ = server().snapshotManagementAsync(SnapshotManagementRequest.newCreate(
-                client, members.id(), Membership.GROUP, calls.incrementAndGet(), SNAPSHOT_TIMEOUT_MILLIS, 1));
+                client,
+                members.peerId(),
+                ConfiguredMembers.GROUP,
+                calls.incrementAndGet(),
+                SNAPSHOT_TIMEOUT_MILLIS,
+                1));
     }
 
     /** Stops the raft server. Waits until its files are closed, and briefly for its connections to close. */

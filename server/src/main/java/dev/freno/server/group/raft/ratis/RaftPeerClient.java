@@ -2,7 +2,7 @@ package dev.freno.server.group.raft.ratis;
 
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.group.GroupReport;
-import dev.freno.server.group.PeerAbout;
+import dev.freno.server.group.PeerInfo;
 import dev.freno.server.group.PeerState;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -65,7 +65,7 @@ public final class RaftPeerClient {
      */
     public static final String FORMAT = "format";
 
-    /** The query for a node's freno version, clock and forced leadership: see {@link PeerAbout}. */
+    /** The query for a node's freno version, clock and forced leadership: see {@link PeerInfo}. */
     public static final String ABOUT = "about";
 
     /** The query for a node's rules. The reply is an encoded snapshot. */
@@ -84,12 +84,12 @@ public final class RaftPeerClient {
     public static final ThreadFactory THREADS =
             Thread.ofPlatform().daemon().name("freno-raft-port-", 0).factory();
 
-    private static final Duration CONNECT = Duration.ofMillis(500);
-    private static final Duration ASK = Duration.ofSeconds(1);
-    private static final Duration QUERY = Duration.ofSeconds(5);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(500);
+    private static final Duration STATE_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration LINEARIZABLE_TIMEOUT = Duration.ofSeconds(5);
 
     /** The longer query timeout for command-line tools, whose slow JVM start must not make a node look unreachable. */
-    private static final Duration ASK_PATIENTLY = Duration.ofSeconds(4);
+    private static final Duration LONG_STATE_TIMEOUT = Duration.ofSeconds(4);
 
     /** The maximum length of a failure reason, which {@code freno group status} prints in a table. */
     private static final int MAX_REASON = 200;
@@ -100,36 +100,36 @@ public final class RaftPeerClient {
      * The timeout of a membership change, which includes the new node's catch-up. Ratis gives up earlier on a node that
      * makes no progress for 3 s.
      */
-    private static final Duration CHANGE = Duration.ofSeconds(60);
+    private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(60);
 
-    private final Membership configured;
+    private final ConfiguredMembers configured;
     private final Parameters security;
-    private final Duration ask;
+    private final Duration queryTimeout;
 
     /**
      * Creates a client with the default query timeout.
      *
      * @param security the TLS settings of the raft ports; empty if they are unprotected
      */
-    public RaftPeerClient(Membership configured, Parameters security) {
-        this(configured, security, ASK);
+    public RaftPeerClient(ConfiguredMembers configured, Parameters security) {
+        this(configured, security, STATE_TIMEOUT);
     }
 
-    private RaftPeerClient(Membership configured, Parameters security, Duration ask) {
+    private RaftPeerClient(ConfiguredMembers configured, Parameters security, Duration queryTimeout) {
         this.configured = configured;
         this.security = security;
-        RaftRpc.prepare(security);
-        this.ask = ask;
+        RaftRpc.installFactory(security);
+        this.queryTimeout = queryTimeout;
     }
 
     /** Creates a client with a longer query timeout, for a process that has just started. */
-    public static RaftPeerClient patient(Membership configured, Parameters security) {
-        return new RaftPeerClient(configured, security, ASK_PATIENTLY);
+    public static RaftPeerClient withLongTimeout(ConfiguredMembers configured, Parameters security) {
+        return new RaftPeerClient(configured, security, LONG_STATE_TIMEOUT);
     }
 
     /** Queries the raft state of the given nodes, and then of any further members and leaders that they report. */
-    public GroupReport look(Collection<InstanceKey> first) {
-        Map<InstanceKey, PeerState> nodes = askAll(first, this::ask);
+    public GroupReport queryNodeStates(Collection<InstanceKey> first) {
+        Map<InstanceKey, PeerState> nodes = queryInParallel(first, this::queryLocalState);
         Set<InstanceKey> named = new TreeSet<>();
         for (PeerState state : nodes.values()) {
             if (state instanceof PeerState.Member member) {
@@ -140,19 +140,19 @@ public final class RaftPeerClient {
             }
         }
         named.removeAll(nodes.keySet());
-        nodes.putAll(askAll(named, this::ask));
+        nodes.putAll(queryInParallel(named, this::queryLocalState));
         return new GroupReport(List.copyOf(first), nodes, null);
     }
 
     /** Queries all nodes in parallel. Takes at most the query timeout, plus half a second for connecting. */
-    private static <T> Map<InstanceKey, T> askAll(
+    private static <T> Map<InstanceKey, T> queryInParallel(
             Collection<InstanceKey> addresses, Function<InstanceKey, T> question) {
         try (ExecutorService threads = Executors.newThreadPerTaskExecutor(THREADS)) {
-            Map<InstanceKey, CompletableFuture<T>> asked = new TreeMap<>();
+            Map<InstanceKey, CompletableFuture<T>> futures = new TreeMap<>();
             addresses.forEach(address ->
-                    asked.put(address, CompletableFuture.supplyAsync(() -> question.apply(address), threads)));
+                    futures.put(address, CompletableFuture.supplyAsync(() -> question.apply(address), threads)));
             Map<InstanceKey, T> answers = new TreeMap<>();
-            asked.forEach((address, answer) -> answers.put(address, answer.join()));
+            futures.forEach((address, answer) -> answers.put(address, answer.join()));
             return answers;
         }
     }
@@ -162,55 +162,54 @@ public final class RaftPeerClient {
      * this node's log ends before that index, its data is an outdated backup. Members lose this information when they
      * restart.
      */
-    public long committedBefore(Collection<InstanceKey> others) {
-        return askAll(others, this::rememberedCommit).values().stream()
+    public long highestRememberedCommit(Collection<InstanceKey> others) {
+        return queryInParallel(others, this::queryRememberedCommit).values().stream()
                 .mapToLong(Long::longValue)
                 .max()
                 .orElse(-1);
     }
 
-    private long rememberedCommit(InstanceKey other) {
+    private long queryRememberedCommit(InstanceKey other) {
         try {
-            connect(other);
-            ByteString self = configured.id().toByteString();
-            return call(
+            testConnection(other);
+            ByteString self = configured.peerId().toByteString();
+            return callWithNewClient(
                     other,
                     // Use the long timeout: if the query times out, a start from an outdated backup goes undetected and
                     // could lose rules.
-                    ASK_PATIENTLY,
-                    client ->
-                            client
-                                    .getGroupManagementApi(Membership.id(other))
-                                    .info(Membership.GROUP)
-                                    .getCommitInfos()
-                                    .stream()
-                                    .filter(member -> member.getServer().getId().equals(self))
-                                    .mapToLong(CommitInfoProto::getCommitIndex)
-                                    .max()
-                                    .orElse(-1));
+                    LONG_STATE_TIMEOUT,
+                    client -> client
+                            .getGroupManagementApi(ConfiguredMembers.peerId(other))
+                            .info(ConfiguredMembers.GROUP)
+                            .getCommitInfos()
+                            .stream()
+                            .filter(member -> member.getServer().getId().equals(self))
+                            .mapToLong(CommitInfoProto::getCommitIndex)
+                            .max()
+                            .orElse(-1));
         } catch (IOException | RuntimeException e) { // Failed gRPC calls throw unchecked exceptions.
             LOG.debug("{} remembers nothing of this node", other, e);
             return -1;
         }
     }
 
-    public PeerState ask(InstanceKey address) {
-        Duration deadline = CONNECT;
+    public PeerState queryLocalState(InstanceKey address) {
+        Duration deadline = CONNECT_TIMEOUT;
         try {
-            connect(address);
-            deadline = ask;
-            return call(address, ask, client -> readPeerState(client, address));
+            testConnection(address);
+            deadline = queryTimeout;
+            return callWithNewClient(address, queryTimeout, client -> readPeerState(client, address));
         } catch (IOException | RuntimeException e) { // Failed gRPC calls throw unchecked exceptions.
-            return new PeerState.Unreachable(reason(e, deadline));
+            return new PeerState.Unreachable(describeFailure(e, deadline));
         }
     }
 
     /** Tests whether the raft port accepts TCP connections, which is much cheaper than creating a Ratis client. */
-    private void connect(InstanceKey address) throws IOException {
+    private void testConnection(InstanceKey address) throws IOException {
         try (Socket socket = new Socket()) {
             InetSocketAddress port =
                     new InetSocketAddress(configured.connectAddress(address).host(), address.port());
-            socket.connect(port, (int) CONNECT.toMillis());
+            socket.connect(port, (int) CONNECT_TIMEOUT.toMillis());
         }
     }
 
@@ -218,7 +217,7 @@ public final class RaftPeerClient {
      * Summarizes a failed call in one short line with its root cause, such as an untrusted certificate. gRPC's own
      * messages about a timeout or a wrong port run to pages.
      */
-    static String reason(Exception e, Duration deadline) {
+    static String describeFailure(Exception e, Duration deadline) {
         String message = firstLine(e);
         if (message.contains("DEADLINE_EXCEEDED")) {
             return "no answer within " + deadline.toMillis() + " ms";
@@ -243,15 +242,15 @@ public final class RaftPeerClient {
     }
 
     private static PeerState readPeerState(RaftClient client, InstanceKey address) throws IOException {
-        var groups = client.getGroupManagementApi(Membership.id(address));
+        var groups = client.getGroupManagementApi(ConfiguredMembers.peerId(address));
         List<?> ids = groups.list().getGroupIds();
         if (ids.isEmpty()) {
             return new PeerState.Empty(false);
         }
-        if (!ids.contains(Membership.GROUP)) {
+        if (!ids.contains(ConfiguredMembers.GROUP)) {
             return new PeerState.Unreachable("it belongs to another raft group");
         }
-        GroupInfoReply info = groups.info(Membership.GROUP);
+        GroupInfoReply info = groups.info(ConfiguredMembers.GROUP);
         LogInfoProto log = info.getLogInfoProto();
         RaftConfigurationProto conf = info.getConf().orElse(RaftConfigurationProto.getDefaultInstance());
         if (!log.hasLastEntry() && !log.hasLastSnapshot()) {
@@ -268,13 +267,13 @@ public final class RaftPeerClient {
                 Math.max(logged, role.getLeaderInfo().getTerm()),
                 log.getCommitted().getIndex(),
                 log.getApplied().getIndex(),
-                conf.getPeersList().stream().map(RaftPeerClient::address).collect(Collectors.toSet()),
+                conf.getPeersList().stream().map(RaftPeerClient::parseAddress).collect(Collectors.toSet()),
                 conf.getOldPeersCount() == 0,
-                leader.getAddress().isEmpty() ? null : address(leader));
+                leader.getAddress().isEmpty() ? null : parseAddress(leader));
     }
 
-    private static InstanceKey address(RaftPeerProto peer) {
-        return InstanceKey.parse(peer.getAddress(), Membership.DEFAULT_PORT);
+    private static InstanceKey parseAddress(RaftPeerProto peer) {
+        return InstanceKey.parse(peer.getAddress(), ConfiguredMembers.DEFAULT_PORT);
     }
 
     /**
@@ -284,19 +283,22 @@ public final class RaftPeerClient {
      * @throws IOException if the node is not the leader, the membership is no longer {@code from}, or the change timed
      *     out. The change may still take effect
      */
-    public void change(InstanceKey leader, Collection<InstanceKey> from, Collection<InstanceKey> to)
+    public void changeMembership(InstanceKey leader, Collection<InstanceKey> from, Collection<InstanceKey> to)
             throws IOException {
         SetConfigurationRequest.Arguments change = SetConfigurationRequest.Arguments.newBuilder()
                 .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
-                .setServersInCurrentConf(from.stream().map(Membership::peer).toList())
-                .setServersInNewConf(to.stream().map(Membership::peer).toList())
+                .setServersInCurrentConf(
+                        from.stream().map(ConfiguredMembers::toRaftPeer).toList())
+                .setServersInNewConf(
+                        to.stream().map(ConfiguredMembers::toRaftPeer).toList())
                 .build();
-        var _ = call(leader, CHANGE, client -> requireContent(client.admin().setConfiguration(change)));
+        var _ = callWithNewClient(
+                leader, CHANGE_TIMEOUT, client -> requireContent(client.admin().setConfiguration(change)));
     }
 
     /** Sends log entries to the leader one at a time. After a failure, some of the entries may have been applied. */
-    public void submit(InstanceKey leader, List<byte[]> entries) throws IOException {
-        call(leader, CHANGE, client -> {
+    public void submitEntries(InstanceKey leader, List<byte[]> entries) throws IOException {
+        callWithNewClient(leader, CHANGE_TIMEOUT, client -> {
             for (byte[] entry : entries) {
                 Message message = Message.valueOf(ByteString.copyFrom(entry));
                 String refusal = requireContent(client.io().send(message)).toStringUtf8();
@@ -309,36 +311,43 @@ public final class RaftPeerClient {
     }
 
     /** Sends a linearizable query to a node's state machine: a majority must confirm that the reply is current. */
-    public ByteString query(InstanceKey node, String message) throws IOException {
+    public ByteString queryLinearizable(InstanceKey node, String message) throws IOException {
         Message question = Message.valueOf(message);
-        return call(node, QUERY, client -> requireContent(client.io().sendReadOnly(question, Membership.id(node))));
+        return callWithNewClient(
+                node,
+                LINEARIZABLE_TIMEOUT,
+                client -> requireContent(client.io().sendReadOnly(question, ConfiguredMembers.peerId(node))));
     }
 
     /** Queries a node's local state, without involving the leader or a majority. */
-    public String ask(InstanceKey node, String message) throws IOException {
-        connect(node);
+    public String queryLocalState(InstanceKey node, String message) throws IOException {
+        testConnection(node);
         Message question = Message.valueOf(message);
-        return call(node, ASK, client -> requireContent(client.io().sendStaleRead(question, 0, Membership.id(node))))
+        return callWithNewClient(
+                        node,
+                        STATE_TIMEOUT,
+                        client ->
+                                requireContent(client.io().sendStaleRead(question, 0, ConfiguredMembers.peerId(node))))
                 .toStringUtf8();
     }
 
     /** Queries the freno version and forced leadership of the given nodes. Clock offsets are left unknown. */
-    public Map<InstanceKey, PeerAbout> aboutAll(Collection<InstanceKey> nodes) {
-        return askAll(nodes, node -> {
+    public Map<InstanceKey, PeerInfo> queryPeerInfo(Collection<InstanceKey> nodes) {
+        return queryInParallel(nodes, node -> {
             try {
-                PeerAbout reported = PeerAbout.read(ask(node, ABOUT), 0, 0);
-                return new PeerAbout(reported.version(), null, reported.forced());
+                PeerInfo reported = PeerInfo.parseReply(queryLocalState(node, ABOUT), 0, 0);
+                return new PeerInfo(reported.version(), null, reported.forced());
             } catch (IOException | RuntimeException e) { // Failed gRPC calls throw unchecked exceptions.
                 LOG.debug("{} does not say what it is", node, e);
-                return PeerAbout.UNKNOWN;
+                return PeerInfo.UNKNOWN;
             }
         });
     }
 
     /** Queries a node's HTTP address. Returns null if the node is unreachable or reports none. */
-    public @Nullable InstanceKey http(InstanceKey node) {
+    public @Nullable InstanceKey queryHttpAddress(InstanceKey node) {
         try {
-            String answer = ask(node, HTTP);
+            String answer = queryLocalState(node, HTTP);
             return answer.isEmpty() ? null : InstanceKey.parse(answer, node.port());
         } catch (IOException | RuntimeException e) { // Failed gRPC calls throw unchecked exceptions.
             LOG.debug("{} does not say where it serves HTTP", node, e);
@@ -353,17 +362,18 @@ public final class RaftPeerClient {
         return reply.getMessage().getContent();
     }
 
-    private <T> T call(InstanceKey address, Duration deadline, CheckedFunction<RaftClient, T, IOException> call)
+    private <T> T callWithNewClient(
+            InstanceKey address, Duration deadline, CheckedFunction<RaftClient, T, IOException> call)
             throws IOException {
         RaftProperties properties = new RaftProperties();
         RaftConfigKeys.Rpc.setType(properties, new RaftRpc());
         GrpcConfigKeys.setUseEpoll(properties, false);
-        RaftClientConfigKeys.Rpc.setRequestTimeout(properties, RatisSettings.time(deadline));
-        RaftPeer peer = RaftPeer.newBuilder(Membership.peer(address))
+        RaftClientConfigKeys.Rpc.setRequestTimeout(properties, RatisSettings.toTimeDuration(deadline));
+        RaftPeer peer = RaftPeer.newBuilder(ConfiguredMembers.toRaftPeer(address))
                 .setAddress(configured.connectAddress(address).toString())
                 .build();
         RaftClient client = RaftClient.newBuilder()
-                .setRaftGroup(RaftGroup.valueOf(Membership.GROUP, peer))
+                .setRaftGroup(RaftGroup.valueOf(ConfiguredMembers.GROUP, peer))
                 .setLeaderId(peer.getId())
                 .setRetryPolicy(RetryPolicies.noRetry())
                 .setProperties(properties)

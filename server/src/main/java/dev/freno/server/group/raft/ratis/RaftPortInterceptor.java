@@ -133,7 +133,7 @@ final class RaftPortInterceptor implements ServerInterceptor {
      * them.
      */
     private final class DurableReplyCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
-        private boolean over;
+        private boolean isClosed;
 
         DurableReplyCall(ServerCall<Q, A> call) {
             super(call);
@@ -142,20 +142,21 @@ final class RaftPortInterceptor implements ServerInterceptor {
         @Override
         @SuppressWarnings("unchecked") // The rebuilt reply has the same type as the original.
         public synchronized void sendMessage(A message) {
-            if (over) {
+            if (isClosed) {
                 return;
             }
             if (!(message instanceof AppendEntriesReplyProto reply)) {
                 super.sendMessage(message);
                 return;
             }
-            long kept = onDisk.getAsLong();
-            if (reply.getResult() == AppendResult.SUCCESS && reply.getMatchIndex() > kept) {
+            long flushedIndex = onDisk.getAsLong();
+            if (reply.getResult() == AppendResult.SUCCESS && reply.getMatchIndex() > flushedIndex) {
                 close(Status.UNAVAILABLE.withDescription("not on disk yet"), new Metadata());
-            } else if (reply.getFollowerCommit() > kept) {
+            } else if (reply.getFollowerCommit() > flushedIndex) {
                 // Never report a commit index above the last entry on disk. The other nodes remember the reported
                 // index, and after a failed write this node's data would be mistaken for an outdated backup.
-                super.sendMessage((A) reply.toBuilder().setFollowerCommit(kept).build());
+                super.sendMessage(
+                        (A) reply.toBuilder().setFollowerCommit(flushedIndex).build());
             } else {
                 super.sendMessage(message);
             }
@@ -163,8 +164,8 @@ final class RaftPortInterceptor implements ServerInterceptor {
 
         @Override
         public synchronized void close(Status status, Metadata trailers) {
-            if (!over) {
-                over = true;
+            if (!isClosed) {
+                isClosed = true;
                 super.close(status, trailers);
             }
         }

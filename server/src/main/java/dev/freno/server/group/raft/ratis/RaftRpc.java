@@ -1,6 +1,6 @@
 package dev.freno.server.group.raft.ratis;
 
-import dev.freno.core.time.Moments;
+import dev.freno.core.time.TimeSource;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import org.apache.ratis.conf.Parameters;
@@ -25,7 +25,7 @@ final class RaftRpc implements RpcType {
     RaftRpc() {}
 
     /** Adds a shared gRPC factory for clients to the Ratis parameters, unless they already have one. */
-    static void prepare(Parameters parameters) {
+    static void installFactory(Parameters parameters) {
         if (parameters.get(FACTORY, GrpcFactory.class) == null) {
             parameters.put(FACTORY, new GrpcFactory(parameters), GrpcFactory.class);
         }
@@ -35,7 +35,7 @@ final class RaftRpc implements RpcType {
      * Adds the gRPC factory for this node's raft server to the Ratis parameters. The factory reports the followers'
      * replies for the leader lease. Set all other parameters first.
      */
-    static void prepare(Parameters parameters, Quorum quorum, Moments moments) {
+    static void installFactory(Parameters parameters, QuorumTracker quorum, TimeSource moments) {
         parameters.put(FACTORY, new ServerFactory(parameters, quorum, moments), GrpcFactory.class);
     }
 
@@ -50,10 +50,10 @@ final class RaftRpc implements RpcType {
     }
 
     private static final class ServerFactory extends GrpcFactory {
-        private final Quorum quorum;
-        private final Moments moments;
+        private final QuorumTracker quorum;
+        private final TimeSource moments;
 
-        ServerFactory(Parameters parameters, Quorum quorum, Moments moments) {
+        ServerFactory(Parameters parameters, QuorumTracker quorum, TimeSource moments) {
             super(parameters);
             this.quorum = quorum;
             this.moments = moments;
@@ -68,10 +68,10 @@ final class RaftRpc implements RpcType {
 
         /**
          * Wraps Ratis' leader state in a proxy that also reports a follower's replies to the quorum and
-         * {@link LostAnswer}.
+         * {@link LostAckResender}.
          */
         private LeaderState withReplyObserver(LeaderState leader) {
-            LostAnswer lost = new LostAnswer(moments);
+            LostAckResender lost = new LostAckResender(moments);
             Class<?>[] type = {LeaderState.class};
             return (LeaderState) Proxy.newProxyInstance(type[0].getClassLoader(), type, (_, method, arguments) -> {
                 Object result;

@@ -4,9 +4,9 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.server.config.GroupSettings;
 import dev.freno.server.config.PemFiles;
 import dev.freno.server.config.PemFiles.PemException;
-import dev.freno.server.group.FileTrust;
+import dev.freno.server.group.CaFileTrustManager;
+import dev.freno.server.group.GroupSecretTrustManager;
 import dev.freno.server.group.GroupStartException;
-import dev.freno.server.group.GroupTrust;
 import dev.freno.server.group.NodeCertificate;
 import dev.freno.server.group.NodeTls;
 import java.net.InetAddress;
@@ -40,7 +40,7 @@ public final class RatisSettings {
      *
      * @throws GroupStartException if a certificate or key is unusable; the message names the file
      */
-    public static Parameters parameters(GroupSettings.Raft settings) throws GroupStartException {
+    public static Parameters tlsParameters(GroupSettings.Raft settings) throws GroupStartException {
         Parameters parameters = new Parameters();
         GrpcTlsConfig.Builder tls = GrpcTlsConfig.newBuilder();
         tls.setSslProvider(SslProvider.JDK); // A few messages per second do not justify native OpenSSL.
@@ -48,17 +48,18 @@ public final class RatisSettings {
         if (files != null) {
             try {
                 // Load the files now, so that a bad certificate or key fails the start.
-                var _ = PemFiles.keys(files.certificate(), files.key());
-                tls.setKeyManager(new NodeTls.NodeKey(files.certificate(), files.key()));
-                tls.setTrustManager(new FileTrust(files.ca()));
+                var _ = PemFiles.createKeyManager(files.certificate(), files.key());
+                tls.setKeyManager(new NodeTls.ReloadingKeyManager(files.certificate(), files.key()));
+                tls.setTrustManager(new CaFileTrustManager(files.ca()));
                 tls.setMutualTls(files.mutual());
             } catch (PemException e) {
                 throw new GroupStartException(String.valueOf(e.getMessage()), e);
             }
             GrpcConfigKeys.TLS.setConf(parameters, tls.build());
         } else if (!settings.secrets().isEmpty()) {
-            tls.setKeyManager(NodeCertificate.create(Membership.of(settings).name(), settings.secrets()));
-            tls.setTrustManager(new GroupTrust(settings.secrets()));
+            tls.setKeyManager(
+                    NodeCertificate.create(ConfiguredMembers.of(settings).ownName(), settings.secrets()));
+            tls.setTrustManager(new GroupSecretTrustManager(settings.secrets()));
             tls.setMutualTls(true);
             tls.setProtocols("TLSv1.3"); // Older TLS versions send certificates, and so the node names, unencrypted.
             GrpcConfigKeys.TLS.setConf(parameters, tls.build());
@@ -66,12 +67,12 @@ public final class RatisSettings {
         return parameters;
     }
 
-    static RaftProperties of(Membership members, Path storage, RaftTuning tuning) {
+    static RaftProperties buildProperties(ConfiguredMembers members, Path storage, RaftTuning tuning) {
         RaftProperties properties = new RaftProperties();
         RaftConfigKeys.Rpc.setType(properties, new RaftRpc());
         GrpcConfigKeys.Server.setHost(
                 properties,
-                isNamedAsLocal(members, RatisSettings::isLoopback)
+                mustListenOnAllAddresses(members, RatisSettings::isLoopback)
                         ? ""
                         : members.listen().host());
         GrpcConfigKeys.Server.setPort(properties, members.listen().port());
@@ -80,7 +81,7 @@ public final class RatisSettings {
         RaftServerConfigKeys.ThreadPool.setServerSize(properties, 1);
         // Two threads for client requests, so that a blocked command does not block reads.
         RaftServerConfigKeys.ThreadPool.setClientSize(properties, 2);
-        configureElections(properties, members.isSole(), tuning.electionTimeout());
+        configureElections(properties, members.isSingleNode(), tuning.electionTimeout());
         configureLog(properties, storage, tuning);
         return properties;
     }
@@ -89,10 +90,10 @@ public final class RatisSettings {
      * Returns whether this node's host name resolves to a loopback address, as in Debian's {@code /etc/hosts}, while
      * its peers may be on other machines. The raft port must then listen on all addresses to be reachable.
      */
-    static boolean isNamedAsLocal(Membership members, Predicate<InstanceKey> isLoopback) {
+    static boolean mustListenOnAllAddresses(ConfiguredMembers members, Predicate<InstanceKey> isLoopback) {
         return isLoopback.test(members.listen())
                 && !GroupSettings.isLoopback(members.listen().host())
-                && (members.isSole() || !members.others().stream().allMatch(isLoopback));
+                && (members.isSingleNode() || !members.otherNodes().stream().allMatch(isLoopback));
     }
 
     private static boolean isLoopback(InstanceKey node) {
@@ -104,26 +105,26 @@ public final class RatisSettings {
     }
 
     private static void configureElections(RaftProperties properties, boolean sole, Duration timeout) {
-        RaftServerConfigKeys.Rpc.setTimeoutMin(properties, time(timeout));
-        RaftServerConfigKeys.Rpc.setTimeoutMax(properties, time(timeout.multipliedBy(2)));
+        RaftServerConfigKeys.Rpc.setTimeoutMin(properties, toTimeDuration(timeout));
+        RaftServerConfigKeys.Rpc.setTimeoutMax(properties, toTimeDuration(timeout.multipliedBy(2)));
         // A single node has no competing candidates, so it holds its first election almost immediately.
         Duration first = Duration.ofMillis(sole ? 5 : 100);
-        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, time(first));
-        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, time(first.multipliedBy(3)));
-        RaftServerConfigKeys.Rpc.setRequestTimeout(properties, time(Duration.ofSeconds(1)));
+        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, toTimeDuration(first));
+        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, toTimeDuration(first.multipliedBy(3)));
+        RaftServerConfigKeys.Rpc.setRequestTimeout(properties, toTimeDuration(Duration.ofSeconds(1)));
         RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
         // Shorten the time for which a leader that has stepped down stays out of elections; the default is 10 s. A
         // single node gains nothing by stepping down, but still needs a finite value, because it may get followers
         // while it runs.
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
-                properties, time(Duration.ofSeconds(sole ? 30 : 1)));
+                properties, toTimeDuration(Duration.ofSeconds(sole ? 30 : 1)));
         // By default, a JVM pause of one minute closes the raft server but leaves the process running.
-        RaftServerConfigKeys.setCloseThreshold(properties, time(Duration.ofDays(3650)));
+        RaftServerConfigKeys.setCloseThreshold(properties, toTimeDuration(Duration.ofDays(3650)));
         // Linearizable reads serve only administrative requests, which must reach the current leader.
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
         RaftServerConfigKeys.Read.setLeaderLeaseEnabled(properties, false);
         // Keep the retry cache short, because freno never resends a command with the same call id.
-        RaftServerConfigKeys.RetryCache.setExpiryTime(properties, time(Duration.ofSeconds(5)));
+        RaftServerConfigKeys.RetryCache.setExpiryTime(properties, toTimeDuration(Duration.ofSeconds(5)));
     }
 
     private static void configureLog(RaftProperties properties, Path storage, RaftTuning tuning) {
@@ -154,7 +155,7 @@ public final class RatisSettings {
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, "1ms,10, 100ms," + Integer.MAX_VALUE);
     }
 
-    static TimeDuration time(Duration duration) {
+    static TimeDuration toTimeDuration(Duration duration) {
         return TimeDuration.valueOf(duration.toMillis(), TimeUnit.MILLISECONDS);
     }
 }

@@ -20,7 +20,7 @@ import org.apache.ratis.util.TimeDuration;
  * <p>Public because Ratis loads it with {@code ServiceLoader}. Thread-safe.
  */
 public final class SilentMetrics extends MetricRegistries {
-    private record Silent(MetricRegistryInfo getMetricRegistryInfo) implements RatisMetricRegistry, LongCounter {
+    private record NoOpRegistry(MetricRegistryInfo getMetricRegistryInfo) implements RatisMetricRegistry, LongCounter {
         @Override
         public Timekeeper timer(String name) {
             return () -> () -> 0;
@@ -53,12 +53,12 @@ public final class SilentMetrics extends MetricRegistries {
 
     @Override
     public RatisMetricRegistry create(MetricRegistryInfo info) {
-        return new Silent(info);
+        return new NoOpRegistry(info);
     }
 
     @Override
     public Optional<RatisMetricRegistry> get(MetricRegistryInfo info) {
-        return Optional.of(new Silent(info));
+        return Optional.of(new NoOpRegistry(info));
     }
 
     @Override

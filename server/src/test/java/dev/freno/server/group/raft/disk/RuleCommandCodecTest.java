@@ -36,23 +36,23 @@ final class RuleCommandCodecTest {
                             null,
                             null,
                             new Expiry(1_700_003_600_000L),
-                            RuleOrigin.at(1_700_000_000_000L)),
-            "unthrottle", new UnthrottleApp("batch:archive", null, RuleOrigin.at(0)),
+                            RuleOrigin.ofTime(1_700_000_000_000L)),
+            "unthrottle", new UnthrottleApp("batch:archive", null, RuleOrigin.ofTime(0)),
             "unthrottle-on-store", new UnthrottleApp("größe", "main1", ORIGIN),
             "skip-host", new SkipHost("10.0.0.7:3306", new Expiry(1_700_000_060_000L), ORIGIN),
-            "recover-host", new RecoverHost("db-7.example", RuleOrigin.at(0)),
+            "recover-host", new RecoverHost("db-7.example", RuleOrigin.ofTime(0)),
             "drop-expired", new DropExpired(1_700_000_000_000L));
     private static final Map<String, RuleCommand> EXEMPTIONS = Map.of(
             "exempt", new ExemptApp("größe", null, new Expiry(1_700_000_060_000L), ORIGIN),
             "exempt-on-store",
                     new ExemptApp(
-                            "archiver", "main1", new Expiry(1_700_000_060_000L), RuleOrigin.at(1_700_000_000_000L)),
+                            "archiver", "main1", new Expiry(1_700_000_060_000L), RuleOrigin.ofTime(1_700_000_000_000L)),
             "unexempt", new UnexemptApp("archiver", "main1", ORIGIN));
 
     @Test
     void encode_whenEachKind_givesTheBytesOfVersionTwo() {
-        GOLDEN.forEach(
-                (name, command) -> GoldenBytes.check("raft/command-v2-" + name, RuleCommandCodec.encode(command)));
+        GOLDEN.forEach((name, command) ->
+                GoldenBytes.assertMatchesGoldenFile("raft/command-v2-" + name, RuleCommandCodec.encode(command)));
     }
 
     @Test
@@ -66,7 +66,7 @@ final class RuleCommandCodecTest {
     @Test
     void exemptions_haveTheBytesOfVersionThree() {
         EXEMPTIONS.forEach((name, command) -> {
-            GoldenBytes.check("raft/command-v3-" + name, RuleCommandCodec.encode(command));
+            GoldenBytes.assertMatchesGoldenFile("raft/command-v3-" + name, RuleCommandCodec.encode(command));
             assertThat(decoded(GoldenBytes.read("raft/command-v3-" + name)))
                     .as(name)
                     .isEqualTo(command);
@@ -84,7 +84,7 @@ final class RuleCommandCodecTest {
                         0.25,
                         new Expiry(1_700_000_060_000L),
                         Expiry.NEVER,
-                        RuleOrigin.at(1_700_000_000_000L)),
+                        RuleOrigin.ofTime(1_700_000_000_000L)),
                 "throttle-few-parts",
                 GOLDEN.get("throttle-few-parts"),
                 "unthrottle",
@@ -106,7 +106,7 @@ final class RuleCommandCodecTest {
     /** The first release kept no places free, so replaying its log must not: a rule it granted would be lost. */
     @Test
     void apply_whenOnlyKeptPlacesAreLeft_doesWhatTheVersionThatWroteTheCommandDid() throws Exception {
-        Rules full = Rules.of(IntStream.range(0, Rules.MAX_THROTTLES - Rules.KEPT_FOR_WHOLE_THROTTLES)
+        Rules full = Rules.of(IntStream.range(0, Rules.MAX_THROTTLES - Rules.RESERVED_FOR_FULL_THROTTLES)
                 .mapToObj(app -> new Throttle("app" + app, "main1", 1, Expiry.NEVER, RuleOrigin.UNKNOWN))
                 .toList());
 
@@ -158,16 +158,16 @@ final class RuleCommandCodecTest {
     void encode_whenNameIsAtTheBound_isFineAndBeyondRefused() {
         String longest = "x".repeat(RuleCommandCodec.MAX_NAME);
 
-        assertThat(decoded(RuleCommandCodec.encode(new RecoverHost(longest, RuleOrigin.at(0)))))
-                .isEqualTo(new RecoverHost(longest, RuleOrigin.at(0)));
-        assertThatThrownBy(() -> RuleCommandCodec.encode(new RecoverHost(longest + "x", RuleOrigin.at(0))))
+        assertThat(decoded(RuleCommandCodec.encode(new RecoverHost(longest, RuleOrigin.ofTime(0)))))
+                .isEqualTo(new RecoverHost(longest, RuleOrigin.ofTime(0)));
+        assertThatThrownBy(() -> RuleCommandCodec.encode(new RecoverHost(longest + "x", RuleOrigin.ofTime(0))))
                 .hasMessageContaining("513 characters");
     }
 
     /** Lists name a rule {@code app/store}, and with it two rules could take one name. */
     @Test
     void encode_whenAppHasASlash_isRefused() {
-        assertThatThrownBy(() -> RuleCommandCodec.encode(new UnthrottleApp("a/b", null, RuleOrigin.at(0))))
+        assertThatThrownBy(() -> RuleCommandCodec.encode(new UnthrottleApp("a/b", null, RuleOrigin.ofTime(0))))
                 .hasMessageContaining("no '/'");
     }
 

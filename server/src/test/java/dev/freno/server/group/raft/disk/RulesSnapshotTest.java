@@ -27,16 +27,16 @@ public final class RulesSnapshotTest {
             3,
             4711,
             Rules.of(List.of(
-                    new Throttle("batch:archive", null, 1.0, Expiry.NEVER, RuleOrigin.at(0)),
-                    new Throttle("batch:archive", "main1", 0.25, new Expiry(1_700_000_060_000L), RuleOrigin.at(0)),
+                    new Throttle("batch:archive", null, 1.0, Expiry.NEVER, RuleOrigin.ofTime(0)),
+                    new Throttle("batch:archive", "main1", 0.25, new Expiry(1_700_000_060_000L), RuleOrigin.ofTime(0)),
                     new Throttle("größe", null, 0, new Expiry(1_700_000_000_000L), ORIGIN),
                     new SkippedHost("10.0.0.7:3306", new Expiry(1_700_000_060_000L), ORIGIN),
-                    new SkippedHost("db-7.example", Expiry.NEVER, RuleOrigin.at(0)))),
-            new LeaderNote.Announced("n2.example:10008", new InstanceKey("n2.example", 9777)));
+                    new SkippedHost("db-7.example", Expiry.NEVER, RuleOrigin.ofTime(0)))),
+            new LeaderLogEntry.Announced("n2.example:10008", new InstanceKey("n2.example", 9777)));
 
     @Test
     void encode_givesTheBytesOfVersionThree() {
-        GoldenBytes.check("raft/snapshot-v3", GOLDEN.encode());
+        GoldenBytes.assertMatchesGoldenFile("raft/snapshot-v3", GOLDEN.encode());
     }
 
     @Test
@@ -47,12 +47,12 @@ public final class RulesSnapshotTest {
     /** Without exemptions it stays as older nodes read it: the test above. */
     @Test
     void encode_withExemptions_givesTheBytesOfVersionFour() throws UnreadableException {
-        List<Rule> rules = new ArrayList<>(GOLDEN.rules().all());
+        List<Rule> rules = new ArrayList<>(GOLDEN.rules().allRules());
         rules.add(new Exemption("archiver", "main1", new Expiry(1_700_000_060_000L), ORIGIN));
-        rules.add(new Exemption("größe", null, new Expiry(1_700_000_060_000L), RuleOrigin.at(0)));
+        rules.add(new Exemption("größe", null, new Expiry(1_700_000_060_000L), RuleOrigin.ofTime(0)));
         RulesSnapshot snapshot = new RulesSnapshot(3, 4711, Rules.of(rules), GOLDEN.announced());
 
-        GoldenBytes.check("raft/snapshot-v4", snapshot.encode());
+        GoldenBytes.assertMatchesGoldenFile("raft/snapshot-v4", snapshot.encode());
         assertThat(RulesSnapshot.decode(GoldenBytes.read("raft/snapshot-v4"))).isEqualTo(snapshot);
     }
 

@@ -28,9 +28,9 @@ final class SnapshotStoreTest {
         logDirectory = Files.createDirectory(directory.resolve("log"));
     }
 
-    private LogFiles log(long first, long last) throws IOException {
-        Files.write(logDirectory.resolve("log_inprogress_" + first), Segments.segment(first, last));
-        return LogFiles.examine(logDirectory);
+    private RaftLogFiles log(long first, long last) throws IOException {
+        Files.write(logDirectory.resolve("log_inprogress_" + first), TestLogSegments.segment(first, last));
+        return RaftLogFiles.validateAndRepair(logDirectory);
     }
 
     private static void damage(Path file) throws IOException {
@@ -41,8 +41,9 @@ final class SnapshotStoreTest {
 
     @Test
     void restore_whenThereIsNone_needsAWholeLog() throws IOException {
-        assertThat(store.restore(LogFiles.examine(logDirectory))).isNull();
-        assertThat(store.restore(log(0, 9))).isNull();
+        assertThat(store.recoverSnapshot(RaftLogFiles.validateAndRepair(logDirectory)))
+                .isNull();
+        assertThat(store.recoverSnapshot(log(0, 9))).isNull();
     }
 
     @Test
@@ -51,9 +52,9 @@ final class SnapshotStoreTest {
         store.write(NEWER);
         Files.write(directory.resolve("snapshot.3_300.tmp"), new byte[10]);
 
-        assertThat(store.restore(log(150, 250))).isEqualTo(NEWER);
+        assertThat(store.recoverSnapshot(log(150, 250))).isEqualTo(NEWER);
 
-        assertThat(RaftFixture.files(directory, "snapshot"))
+        assertThat(RaftFixture.listFiles(directory, "snapshot"))
                 .containsExactly(directory.resolve("snapshot.1_100"), directory.resolve("snapshot.2_200"));
     }
 
@@ -62,7 +63,7 @@ final class SnapshotStoreTest {
         store.write(OLDER);
         damage(store.write(NEWER));
 
-        assertThat(store.restore(log(101, 250))).isEqualTo(OLDER);
+        assertThat(store.recoverSnapshot(log(101, 250))).isEqualTo(OLDER);
 
         assertThat(directory.resolve("snapshot.2_200.corrupt")).exists();
         assertThat(directory.resolve("snapshot.2_200")).doesNotExist();
@@ -73,10 +74,10 @@ final class SnapshotStoreTest {
     void restore_whenTheNewerIsDamagedAndTheLogDoesNotReachBack_isRefusedEachTime() throws IOException {
         store.write(OLDER);
         damage(store.write(NEWER));
-        LogFiles log = log(102, 250);
+        RaftLogFiles log = log(102, 250);
 
         for (int i = 0; i < 2; i++) {
-            assertThatThrownBy(() -> store.restore(log))
+            assertThatThrownBy(() -> store.recoverSnapshot(log))
                     .isInstanceOf(StoredStateException.class)
                     .hasMessageContaining("snapshot.2_200 is damaged")
                     .hasMessageContaining("has entries 102 to 250")
@@ -89,21 +90,21 @@ final class SnapshotStoreTest {
         store.write(OLDER);
         damage(store.write(NEWER));
 
-        assertThatThrownBy(() -> store.restore(log(50, 199))).isInstanceOf(StoredStateException.class);
+        assertThatThrownBy(() -> store.recoverSnapshot(log(50, 199))).isInstanceOf(StoredStateException.class);
     }
 
     @Test
     void restore_whenTheOnlyOneIsDamagedAndTheLogIsEmpty_isRefused() throws IOException {
         damage(store.write(NEWER));
 
-        assertThatThrownBy(() -> store.restore(LogFiles.examine(logDirectory)))
+        assertThatThrownBy(() -> store.recoverSnapshot(RaftLogFiles.validateAndRepair(logDirectory)))
                 .isInstanceOf(StoredStateException.class)
                 .hasMessageContaining("it is empty");
     }
 
     @Test
     void restore_whenSnapshotsAreMissingBeforeThePurgedLog_isRefused() throws IOException {
-        assertThatThrownBy(() -> store.restore(log(5, 9)))
+        assertThatThrownBy(() -> store.recoverSnapshot(log(5, 9)))
                 .isInstanceOf(StoredStateException.class)
                 .hasMessageContaining("there is no snapshot");
     }
@@ -113,7 +114,7 @@ final class SnapshotStoreTest {
         store.write(OLDER);
         Files.write(directory.resolve("snapshot.2_200"), RulesSnapshotTest.ofVersion(RulesSnapshot.VERSION + 1));
 
-        assertThatThrownBy(() -> store.restore(log(0, 250)))
+        assertThatThrownBy(() -> store.recoverSnapshot(log(0, 250)))
                 .isInstanceOf(StoredStateException.class)
                 .hasMessageContaining("snapshot.2_200")
                 .hasMessageContaining("version " + (RulesSnapshot.VERSION + 1));
@@ -123,6 +124,6 @@ final class SnapshotStoreTest {
     void restore_whenAFileBearsAnotherName_isDamaged() throws IOException {
         Files.move(store.write(OLDER), directory.resolve("snapshot.1_300"));
 
-        assertThatThrownBy(() -> store.restore(log(101, 250))).isInstanceOf(StoredStateException.class);
+        assertThatThrownBy(() -> store.recoverSnapshot(log(101, 250))).isInstanceOf(StoredStateException.class);
     }
 }

@@ -11,7 +11,7 @@ final class RaftPeerClientTest {
 
     @Test
     void reason_whenTheDeadlineHasPassed_saysSoInOneLine() {
-        assertThat(RaftPeerClient.reason(
+        assertThat(RaftPeerClient.describeFailure(
                         new IOException("DEADLINE_EXCEEDED: CallOptions deadline exceeded after 0.49s. [closed=[]]"),
                         DEADLINE))
                 .isEqualTo("no answer within 1000 ms");
@@ -19,18 +19,19 @@ final class RaftPeerClientTest {
 
     @Test
     void reason_whenAnotherServerAnsweredWithAPage_isOneShortLine() {
-        assertThat(RaftPeerClient.reason(new IOException("UNIMPLEMENTED: HTTP status code 404\ninvalid"), DEADLINE))
+        assertThat(RaftPeerClient.describeFailure(
+                        new IOException("UNIMPLEMENTED: HTTP status code 404\ninvalid"), DEADLINE))
                 .isEqualTo("UNIMPLEMENTED: HTTP status code 404");
-        assertThat(RaftPeerClient.reason(new IOException("x".repeat(1000)), DEADLINE))
+        assertThat(RaftPeerClient.describeFailure(new IOException("x".repeat(1000)), DEADLINE))
                 .hasSize(201);
-        assertThat(RaftPeerClient.reason(new IOException(), DEADLINE)).isEqualTo("IOException");
+        assertThat(RaftPeerClient.describeFailure(new IOException(), DEADLINE)).isEqualTo("IOException");
     }
 
     /** A certificate that was not trusted was "io exception", and the log said that the others had not started. */
     @Test
     void reason_whenSomethingElseIsAtTheBottomOfIt_namesThat() {
         IOException cause = new IOException("wrapped", new IOException("unable to find valid certification path"));
-        assertThat(RaftPeerClient.reason(
+        assertThat(RaftPeerClient.describeFailure(
                         new IOException("UNAVAILABLE: io exception\nChannel Pipeline: []", cause), DEADLINE))
                 .isEqualTo("UNAVAILABLE: io exception: unable to find valid certification path");
     }

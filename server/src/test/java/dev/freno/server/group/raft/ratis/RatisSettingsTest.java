@@ -18,14 +18,15 @@ final class RatisSettingsTest {
     void isNamedAsLocal_whereTheMachineNamesItselfSoAndOthersAreElsewhere_isTrue() {
         InstanceKey self = new InstanceKey("n1", 10008);
         InstanceKey other = new InstanceKey("n2", 10008);
-        Membership named = new Membership(self, List.of(self, other));
+        ConfiguredMembers named = new ConfiguredMembers(self, List.of(self, other));
 
-        assertThat(RatisSettings.isNamedAsLocal(named, self::equals)).isTrue();
-        assertThat(RatisSettings.isNamedAsLocal(named, node -> true))
+        assertThat(RatisSettings.mustListenOnAllAddresses(named, self::equals)).isTrue();
+        assertThat(RatisSettings.mustListenOnAllAddresses(named, node -> true))
                 .as("all on this machine")
                 .isFalse();
         InstanceKey literal = new InstanceKey("127.0.0.1", 10008);
-        assertThat(RatisSettings.isNamedAsLocal(new Membership(literal, List.of(literal, other)), literal::equals))
+        assertThat(RatisSettings.mustListenOnAllAddresses(
+                        new ConfiguredMembers(literal, List.of(literal, other)), literal::equals))
                 .as("as configured")
                 .isFalse();
     }
@@ -34,9 +35,9 @@ final class RatisSettingsTest {
     @Test
     void of_aNodeThatHasBeenAwayForDays_isStillTriedSeveralTimesASecond() throws Exception {
         InstanceKey self = new InstanceKey("n1", 10008);
-        Membership members = new Membership(self, List.of(self));
+        ConfiguredMembers members = new ConfiguredMembers(self, List.of(self));
         String policy = RaftServerConfigKeys.Log.Appender.retryPolicy(
-                RatisSettings.of(members, Path.of("unused"), RaftTuning.DEFAULT));
+                RatisSettings.buildProperties(members, Path.of("unused"), RaftTuning.DEFAULT));
 
         for (int failures : new int[] {1, 10, 30, 1000, 10_000_000}) {
             TimeDuration pause = RetryPolicy.parse(policy)

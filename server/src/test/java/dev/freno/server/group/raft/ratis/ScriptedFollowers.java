@@ -34,27 +34,28 @@ public final class ScriptedFollowers {
     private int heartbeats;
 
     /** Of a leader with one follower, which has not answered for a day. */
-    public static Quorum ofSilent(String follower) {
+    public static QuorumTracker withUnreachableFollower(String follower) {
         ScriptedFollowers followers = new ScriptedFollowers();
-        followers.silentFor(follower, Duration.ofDays(1));
-        Quorum quorum = new Quorum(fake(Quorum.Events.class, Map.of("followerJoined", arguments -> 0)));
-        quorum.registerFollower(followers.sender(follower));
+        followers.setTimeSinceReply(follower, Duration.ofDays(1));
+        QuorumTracker quorum =
+                new QuorumTracker(fake(QuorumTracker.Listener.class, Map.of("followerJoined", arguments -> 0)));
+        quorum.registerFollower(followers.logAppender(follower));
         return quorum;
     }
 
     /** The membership in force is this. */
-    void members(String... names) {
+    void setMembers(String... names) {
         current = peers(names);
         previous = List.of();
     }
 
     /** The membership is changing from one to the other: a majority of both has to agree. */
-    void joint(List<String> before, List<String> after) {
+    void setJointMembers(List<String> before, List<String> after) {
         previous = peers(before.toArray(String[]::new));
         current = peers(after.toArray(String[]::new));
     }
 
-    void term(long newTerm) {
+    void setTerm(long newTerm) {
         term = newTerm;
     }
 
@@ -69,12 +70,12 @@ public final class ScriptedFollowers {
     }
 
     /** That follower last answered so long ago. */
-    void silentFor(String name, Duration time) {
+    void setTimeSinceReply(String name, Duration time) {
         silences.put(name, time);
     }
 
     /** That follower has all entries up to this one on disk; the leader has number 0. */
-    void has(String name, long entry) {
+    void setMatchIndex(String name, long entry) {
         entries.put(name, entry);
     }
 
@@ -90,7 +91,7 @@ public final class ScriptedFollowers {
     }
 
     /** A sender to that follower, which has made no message yet. */
-    LogAppender sender(String name) {
+    LogAppender logAppender(String name) {
         LogAppender[] made = new LogAppender[1];
         made[0] = fake(
                 LogAppender.class,
@@ -128,7 +129,7 @@ public final class ScriptedFollowers {
                         "getId", arguments -> RaftPeerId.valueOf(SELF)));
     }
 
-    static AppendEntriesReplyProto answer(long number, AppendResult result, long term) {
+    static AppendEntriesReplyProto appendEntriesReply(long number, AppendResult result, long term) {
         return AppendEntriesReplyProto.newBuilder()
                 .setServerReply(RaftRpcReplyProto.newBuilder().setCallId(number))
                 .setResult(result)

@@ -1,0 +1,98 @@
+package dev.freno.cli.change;
+
+import dev.freno.client.Throttler;
+import dev.freno.client.change.ChangeJob;
+import dev.freno.client.change.RetryPolicy;
+import dev.freno.client.change.Step;
+import dev.freno.client.change.sql.SqlFailure;
+import java.sql.SQLException;
+import java.time.Duration;
+
+/** Runs one job chunk by chunk, and waits for the throttler's permission between chunks. Not thread-safe. */
+final class ChunkLoop {
+    private final Change change;
+    private final ChangeJob job;
+    private final RunContext run;
+    private final ProgressPrinter view;
+    private final Throttler throttler;
+    private final RetryPolicy retries = new RetryPolicy();
+    private Step.RestartBehavior afterStop = Step.RestartBehavior.RESUMES;
+
+    ChunkLoop(Change change, ChangeJob job, RunContext run) {
+        this.change = change;
+        this.job = job;
+        this.run = run;
+        this.view = run.view();
+        this.throttler = run.throttler();
+    }
+
+    /**
+     * Returns whether running the command again would resume or restart this job. A job that has changed nothing is
+     * always safe to repeat.
+     */
+    Step.RestartBehavior rerunBehaviour() {
+        return afterStop;
+    }
+
+    /**
+     * Runs the job's chunks until the last one is committed.
+     *
+     * @return the number of rows that matched at the start, but that the job had to leave unchanged
+     * @throws InterruptedException if the run was stopped
+     */
+    long run() throws SQLException, InterruptedException {
+        Duration chunkTime = Duration.ZERO;
+        boolean needsCount = run.countsRows();
+        Step.RestartBehavior afterFirstChange = afterStop;
+        try (BackgroundCount count =
+                new BackgroundCount(job, view, run.sessions().canceller())) {
+            while (true) {
+                switch (job.runNextStep()) {
+                    case Step.Ready ready -> {
+                        view.onJobStarted(change.table(), change.pastTenseVerb(), ready);
+                        afterFirstChange = ready.restartBehavior();
+                        if (ready.isDone()) {
+                            return 0;
+                        }
+                        run.warnAboutTableBloat(ready.tables());
+                    }
+                    case Step.RowsFound noted -> {
+                        needsCount = false;
+                        view.onRowsCounted(
+                                noted.rows(),
+                                view.changedRows(),
+                                noted.reason().isEmpty() ? "" : ". freno uses a key list, since " + noted.reason());
+                    }
+                    case Step.Housekeeping _ -> retries.recordSuccess();
+                    case Step.ChunkDone done -> {
+                        retries.recordSuccess();
+                        run.sessions().onChunkSucceeded();
+                        chunkTime = done.time();
+                        view.onChunkCommitted(done);
+                        afterStop = view.hasChangedRows() ? afterFirstChange : afterStop;
+                        if (done.isLast()) {
+                            if (done.changed() == 0) {
+                                run.sessions().rowSecurityHint(change.table()).ifPresent(view::printLine);
+                            }
+                            return done.kept();
+                        }
+                        if (needsCount) {
+                            needsCount = false;
+                            count.start();
+                            run.stop().runInterruptibly(count::awaitCountBriefly);
+                        }
+                        if (change.timing().isGentle()) {
+                            Duration rest = view.nextGentlePause(change.timing().chunkTime());
+                            run.stop().runInterruptibly(() -> Thread.sleep(rest));
+                        }
+                        count.repeatIfDue();
+                    }
+                    case Step.Failed(SqlFailure failure) ->
+                        run.pauseBeforeRetry(retries, failure, "retrying a chunk: " + failure.message());
+                }
+                Duration lastChunkTime = chunkTime;
+                run.stop().runInterruptibly(() -> throttler.awaitPermission(lastChunkTime));
+            }
+        }
+    }
+}

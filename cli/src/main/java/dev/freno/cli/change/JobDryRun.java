@@ -1,0 +1,89 @@
+package dev.freno.cli.change;
+
+import dev.freno.client.change.ChangeJob;
+import dev.freno.client.change.MatchingRowCounter;
+import dev.freno.client.change.RetryPolicy;
+import dev.freno.client.change.sql.SqlFailure;
+import java.sql.SQLException;
+import java.time.Duration;
+
+/** The dry run of one job: changes one chunk, rolls it back, and prints what a real run would do. Not thread-safe. */
+final class JobDryRun {
+    private final Change change;
+    private final ChangeJob job;
+    private final RunContext run;
+    private final ProgressPrinter view;
+
+    JobDryRun(Change change, ChangeJob job, RunContext run) {
+        this.change = change;
+        this.job = job;
+        this.run = run;
+        this.view = run.view();
+    }
+
+    /**
+     * Performs the dry run, and returns the number of rows that were changed and rolled back in each table.
+     *
+     * @throws InterruptedException if the run was stopped
+     */
+    RowTotals run() throws SQLException, InterruptedException {
+        ChangeJob.DryRunResult trial = tryChunkWithRetries();
+        RowTotals tried = new RowTotals(trial.tables());
+        view.printLine("Tried " + RowTotals.formatRows(trial.rows()) + " in "
+                + trial.time().toMillis() + " ms and rolled back: "
+                + tried.describe("would be ", change.pastTenseVerb()) + ".");
+        trial.examples().forEach(row -> view.printLine("  " + row));
+        trial.warnings().forEach(warning -> view.printLine("Warning: " + warning));
+        run.warnAboutTableBloat(trial.tables());
+        printMatchCount(trial);
+        return tried;
+    }
+
+    /** Runs the dry run's chunk, and retries it like a real chunk after a statement timeout or a lock timeout. */
+    private ChangeJob.DryRunResult tryChunkWithRetries() throws SQLException, InterruptedException {
+        RetryPolicy retries = new RetryPolicy();
+        while (true) {
+            try {
+                return job.dryRun();
+            } catch (SQLException failed) {
+                SqlFailure failure = SqlFailure.of(failed);
+                run.pauseBeforeRetry(
+                        retries,
+                        failure,
+                        failure.kind() == SqlFailure.Kind.BUSY
+                                ? "waiting: another session has locked rows of this chunk"
+                                : "trying again: " + failure.message());
+            }
+        }
+    }
+
+    private void printMatchCount(ChangeJob.DryRunResult trial) throws InterruptedException {
+        run.stop().throwIfStopRequested();
+        try {
+            MatchingRowCounter count = job.startRowCount();
+            if (count != null) {
+                long rows = count.countRows();
+                run.stop().throwIfStopRequested(); // a cancelled count can return a wrong number on MySQL
+                view.printLine((change.table().isEmpty() ? "" : change.table() + ": ")
+                        + RowTotals.formatMatchingRows(rows)
+                        + estimateDuration(trial, rows));
+            }
+        } catch (SQLException failed) {
+            run.stop().throwIfStopRequested();
+            view.printLine("The rows that match cannot be counted, so the time is unknown: "
+                    + SqlFailure.of(failed).message());
+        }
+    }
+
+    /**
+     * Extrapolates the job's duration from the trial chunk. The estimate is a lower bound, because the trial did not
+     * commit.
+     */
+    private static String estimateDuration(ChangeJob.DryRunResult trial, long rows) {
+        if (trial.changed() == 0) {
+            return ".";
+        }
+        Duration total = trial.time().multipliedBy(rows).dividedBy(trial.changed());
+        return ": about " + ProgressPrinter.formatDuration(total) + ", if nothing holds the job.";
+    }
+}

@@ -1,0 +1,347 @@
+package dev.freno.cli.change;
+
+import dev.freno.cli.terminal.DisplayFormat;
+import dev.freno.client.Answer;
+import dev.freno.client.ThrottleListener;
+import dev.freno.client.change.Step;
+import dev.freno.client.change.sql.TableRowCount;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Prints the progress of {@code freno change}: how far the current job is, why the job waits, and at the end the
+ * changed rows of each table. A terminal gets a progress line that is redrawn, and a pipe or file gets a log line every
+ * 30 seconds.
+ *
+ * <p>Thread-safe: the threads of the job, of its checks, of the row count and of a timer all call this class.
+ */
+final class ProgressPrinter implements ThrottleListener {
+    private static final long LOG_INTERVAL_MILLIS = 30_000;
+    private static final int BAR_WIDTH = 24;
+
+    /** Durations below this many seconds are printed with one decimal. */
+    private static final int TENTHS_BELOW_SECONDS = 10;
+
+    /** The status line mentions throttling only after the job has waited this long. */
+    private static final long SHOWN_HOLD_MILLIS = 1_000;
+
+    /** The final summary mentions waiting time only if the total reaches this duration. */
+    private static final long SHOWN_WAIT_MILLIS = 100;
+
+    private static final String NEW_MATCHES = "began to match while the job ran.";
+
+    private final RunLog log;
+    private final LongSupplier clock;
+    private final long runBeganMillis;
+    private final List<JobProgress> jobs = new ArrayList<>();
+    private final Set<String> printedNotes = new HashSet<>();
+
+    /** The verb for changed rows in messages, such as "deleted". It is used while no table has a row count yet. */
+    private String verb;
+
+    private String table = "";
+    private long jobBeganMillis;
+    private Duration heldBeforeJob = Duration.ZERO;
+    private long loggedMillis;
+    private long chunksAtLastPoll = -1;
+    private boolean isOver;
+    private @Nullable Answer refusal;
+    private long refusedMillis;
+    private Duration held = Duration.ZERO;
+    private Duration slowed = Duration.ZERO;
+
+    /** The run's working time, without throttling, at the end of the previous pause for {@code --gentle}. */
+    private Duration workedAtLastRest = Duration.ZERO;
+
+    /** Starts timing the run, with a clock that returns epoch milliseconds. */
+    ProgressPrinter(RunLog log, String verb, LongSupplier clock) {
+        this.log = log;
+        this.verb = verb;
+        this.clock = clock;
+        this.runBeganMillis = clock.getAsLong();
+        this.loggedMillis = runBeganMillis;
+    }
+
+    /** Prints a line that stays on the screen or in the log, unlike the progress line, which is redrawn. */
+    void printLine(String line) {
+        log.printLine(line);
+    }
+
+    /** Prints a line unless this run has printed it before. */
+    synchronized void printLineOnce(String line) {
+        if (printedNotes.add(line)) {
+            printLine(line);
+        }
+    }
+
+    /**
+     * Starts tracking the next job, and prints a line if the job resumes from a checkpoint. If {@code jobTable} is
+     * empty, messages name the last table that the job changes.
+     */
+    synchronized void onJobStarted(String jobTable, String jobVerb, Step.Ready ready) {
+        JobProgress job = new JobProgress(ready);
+        jobs.add(job);
+        table = jobTable.isEmpty() && !ready.tables().isEmpty()
+                ? ready.tables().getLast().table()
+                : jobTable;
+        verb = jobVerb;
+        jobBeganMillis = clock.getAsLong();
+        heldBeforeJob = held;
+        if (!ready.savedAt().isEmpty() && !ready.isDone()) {
+            printLine("Resuming" + (ready.lastKey().isEmpty() ? "" : " after the key " + ready.lastKey())
+                    + " from the checkpoint of " + ready.savedAt() + ": "
+                    + job.rowsOfEarlierRuns().describe("", verb) + " before");
+        }
+    }
+
+    /** Returns how many rows the current job has changed in this run, without those of earlier runs. */
+    synchronized long changedRows() {
+        return jobs.getLast().rowsChangedInThisRun();
+    }
+
+    /**
+     * Records how many rows still match the job's condition. Prints the first count, and warns if new rows match faster
+     * than the job changes them.
+     *
+     * @param changedBeforeCount the value of {@link #changedRows} when the count's snapshot was taken
+     * @param remark a text to append to the line with the first count
+     */
+    synchronized void onRowsCounted(long remaining, long changedBeforeCount, String remark) {
+        JobProgress job = jobs.getLast();
+        if (isOver || job.isFinished()) {
+            return;
+        }
+        if (!job.hasCount()) {
+            long total = changedBeforeCount + remaining;
+            String count = job.rowsChangedInThisRun() == 0
+                    ? RowTotals.formatMatchingRows(total)
+                    : RowTotals.formatRows(total) + " matched at the start";
+            printLine((table.isEmpty() ? "" : table + ": ") + count + remark);
+        }
+        long changedBetweenCounts = changedBeforeCount - job.rowsChangedAtLastCount();
+        long arrived = job.recordCount(remaining, changedBeforeCount);
+        if (arrived > changedBetweenCounts) {
+            printLine("More rows arrive than leave: " + RowTotals.formatRows(arrived) + " began to match while the job "
+                    + job.rowsOfAllRuns().pastTenseVerb(verb) + " " + RowTotals.formatNumber(changedBetweenCounts)
+                    + ".");
+        }
+    }
+
+    synchronized void onChunkCommitted(Step.ChunkDone chunk) {
+        JobProgress job = jobs.getLast();
+        job.recordChunk(chunk, Duration.ofMillis(clock.getAsLong() - jobBeganMillis), held.minus(heldBeforeJob));
+        refusal = null;
+        if (job.excessRows() > 0 && !chunk.isLast()) {
+            printLineOnce("There are more rows than were counted, because further rows " + NEW_MATCHES);
+        }
+        refreshProgress();
+    }
+
+    /** Warns that an UPDATE can double a table's size on PostgreSQL, which keeps the old row versions until VACUUM. */
+    void warnAboutTableBloat(List<TableRowCount> tables) {
+        for (TableRowCount count : tables) {
+            if (count.action() == TableRowCount.Action.UPDATED) {
+                printLineOnce("Note: PostgreSQL keeps the old version of each updated row until VACUUM, so "
+                        + count.table() + " and its indexes can double in size.");
+            }
+        }
+    }
+
+    @Override
+    public synchronized void refused(Answer answer) {
+        if (refusal == null) {
+            refusedMillis = clock.getAsLong();
+        }
+        refusal = answer;
+    }
+
+    @Override
+    public synchronized void failed(Answer answer) {
+        refused(answer);
+    }
+
+    @Override
+    public synchronized void waited(Duration time, Answer why) {
+        if (why.isWritable()) {
+            slowed = slowed.plus(time);
+        } else {
+            held = held.plus(time);
+        }
+        refusal = null;
+    }
+
+    /** Whether the job has committed no chunk since this method was last called. */
+    synchronized boolean isStalled() {
+        long chunks = jobs.stream().mapToLong(JobProgress::chunkCount).sum();
+        boolean isSame = chunks == chunksAtLastPoll;
+        chunksAtLastPoll = chunks;
+        return isSame;
+    }
+
+    /** Returns the latest refused check if the job has been waiting for at least this long; otherwise null. */
+    synchronized @Nullable Answer refusalLastingAtLeast(Duration atLeast) {
+        return clock.getAsLong() - refusedMillis >= atLeast.toMillis() ? refusal : null;
+    }
+
+    synchronized boolean isThrottled() {
+        return refusal != null;
+    }
+
+    private Duration elapsed() {
+        return Duration.ofMillis(clock.getAsLong() - runBeganMillis);
+    }
+
+    /**
+     * Returns how long {@code --gentle} pauses after a chunk: as long as the chunk took, up to the limit. Call it
+     * exactly once after each chunk.
+     */
+    synchronized Duration nextGentlePause(Duration limit) {
+        Duration worked = elapsed().minus(held).minus(slowed);
+        Duration chunk = worked.minus(workedAtLastRest);
+        Duration rest = chunk.isNegative() ? Duration.ZERO : chunk.compareTo(limit) < 0 ? chunk : limit;
+        workedAtLastRest = worked.plus(rest);
+        return rest;
+    }
+
+    /** Redraws the progress line in a terminal, or else logs it every 30 seconds. Call it several times a second. */
+    synchronized void refreshProgress() {
+        if (isOver || jobs.isEmpty()) {
+            return;
+        }
+        if (log.hasProgressLine()) {
+            log.redrawProgressLine(progressBar(jobs.getLast()) + progressText(jobs.getLast()));
+        } else if (clock.getAsLong() - loggedMillis >= LOG_INTERVAL_MILLIS) {
+            loggedMillis = clock.getAsLong();
+            printLine(progressText(jobs.getLast()));
+        }
+    }
+
+    private static String progressBar(JobProgress job) {
+        int filled = (int) (job.completedFraction() * BAR_WIDTH);
+        return job.hasCompletedFraction() ? "[" + "#".repeat(filled) + ".".repeat(BAR_WIDTH - filled) + "]  " : "";
+    }
+
+    private String progressText(JobProgress job) {
+        String percent = DisplayFormat.percent(job.completedFraction());
+        String share =
+                job.hasCompletedFraction() ? " ".repeat("100 %".length() - percent.length()) + percent + "  " : "";
+        long heldMillis = clock.getAsLong() - refusedMillis;
+        if (refusal != null && heldMillis >= SHOWN_HOLD_MILLIS) {
+            return share + "held for " + DisplayFormat.duration(heldMillis) + ": "
+                    + WaitReasons.describeRefusal(refusal);
+        }
+        RowTotals rows = job.rowsOfAllRuns();
+        boolean hasOneNumber = rows.tables().size() <= 1 || rows.isMove();
+        String progress = hasOneNumber
+                ? RowTotals.formatNumber(rows.isMove() ? rows.totalRows() / 2 : rows.totalRows()) + " "
+                        + rows.pastTenseVerb(verb) + "  " + RowTotals.formatNumber(job.rowsPerSecond()) + "/s"
+                : rows.describe("", verb);
+        return (share + progress + "  " + job.describeEstimatedEnd(clock.getAsLong())).stripTrailing();
+    }
+
+    private RowTotals sumOverJobs(Function<JobProgress, RowTotals> ofJob) {
+        return jobs.stream().map(ofJob).reduce(RowTotals.NONE, RowTotals::plus);
+    }
+
+    private RowTotals rowsOfThisRun() {
+        return sumOverJobs(JobProgress::rowsOfAllRuns).minus(sumOverJobs(JobProgress::rowsOfEarlierRuns));
+    }
+
+    /** Whether this run has changed a row of any table. */
+    synchronized boolean hasChangedRows() {
+        return rowsOfThisRun().totalRows() > 0;
+    }
+
+    /** Whether all jobs up to now delete or move rows, so that repeating them cannot change a row twice. */
+    synchronized boolean onlyRemovesRows() {
+        return jobs.stream()
+                .allMatch(job ->
+                        List.of("deleted", "moved").contains(job.rowsOfAllRuns().pastTenseVerb("")));
+    }
+
+    /** Prints the final summary of a run whose jobs are all finished. */
+    synchronized void printFinishedSummary() {
+        isOver = true;
+        RowTotals earlier = sumOverJobs(JobProgress::rowsOfEarlierRuns);
+        if (!jobs.isEmpty() && jobs.stream().allMatch(JobProgress::wasFinishedEarlier)) {
+            printLine("An earlier run finished this job: " + earlier.describe("", verb)
+                    + ". Nothing was changed now. Run the same command again for a new job.");
+            return;
+        }
+        RowTotals rows = rowsOfThisRun();
+        printLine("Done: " + rows.describe("", verb) + (rows.tables().size() > 1 ? "," : "") + " in "
+                + formatDuration(elapsed()) + "."
+                + describeExcessRows() + describeWaits()
+                + (earlier.totalRows() == 0 ? "" : " Earlier runs: " + earlier.describe("", verb) + "."));
+    }
+
+    /**
+     * Prints the final summary of a run that was stopped or has failed.
+     *
+     * @param advice a sentence on what repeating the command would do; empty if the error message has its own advice
+     */
+    synchronized void printStoppedSummary(String advice) {
+        isOver = true;
+        boolean hasShare = jobs.size() == 1
+                && !jobs.getLast().isFinished()
+                && jobs.getLast().hasCompletedFraction();
+        RowTotals earlier = sumOverJobs(JobProgress::rowsOfEarlierRuns);
+        printLine("Stopped"
+                + (hasShare ? " at " + DisplayFormat.percent(jobs.getLast().completedFraction()) : "") + ": "
+                + rowsOfThisRun().describe("", verb) + "." + describeExcessRows() + describeWaits()
+                + (refusal == null ? "" : " The job was waiting: " + WaitReasons.describeRefusal(refusal) + ".")
+                + (earlier.totalRows() == 0 ? "" : " Earlier runs: " + earlier.describe("", verb) + ".")
+                + (advice.isEmpty() ? "" : " " + advice));
+    }
+
+    private String describeExcessRows() {
+        long rows = jobs.stream().mapToLong(JobProgress::excessRows).sum();
+        return rows == 0 ? "" : " That is more than were counted: " + RowTotals.formatRows(rows) + " " + NEW_MATCHES;
+    }
+
+    private Duration totalThrottledTime() {
+        return refusal == null ? held : held.plusMillis(clock.getAsLong() - refusedMillis);
+    }
+
+    private String describeWaits() {
+        String text = totalThrottledTime().toMillis() < SHOWN_WAIT_MILLIS
+                ? ""
+                : " Held for " + formatDuration(totalThrottledTime());
+        if (slowed.toMillis() >= SHOWN_WAIT_MILLIS) {
+            text += (text.isEmpty() ? " Slowed" : ", slowed") + " down for " + formatDuration(slowed);
+        }
+        return text.isEmpty() ? "" : text + ".";
+    }
+
+    /** Formats a duration for the user, such as "0.4 s", "12 s" or "3 h 05 min". */
+    static String formatDuration(Duration time) {
+        return time.toSeconds() < TENTHS_BELOW_SECONDS
+                ? DisplayFormat.valueWithUnit(time.toMillis() / 1e3, "s")
+                : DisplayFormat.duration(time.toMillis());
+    }
+
+    /**
+     * Returns the run's row counts and waiting times up to now, for {@code --json}.
+     *
+     * @param tried the rows that a dry run has changed and rolled back; null in a real run
+     */
+    synchronized ChangeResult result(
+            StopSwitch.@Nullable Cause stoppedBy, @Nullable String error, @Nullable RowTotals tried, long keptRows) {
+        return new ChangeResult(
+                stoppedBy,
+                error,
+                tried != null,
+                tried == null ? rowsOfThisRun() : tried,
+                tried == null ? sumOverJobs(JobProgress::rowsOfAllRuns) : tried,
+                keptRows,
+                elapsed(),
+                totalThrottledTime(),
+                slowed);
+    }
+}

@@ -1,0 +1,86 @@
+package dev.freno.cli.change;
+
+import dev.freno.cli.login.Database;
+import dev.freno.client.change.sql.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Enforces a statement timeout on MySQL, whose {@code max_execution_time} only applies to {@code SELECT}. A second
+ * connection polls the process list, and runs {@code KILL QUERY} on a statement that takes too long.
+ *
+ * <p>Thread-safe.
+ */
+final class SlowStatementKiller implements AutoCloseable {
+    private static final long POLL_SECONDS = 5;
+    private static final String SERVER = "SELECT @@server_uuid";
+
+    private final Database database;
+    private @Nullable WatchedSession session;
+    private @Nullable Thread thread;
+
+    private record WatchedSession(long id, String server, long seconds) {}
+
+    SlowStatementKiller(Database database) {
+        this.database = database;
+    }
+
+    /** Applies the statement timeout to this connection, instead of the previously watched one. */
+    synchronized void watchConnection(Connection connection, Duration timeout) throws SQLException {
+        session = new WatchedSession(
+                Long.parseLong(Sql.queryString(connection, "SELECT CONNECTION_ID()")),
+                Sql.queryString(connection, SERVER),
+                timeout.toSeconds());
+        if (thread == null) {
+            thread = Thread.ofVirtual().name("freno-statement-limit").start(this::pollProcessList);
+        }
+    }
+
+    private synchronized @Nullable WatchedSession session() {
+        return session;
+    }
+
+    private void pollProcessList() {
+        try {
+            while (true) {
+                TimeUnit.SECONDS.sleep(POLL_SECONDS); // sleep first, so that a short job needs no second connection
+                pollWhileConnected();
+            }
+        } catch (InterruptedException closed) {
+            // The job has ended, and close() has interrupted the polling thread.
+        }
+    }
+
+    private void pollWhileConnected() throws InterruptedException {
+        try (Connection connection = database.connect()) {
+            while (true) {
+                WatchedSession watched = session();
+                if (watched == null || !Sql.queryString(connection, SERVER).equals(watched.server)) {
+                    return; // after a failover, the host name leads to another server
+                }
+                if (exceedsTimeout(connection, watched)) {
+                    Sql.execute(connection, "KILL QUERY " + watched.id);
+                }
+                TimeUnit.SECONDS.sleep(POLL_SECONDS);
+            }
+        } catch (SQLException lost) {
+            // The polling connection is lost. The next poll opens a new one.
+        }
+    }
+
+    private static boolean exceedsTimeout(Connection connection, WatchedSession watched) throws SQLException {
+        String slow = "SELECT id FROM information_schema.processlist WHERE id = " + watched.id
+                + " AND command = 'Query' AND info NOT LIKE 'COMMIT%' AND time > " + watched.seconds;
+        return !Sql.queryString(connection, slow).isEmpty();
+    }
+
+    @Override
+    public synchronized void close() {
+        if (thread != null) {
+            thread.interrupt();
+        }
+    }
+}

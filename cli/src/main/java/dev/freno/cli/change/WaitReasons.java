@@ -1,0 +1,60 @@
+package dev.freno.cli.change;
+
+import dev.freno.cli.terminal.DisplayFormat;
+import dev.freno.client.Answer;
+import dev.freno.client.change.sql.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+
+/** Explains to the user why a job waits, in database terms such as "db2 is 3.1 s behind". */
+final class WaitReasons {
+    private static final String WAITING_COMMIT_QUERY =
+            "SELECT current_setting('synchronous_standby_names') FROM pg_stat_activity WHERE wait_event = 'SyncRep'"
+                    + " AND usename = session_user AND datname = current_database() LIMIT 1";
+
+    private WaitReasons() {}
+
+    /** Returns a message if a commit of this account waits for a synchronous PostgreSQL standby; otherwise empty. */
+    static String describeWaitingCommit(Connection other) throws SQLException {
+        String standbys = Sql.queryString(other, WAITING_COMMIT_QUERY);
+        return standbys.isEmpty()
+                ? ""
+                : "the commit waits for a synchronous standby: synchronous_standby_names is '" + standbys + "'";
+    }
+
+    /** Returns the advice to use {@code --ignore} if a replica's lag caused the refused check; otherwise empty. */
+    static String suggestIgnoreFlag(Answer refusal) {
+        boolean isLag = refusal.reason().equals("THRESHOLD_EXCEEDED")
+                && !List.of("load", "busy", "slots", "archiver").contains(refusal.metric());
+        return !isLag || refusal.host().isEmpty()
+                ? ""
+                : "If " + shortHostName(refusal) + " is delayed on purpose, --ignore " + shortHostName(refusal)
+                        + " lets the job run without waiting for it.";
+    }
+
+    private static String shortHostName(Answer refusal) {
+        return refusal.host().orElse("").replaceFirst(":(3306|5432)$", "").replaceFirst("^(standby|slot)\\.", "");
+    }
+
+    static String describeRefusal(Answer refusal) {
+        String host = shortHostName(refusal);
+        if (host.equals("standbys")) {
+            return "the account may not see how far the standbys are behind: GRANT pg_monitor to it";
+        }
+        if (refusal.value().isEmpty() || !refusal.reason().equals("THRESHOLD_EXCEEDED")) {
+            return refusal.message() + (host.isEmpty() ? "" : " (" + host + ")");
+        }
+        double value = refusal.value().getAsDouble();
+        return switch (refusal.metric()) {
+            case "load" ->
+                DisplayFormat.pluralize((int) Math.round(value), "session is", "sessions are") + " at work on " + host;
+            case "busy" -> DisplayFormat.oneDecimal(value) + " sessions are at work on " + host;
+            case "slots" ->
+                "the replication slot " + host + " keeps " + DisplayFormat.percent(value)
+                        + " of what it may keep of the log";
+            case "archiver" -> DisplayFormat.valueWithUnit(value, "B") + " of the log wait to be archived";
+            default -> host + " is " + DisplayFormat.valueWithUnit(value, "s") + " behind";
+        };
+    }
+}

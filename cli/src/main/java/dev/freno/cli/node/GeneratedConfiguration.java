@@ -1,0 +1,75 @@
+package dev.freno.cli.node;
+
+import dev.freno.cli.login.Database;
+import dev.freno.cli.login.DatabaseUrl;
+import dev.freno.cli.watch.DiscoveredDatabase;
+import dev.freno.server.config.TlsSettings;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * Generates the configuration file of {@code freno config init --database}. The file never contains the password, but
+ * refers to an environment variable.
+ *
+ * @param environment the variables of this process
+ */
+record GeneratedConfiguration(Database database, DiscoveredDatabase store, Map<String, String> environment) {
+    private static final String OWN_VARIABLE = "FRENO_DB_PASSWORD";
+
+    /** Returns the configuration template with its example store replaced by the discovered primary and replicas. */
+    String fillTemplate(String template) {
+        return template.substring(0, template.indexOf("  \"Stores\""))
+                + "  // "
+                + (isMySql()
+                        ? "The primary and the replicas that freno has found. Add each new replica to Hosts."
+                        : "The primary reports the lag of its standbys. " + "To follow a failover, list all servers.")
+                + "\n  \"Stores\": " + store.toJson(loginKeys(), "  ") + "\n}\n";
+    }
+
+    /**
+     * Returns the steps left to the user before a node can use the generated file, such as setting the password
+     * variable.
+     */
+    List<String> remainingSteps() {
+        List<String> notes = new ArrayList<>(database.describeUnconfigurableSettings());
+        if (!database.url().password().isEmpty()) {
+            notes.add("The file takes the password from the variable " + passwordVariable()
+                    + ". For the installed service, set it in /etc/default/freno.");
+        }
+        return notes;
+    }
+
+    private boolean isMySql() {
+        return database.url().kind() == DatabaseUrl.Kind.MYSQL;
+    }
+
+    private Map<String, Object> loginKeys() {
+        Map<String, Object> keys = new LinkedHashMap<>();
+        keys.put("User", database.url().user());
+        if (!database.url().password().isEmpty()) {
+            keys.put("Password", "${" + passwordVariable() + "}");
+        }
+        TlsSettings tls = database.detectTlsSettings();
+        if (tls.mode() != TlsSettings.Mode.DISABLED) {
+            Map<String, Object> tlsKeys = new LinkedHashMap<>();
+            tlsKeys.put("Mode", tls.mode().name().toLowerCase(Locale.ROOT).replace('_', '-'));
+            if (tls.trustedCaFile() != null) {
+                tlsKeys.put("CA", tls.trustedCaFile().toAbsolutePath().toString());
+            }
+            keys.put("TLS", tlsKeys);
+        }
+        return keys;
+    }
+
+    /**
+     * Returns the environment variable for the password: {@code MYSQL_PWD} or {@code PGPASSWORD} if that already holds
+     * it, so that the generated file works in the same shell, or else {@code FRENO_DB_PASSWORD}.
+     */
+    private String passwordVariable() {
+        String usual = isMySql() ? "MYSQL_PWD" : "PGPASSWORD";
+        return database.url().password().equals(environment.get(usual)) ? usual : OWN_VARIABLE;
+    }
+}

@@ -1,0 +1,106 @@
+package dev.freno.cli.node;
+
+import dev.freno.cli.login.Database;
+import dev.freno.cli.login.DatabaseFlags;
+import dev.freno.cli.login.DatabaseUrl;
+import dev.freno.cli.login.ReplicaFlag;
+import dev.freno.cli.watch.DiscoveredDatabase;
+import dev.freno.cli.watch.WatchOptions;
+import dev.freno.core.store.InstanceKey;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+/**
+ * The flags with which {@code freno serve} and {@code freno config init} find a store from the address of its primary.
+ */
+final class ReplicaDiscoveryFlags {
+    /** The lowest lag threshold on MySQL, below which freno cannot measure the lag from replication positions. */
+    private static final Duration LEAST_MYSQL_LAG = Duration.ofMillis(20);
+
+    @Mixin
+    private DatabaseFlags address = new DatabaseFlags();
+
+    @Option(
+            names = "--max-lag",
+            paramLabel = "TIME",
+            description = "With --database: refuse writes while a replica is further behind than this (default: 1s).")
+    private Duration maxLag = Duration.ofSeconds(1);
+
+    @Option(
+            names = "--replica",
+            paramLabel = "[USER@]HOST",
+            description = "With --database: watch this replica; repeat it for each (default: freno finds them).")
+    private List<String> replicas = List.of();
+
+    @Option(
+            names = "--ignore",
+            paramLabel = "NAME",
+            description = "With --database: do not wait for the replica or replication slot of this name.")
+    private List<String> ignored = List.of();
+
+    /** The result of {@code --database}: the verified login, and the store with the discovered replicas. */
+    record DiscoveredStore(Database database, DiscoveredDatabase store) {}
+
+    private record Options(Duration maxLag, List<InstanceKey> replicas, List<String> ignored) implements WatchOptions {
+        @Override
+        public boolean ignoresReplicas() {
+            return false;
+        }
+    }
+
+    /**
+     * Whether the command line has {@code --database}.
+     *
+     * @param dependent further flags of the command that need {@code --database}
+     * @throws ParameterException if a flag that needs {@code --database} is given without it
+     */
+    boolean hasDatabaseFlag(CommandLine line, String... dependent) {
+        if (!address.isGiven()) {
+            rejectFlags(
+                    line,
+                    Stream.concat(Stream.of("--max-lag", "--replica", "--ignore"), Stream.of(dependent)),
+                    "only with --database; otherwise the configuration decides that");
+        }
+        return address.isGiven();
+    }
+
+    /** Rejects the command line with this reason if it contains any of these flags. */
+    static void rejectFlags(CommandLine line, Stream<String> flags, String reason) {
+        List<String> typed =
+                flags.filter(line.getParseResult()::hasMatchedOption).toList();
+        if (!typed.isEmpty()) {
+            throw new ParameterException(line, String.join(", ", typed) + ": " + reason);
+        }
+    }
+
+    /**
+     * Logs in to the primary of {@code --database}, and discovers its replicas.
+     *
+     * @throws ParameterException if the flags cannot be used
+     * @throws IOException with a message for the user, if the server refuses the login or is no primary
+     */
+    DiscoveredStore discoverStore(CommandLine line) throws IOException {
+        try {
+            DatabaseUrl.Kind kind = address.url().kind();
+            if (maxLag.isZero() || (kind == DatabaseUrl.Kind.MYSQL && maxLag.compareTo(LEAST_MYSQL_LAG) < 0)) {
+                throw new IllegalArgumentException("--max-lag is too low to be measured: use 100ms or more");
+            }
+            List<InstanceKey> named = replicas.stream()
+                    .map(host -> ReplicaFlag.parseServer(host, kind))
+                    .toList();
+            ReplicaFlag.passwordWarning(replicas, kind).ifPresent(line.getErr()::println);
+            Database database = address.logInToMonitor(replicas);
+            DiscoveredDatabase store = DiscoveredDatabase.discover(database, new Options(maxLag, named, ignored));
+            var _ = store.storeConfig(); // throws if the database's name is not a valid store name
+            return new DiscoveredStore(database, store);
+        } catch (IllegalArgumentException wrong) {
+            throw new ParameterException(line, String.valueOf(wrong.getMessage()), wrong);
+        }
+    }
+}

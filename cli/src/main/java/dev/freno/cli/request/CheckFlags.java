@@ -1,0 +1,83 @@
+package dev.freno.cli.request;
+
+import dev.freno.cli.terminal.DisplayFormat;
+import dev.freno.server.responses.CheckResponse;
+import java.net.HttpURLConnection;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The flags that define a check: {@code --app}, {@code --store} and {@code --low-priority}. */
+public final class CheckFlags {
+    private static final String USUAL_TYPE = "mysql";
+
+    @Option(
+            names = {"-a", "--app"},
+            paramLabel = "APP",
+            required = true,
+            description = "Name of the app that wants to write, for example archiver.")
+    private String app = "";
+
+    @Option(
+            names = {"-s", "--store"},
+            paramLabel = "STORE",
+            required = true,
+            description = "Store to write to, for example main1 or postgresql/orders.")
+    private String store = "";
+
+    @Option(names = "--low-priority", description = "Ask with low priority.")
+    private boolean low;
+
+    /**
+     * Builds the request for the app and the store of the command line, such as {@code /check/archiver/mysql/main1}.
+     */
+    public NodeRequest buildRequest(String path) {
+        return buildRequest(path, app, store).withParameter("p", low ? "low" : null);
+    }
+
+    /** Builds the request {@code path/app/type/store}. A store name without a type is taken as a MySQL store. */
+    public static NodeRequest buildRequest(String path, String app, String store) {
+        String[] names = store.split("/", 2);
+        return names.length == 1
+                ? new NodeRequest(path, app, USUAL_TYPE, store)
+                : new NodeRequest(path, app, names[0], names[1]);
+    }
+
+    /** Builds the request {@code path/type/store}, for routes that take no app. */
+    public static NodeRequest buildStoreRequest(String path, String store) {
+        return new NodeRequest(path, store.contains("/") ? store.split("/", 2) : new String[] {USUAL_TYPE, store});
+    }
+
+    /** Returns a store's name for display, without the default prefix {@code mysql/}. */
+    public static String displayName(String store) {
+        return store.startsWith(USUAL_TYPE + "/") ? store.substring(USUAL_TYPE.length() + 1) : store;
+    }
+
+    /** Describes a check's answer in one sentence, such as "archiver must wait on main1: …". */
+    public String describeAnswer(CheckResponse check) {
+        boolean isAllowed = check.statusCode() == HttpURLConnection.HTTP_OK;
+        return app + (isAllowed ? " may write to " : " must wait on ") + store + ": " + describeReason(check) + ".";
+    }
+
+    private static String describeReason(CheckResponse check) {
+        String host = check.host();
+        String blockingStore = check.blockingMetricName();
+        if (!blockingStore.isEmpty() && !blockingStore.equals(check.metricName())) {
+            return "it requires " + blockingStore + ": " + check.message();
+        }
+        String reason = DisplayFormat.orEmpty(check.reason());
+        return switch (reason) {
+            case "OK", "THRESHOLD_EXCEEDED" ->
+                host + " is at " + formatNumber(check.value()) + ", the threshold is "
+                        + formatNumber(check.threshold());
+            case "NO_SUCH_STORE" -> "there is no such store";
+            case "APP_DENIED", "EXEMPT" ->
+                "a rule for " + check.rule() + (reason.equals("EXEMPT") ? " exempts it" : " refuses it")
+                        + (check.ruleReason() == null ? "" : " (" + check.ruleReason() + ")");
+            default -> check.message() + (host.isEmpty() ? "" : " (" + host + ")");
+        };
+    }
+
+    private static String formatNumber(@Nullable Double number) {
+        return number == null ? "?" : DisplayFormat.number(number);
+    }
+}

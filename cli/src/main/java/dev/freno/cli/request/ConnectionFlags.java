@@ -1,0 +1,206 @@
+package dev.freno.cli.request;
+
+import dev.freno.cli.command.Configurations;
+import dev.freno.server.config.PemFiles;
+import dev.freno.server.config.PemFiles.PemException;
+import java.io.Console;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.function.Consumer;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+/**
+ * The flags that select the node to which a command connects, and the login: {@code --server}, {@code --token} and
+ * others.
+ */
+public final class ConnectionFlags {
+    /** The environment variable that holds the user's token or password. */
+    public static final String TOKEN = "FRENO_TOKEN";
+
+    private static final String SERVER = "FRENO_URL";
+    private static final String EXAMPLE = "http://localhost:9777";
+
+    @Option(
+            names = "--server",
+            paramLabel = "URL",
+            description = "Node to ask: any of the group, or several with commas between them" + " (default: $" + SERVER
+                    + " or the node on this machine).")
+    private @Nullable String server;
+
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            description = "Ask the node on this machine that has this configuration.")
+    private @Nullable Path config;
+
+    @Option(
+            names = "--token",
+            paramLabel = "TOKEN",
+            description = "Token to log in with. Everybody on this machine can see it here, so prefer $" + TOKEN + ".")
+    private @Nullable String token;
+
+    @Option(names = "--token-file", paramLabel = "FILE", description = "File with the token on its first line.")
+    private @Nullable Path tokenFile;
+
+    @Option(
+            names = "--user",
+            paramLabel = "NAME",
+            description = "User to log in as. The password is taken from --token, --token-file or $" + TOKEN
+                    + ". If none is set, the terminal asks for it.")
+    private @Nullable String user;
+
+    @Option(names = "--ca-file", paramLabel = "FILE", description = "CA certificates to trust, for https.")
+    private @Nullable Path authorities;
+
+    /**
+     * Creates a client for the node that the flags select, without connecting.
+     *
+     * @throws ParameterException if a flag is invalid
+     */
+    NodeClient createClient(CommandLine line) {
+        try {
+            return createClient();
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(line, e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Creates a client for a second node. Only the login in that node's URL is sent, never the first node's token.
+     *
+     * @param flag the flag that supplied the URL, for error messages
+     * @throws ParameterException if the URL is invalid
+     */
+    NodeClient createClientForUrl(CommandLine line, String flag, String text) {
+        try {
+            URI url = parseUrl(text);
+            return new NodeClient(
+                    List.of(baseUrl(url)),
+                    url.getUserInfo() == null ? null : basicAuthorization(url.getUserInfo()),
+                    tlsConfigurer(),
+                    "");
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(line, flag + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Removes the user name and password from a URL, so that the URL can be printed. */
+    public static String withoutLogin(String url) {
+        return url.replaceFirst("^(\\w+://)?.*@", "$1");
+    }
+
+    private static String baseUrl(URI url) {
+        return url.getScheme() + "://" + url.getRawAuthority().replaceFirst(".*@", "")
+                + url.getRawPath().replaceFirst("/+$", "");
+    }
+
+    private NodeClient createClient() {
+        String environment = config == null ? System.getenv(SERVER) : null;
+        boolean isSet = environment != null && !environment.isBlank();
+        String named = server == null && isSet ? environment : server;
+        if (named == null) {
+            return createLocalClient();
+        }
+        List<URI> urls = Arrays.stream(named.split(",")).map(this::parseUrl).toList();
+        List<String> bases = urls.stream().map(ConnectionFlags::baseUrl).toList();
+        String origin = server == null ? ", which $" + SERVER + " names" : "";
+        return new NodeClient(bases, authorization(urls.getFirst().getUserInfo()), tlsConfigurer(), origin);
+    }
+
+    private NodeClient createLocalClient() {
+        if (config != null && !Files.isReadable(config)) {
+            throw new IllegalArgumentException("--config: cannot read " + config);
+        }
+        LocalNodeAddress own = LocalNodeAddress.of(Configurations.sources(config));
+        String login = authorization(null);
+        return authorities == null ? own.client(login) : own.client(login, tlsConfigurer());
+    }
+
+    private URI parseUrl(String text) {
+        try {
+            URI url = new URI(text.strip());
+            if (url.getHost() != null
+                    && List.of("http", "https").contains(url.getScheme())
+                    && url.getRawQuery() == null) {
+                return url;
+            }
+        } catch (URISyntaxException e) {
+            // Drop the URISyntaxException, because its message could contain a password.
+        }
+        throw new IllegalArgumentException("'" + withoutLogin(text) + "' is no address of a node, such as " + EXAMPLE);
+    }
+
+    private @Nullable String authorization(@Nullable String inUrl) {
+        String secret = readSecret();
+        if (user != null) {
+            return basicAuthorization(user + ":" + (secret == null ? promptForPassword(user) : secret));
+        }
+        if (secret == null) {
+            return inUrl == null ? null : basicAuthorization(inUrl);
+        }
+        String bearer = secret.strip();
+        if (!bearer.matches("[!-~]+")) { // the JDK's own error for an invalid header would print the token
+            throw new IllegalArgumentException("the token contains blanks, control characters or letters beyond ASCII");
+        }
+        return "Bearer " + bearer;
+    }
+
+    private static String basicAuthorization(String login) {
+        return "Basic " + Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private @Nullable String readSecret() {
+        if (token != null) {
+            return token;
+        }
+        if (tokenFile == null) {
+            String environment = System.getenv(TOKEN);
+            return environment == null || environment.isBlank() ? null : environment.strip();
+        }
+        try {
+            return Files.readString(tokenFile).lines().findFirst().orElse("").strip();
+        } catch (IOException e) {
+            throw new IllegalArgumentException("--token-file: cannot read " + tokenFile);
+        }
+    }
+
+    /** Prompts for the user's password. In JDK 25, {@code System.console()} is null without a terminal. */
+    @SuppressWarnings("SystemConsoleNull")
+    private String promptForPassword(String name) {
+        Console console = System.console();
+        char[] password =
+                console == null || !console.isTerminal() ? null : console.readPassword("Password of %s: ", name);
+        if (password == null) {
+            throw new IllegalArgumentException(
+                    "--user: there is no terminal to ask for the password of " + name + ": set $" + TOKEN + " to it");
+        }
+        return new String(password);
+    }
+
+    private Consumer<HttpsURLConnection> tlsConfigurer() {
+        if (authorities == null) {
+            return _ -> {};
+        }
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, new TrustManager[] {PemFiles.createTrustManager(authorities)}, null);
+            return connection -> connection.setSSLSocketFactory(context.getSocketFactory());
+        } catch (GeneralSecurityException | PemException e) {
+            throw new IllegalArgumentException("--ca-file: " + e.getMessage());
+        }
+    }
+}

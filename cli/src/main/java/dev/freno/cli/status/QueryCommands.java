@@ -1,0 +1,301 @@
+package dev.freno.cli.status;
+
+import dev.freno.cli.request.CheckFlags;
+import dev.freno.cli.request.NodeClient;
+import dev.freno.cli.request.NodeClient.NoAnswerException;
+import dev.freno.cli.request.NodeCommand.SingleRequestCommand;
+import dev.freno.cli.request.NodeRequest;
+import dev.freno.cli.terminal.DisplayFormat;
+import dev.freno.cli.terminal.Table;
+import dev.freno.server.net.JsonFields;
+import dev.freno.server.responses.EventLine;
+import dev.freno.server.responses.EventsResponse;
+import dev.freno.server.responses.ExplainResponse;
+import dev.freno.server.responses.LastCheck;
+import dev.freno.server.responses.MissingRange;
+import dev.freno.server.responses.StoreStatus;
+import dev.freno.server.responses.StoreStatus.HostRow;
+import dev.freno.server.responses.StoreStatus.OtherHostRow;
+import dev.freno.server.responses.WaitingAppsResponse;
+import dev.freno.server.responses.WaitingAppsResponse.WaitingApp;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/**
+ * The read-only commands that query a node and print the result, such as {@code freno status} and {@code freno events}.
+ */
+public final class QueryCommands {
+    private QueryCommands() {}
+
+    @Command(
+            description = "Explain why an app may write to a store, or must wait.",
+            customSynopsis = "${COMMAND-FULL-NAME} -a APP -s STORE [OPTIONS]",
+            exitCodeList = {
+                "0:the app may write",
+                "1:it must wait",
+                "2:wrong arguments, or a login is missing",
+                "3:no node answers, so it must wait"
+            })
+    public static final class Explain extends SingleRequestCommand {
+        @Mixin
+        private CheckFlags job = new CheckFlags();
+
+        @Override
+        protected NodeRequest buildRequest() {
+            return job.buildRequest("/explain");
+        }
+
+        @Override
+        protected void printAnswer(JsonFields answer, PrintWriter out) {
+            ExplainResponse explanation = ExplainResponse.read(answer);
+            out.println(DisplayFormat.localizeTimestamps(explanation.text()));
+            if (explanation.advice() != null) {
+                out.println("What to do: " + explanation.advice());
+            }
+            out.println();
+            explanation.steps().forEach(step -> out.println(DisplayFormat.localizeTimestamps(step.text())));
+        }
+    }
+
+    @Command(
+            description = {
+                "Show which stores take writes, and which apps wait.",
+                "LOAD is how near a store is to refusing writes: above 1 it refuses, or is about to."
+            })
+    public static final class Status extends SingleRequestCommand {
+        private static final int MAX_LISTED_APPS = 10;
+        private static final int MAX_LISTED_RULES = 10;
+        private static final double HOUR_MILLIS = 3_600_000;
+
+        @Option(names = "--hosts", description = "Show each host too, with the reason if it has no value.")
+        private boolean showsHosts;
+
+        @Override
+        protected NodeRequest buildRequest() {
+            return new NodeRequest("/now");
+        }
+
+        @Override
+        protected void printAnswer(JsonFields answer, PrintWriter out) {
+            NodeStatus nodeStatus = new NodeStatus();
+            nodeStatus.applyMessage(answer);
+            out.println(nodeStatus.headline() + ".");
+            String reloadWarning = ReloadMessages.summaryLine(nodeStatus.configuration());
+            if (!reloadWarning.isEmpty()) {
+                out.println(reloadWarning + ".");
+            }
+            nodeStatus.warnings().forEach(warning -> out.println(warning + "."));
+            // Print the rules before the stores: a forgotten throttle is often the reason why a job waits.
+            List<String> rules = nodeStatus.describeRules();
+            rules.stream().limit(MAX_LISTED_RULES).forEach(rule -> out.println(rule + "."));
+            if (rules.size() > MAX_LISTED_RULES) {
+                out.println(
+                        "And " + (rules.size() - MAX_LISTED_RULES) + " more rules: " + programName() + " throttled");
+            }
+            if (nodeStatus.stores().isEmpty()) {
+                return;
+            }
+            Table table = new Table("STORE", "WRITES", "LOAD", "VALUE", "OF", "WAITING", "BECAUSE OF");
+            for (NodeStatus.Store store : nodeStatus.stores()) {
+                table.addRow(
+                        store.name(),
+                        nodeStatus.describeWrites(store),
+                        store.formatLoad(),
+                        store.formatValue(),
+                        store.formatThreshold(),
+                        store.describeWaitingApps(),
+                        store.describeCause());
+            }
+            out.println();
+            table.print(out);
+            for (NodeStatus.Store store : nodeStatus.stores()) {
+                String hint = DisplayFormat.orEmpty(store.status().hint());
+                if (!hint.isEmpty()) {
+                    out.println(store.name() + ": " + hint + ".");
+                }
+            }
+            if (showsHosts) {
+                out.println();
+                printHosts(nodeStatus.stores(), out);
+            }
+        }
+
+        /**
+         * Prints the apps that had to wait in the last hour. Prints nothing for an old node without
+         * {@code /history/apps}.
+         */
+        @Override
+        protected void printExtraOutput(NodeClient node, PrintWriter out) {
+            WaitingAppsResponse lastHour;
+            try {
+                lastHour = WaitingAppsResponse.read(
+                        node.get("/history/apps?from=-1h").fields());
+            } catch (NoAnswerException unsupported) {
+                return;
+            }
+            List<WaitingApp> waitingApps = lastHour.apps();
+            if (waitingApps.isEmpty()) {
+                return;
+            }
+            Table table = new Table("HELD IN THE LAST HOUR", "STORE", "SHARE", "TIME", "AT A STRETCH", "CAUSE");
+            for (WaitingApp app : waitingApps.subList(0, Math.min(MAX_LISTED_APPS, waitingApps.size()))) {
+                table.addRow(
+                        app.app(),
+                        CheckFlags.displayName(app.store()),
+                        DisplayFormat.percent(app.time().totalMillis() / HOUR_MILLIS),
+                        DisplayFormat.duration(app.time().totalMillis()),
+                        DisplayFormat.duration(app.time().longestMillis()),
+                        app.time().cause());
+            }
+            out.println();
+            table.print(out);
+            if (waitingApps.size() > MAX_LISTED_APPS) {
+                out.println("and " + (waitingApps.size() - MAX_LISTED_APPS) + " more");
+            }
+            // An app counts as waiting until a check is recorded as allowed, and an unreachable node may hold that
+            // record.
+            // A node that recorded nothing was down and allowed no check, so its gap needs no warning.
+            lastHour.missing().stream()
+                    .filter(missing -> !missing.why().equals(MissingRange.NOT_RECORDED))
+                    .map(missing -> missing.node() + " " + missing.why())
+                    .distinct()
+                    .forEach(gap -> err().println("warning: " + gap + ": apps may have been held for less"));
+        }
+
+        private static void printHosts(List<NodeStatus.Store> stores, PrintWriter out) {
+            Table table = new Table("STORE", "HOST", "VALUE", "COUNTS", "NOTE");
+            for (NodeStatus.Store store : stores) {
+                StoreStatus status = store.status();
+                status.hosts().forEach(host -> addHostRow(table, store, host, status.unit()));
+                if (status.otherHosts() != null) {
+                    // Replication slots and other consumers of the primary have their own metrics and units.
+                    for (OtherHostRow other : status.otherHosts()) {
+                        addHostRow(table, store, other.host(), other.unit());
+                    }
+                }
+            }
+            table.print(out);
+        }
+
+        private static void addHostRow(Table table, NodeStatus.Store store, HostRow host, @Nullable String unit) {
+            String failure = DisplayFormat.orEmpty(host.failure());
+            String exclusion = DisplayFormat.orEmpty(host.exclusion())
+                    .toLowerCase(Locale.ROOT)
+                    .replace('_', ' ');
+            table.addRow(
+                    store.name(),
+                    host.name(),
+                    failure.isEmpty()
+                            ? DisplayFormat.valueWithUnit(host.value(), DisplayFormat.orEmpty(unit))
+                            : failure,
+                    exclusion.isEmpty() ? "yes" : "no: " + exclusion,
+                    DisplayFormat.orEmpty(host.detail()));
+        }
+    }
+
+    @Command(description = "List what happened in the group, newest last.")
+    public static final class Events extends SingleRequestCommand {
+        @Option(
+                names = "--since",
+                paramLabel = "TIME",
+                description = "How far to look back, such as 30m (default: 1h).")
+        private Duration since = Duration.ofHours(1);
+
+        @Option(
+                names = {"-a", "--app"},
+                paramLabel = "APP",
+                description = "Only events about this app.")
+        private @Nullable String app;
+
+        @Option(
+                names = {"-s", "--store"},
+                paramLabel = "STORE",
+                description = "Only events about this store.")
+        private @Nullable String store;
+
+        @Option(names = "--limit", paramLabel = "N", description = "At most this many (default: ${DEFAULT-VALUE}).")
+        private int limit = 200;
+
+        @Override
+        protected NodeRequest buildRequest() {
+            return new NodeRequest("/events")
+                    .withParameter("from", "-" + since.toSeconds() + "s")
+                    .withParameter("limit", limit)
+                    .withParameter("app", app)
+                    .withParameter("store", store);
+        }
+
+        @Override
+        protected void printAnswer(JsonFields answer, PrintWriter out) {
+            EventsResponse response = EventsResponse.read(answer);
+            List<EventLine> events = response.events().reversed();
+            events.forEach(event -> out.println(NodeStatus.formatEvent(event)));
+            if (events.isEmpty()) {
+                out.println("Nothing happened within " + DisplayFormat.duration(since.toMillis()) + ".");
+            }
+            if (response.hasMore()) {
+                err().println("warning: older events are not shown: add --limit 5000, --app or --store");
+            }
+            for (MissingRange missing : response.missing()) {
+                err().println("warning: " + missing.node() + " " + missing.why()
+                        + ": events that only it knows are missing");
+            }
+        }
+    }
+
+    @Command(description = "List the apps that have asked lately, and from where.")
+    public static final class Recent extends SingleRequestCommand {
+        @Option(names = "--since", paramLabel = "TIME", description = "Only in this time, such as 10m (default: 1d).")
+        private @Nullable Duration since;
+
+        @Override
+        protected NodeRequest buildRequest() {
+            return new NodeRequest("/recent-apps" + (since == null ? "" : "/" + Math.max(1, since.toMinutes())));
+        }
+
+        @Override
+        protected void printAnswer(JsonFields answer, PrintWriter out) {
+            List<String> names = new ArrayList<>(answer.keySet());
+            names.sort(Comparator.comparingLong(name -> -lastCheckSeconds(answer, name)));
+            Table table = new Table("APP", "FROM", "LAST ASKED");
+            for (String name : names) {
+                int slash = name.lastIndexOf('/');
+                String time = DisplayFormat.localTime(lastCheckSeconds(answer, name) * 1_000);
+                table.addRow(name.substring(0, slash), name.substring(slash + 1), time);
+            }
+            table.print(out, "No app is known to have asked.");
+        }
+
+        /**
+         * Warns about unreachable nodes. {@code /recent-apps} keeps the original freno's format, which cannot list
+         * them.
+         */
+        @Override
+        protected void printExtraOutput(NodeClient node, PrintWriter out) {
+            List<MissingRange> unreachable;
+            try {
+                unreachable = EventsResponse.read(
+                                node.get("/events?from=-1s&limit=1").fields())
+                        .missing();
+            } catch (NoAnswerException unsupported) {
+                return;
+            }
+            for (MissingRange missing : unreachable) {
+                err().println("warning: " + missing.node() + " " + missing.why()
+                        + ": checks that only it has answered are missing");
+            }
+        }
+
+        private static long lastCheckSeconds(JsonFields answer, String name) {
+            return LastCheck.read(answer.getObject(name)).checkedAtEpoch();
+        }
+    }
+}

@@ -1,0 +1,340 @@
+package dev.freno.cli.change;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.cli.terminal.Terminal;
+import dev.freno.cli.terminal.WindowSize;
+import dev.freno.client.Answer;
+import dev.freno.client.CheckService;
+import dev.freno.client.Freno;
+import dev.freno.client.change.Step;
+import dev.freno.client.change.sql.TableRowCount;
+import dev.freno.client.change.sql.TableRowCount.Action;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class ProgressPrinterTest {
+    private static final String BEHIND = """
+            {"StatusCode":429,"Value":4.2,"Threshold":1,"Message":"Threshold exceeded","Reason":"THRESHOLD_EXCEEDED","Host":"%s","Metric":"%s"}""";
+
+    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+    private long now = 1_000_000;
+    private final ProgressPrinter view = view(terminal());
+
+    private ProgressPrinter view(Terminal terminal) {
+        return new ProgressPrinter(new RunLog(terminal, false, () -> now), "deleted", () -> now);
+    }
+
+    private Terminal liveTerminal() {
+        return new Terminal(
+                new PrintStream(out, true, StandardCharsets.UTF_8), true, false, () -> Optional.of(WindowSize.USUAL));
+    }
+
+    private static List<TableRowCount> deleted(long rows) {
+        return List.of(new TableRowCount("orders", Action.DELETED, rows));
+    }
+
+    private static Step.Ready ready(String key, String since, long seen, long changed, boolean isDone) {
+        return new Step.Ready(key, since, seen, changed, false, isDone, deleted(changed), Step.RestartBehavior.RESUMES);
+    }
+
+    private static Step.ChunkDone chunk(long seen, long estimate, long changed, boolean isLast) {
+        return chunk(seen, estimate, deleted(changed), isLast);
+    }
+
+    private static Step.ChunkDone chunk(long seen, long estimate, List<TableRowCount> tables, boolean isLast) {
+        return new Step.ChunkDone(2, seen, estimate, tables.getFirst().rows(), "", Duration.ZERO, isLast, tables, 0);
+    }
+
+    private void begin() {
+        view.onJobStarted("orders", "deleted", ready("", "", 0, 0, false));
+    }
+
+    private Terminal terminal() {
+        return new Terminal(new PrintStream(out, true, StandardCharsets.UTF_8), false, false, Optional::empty);
+    }
+
+    private static Answer answer(String host, String metric) {
+        return Freno.in(target ->
+                        CompletableFuture.completedFuture(new CheckService.Reply(429, BEHIND.formatted(host, metric))))
+                .check("job", "mysql/main");
+    }
+
+    /** The job only said "access denied (standbys)". */
+    @Test
+    void heldBecause_whenTheAccountMaySeeNoStandby_saysWhatToGrant() {
+        assertThat(WaitReasons.describeRefusal(answer("standbys", "standbys"))).contains("GRANT pg_monitor");
+    }
+
+    private void progressed(long changed, boolean finished) {
+        view.onChunkCommitted(chunk(changed, 2_000, changed, finished));
+    }
+
+    /** Passes half a minute, after which there is a line. */
+    private String line() {
+        out.reset();
+        now += 30_000;
+        view.refreshProgress();
+        return said();
+    }
+
+    /** Without the date and time, which each line of a log must begin with. */
+    private String said() {
+        return out.toString(StandardCharsets.UTF_8)
+                .strip()
+                .replaceFirst("^\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d +", "");
+    }
+
+    /** With --gentle, the job rested for --chunk-time after each chunk, however short that was. */
+    @Test
+    void rest_isAsLongAsTheChunkWithoutItsWait_upToALimit() {
+        Duration most = Duration.ofMillis(50);
+        now += 10;
+        assertThat(view.nextGentlePause(most)).isEqualTo(Duration.ofMillis(10));
+        now += 10 + 300 + 20;
+        view.waited(Duration.ofMillis(300), answer("db2:3306", "lag"));
+        assertThat(view.nextGentlePause(most)).isEqualTo(Duration.ofMillis(20));
+        now += 20 + 400;
+        assertThat(view.nextGentlePause(most)).isEqualTo(most);
+        now -= 3_600_000;
+        assertThat(view.nextGentlePause(most)).isZero();
+    }
+
+    @Test
+    void line_hasTheShareThePaceAndTheEnd() {
+        begin();
+        progressed(0, false);
+        view.onRowsCounted(2_000, 0, "");
+        now += 60_000;
+        progressed(600, false);
+        assertThat(line()).startsWith("30 %  600 deleted  10/s  done at ");
+    }
+
+    /** Jobs on new tables of PostgreSQL stood at 0 % until they were done. */
+    @Test
+    void line_ofATableOfUnknownSize_hasNoShare() {
+        begin();
+        view.onChunkCommitted(chunk(600, 0, 600, false));
+        assertThat(line()).startsWith("600 deleted  ");
+        out.reset();
+        view.printStoppedSummary("");
+        assertThat(said()).startsWith("Stopped: 600 rows deleted.");
+    }
+
+    /** It is on the pages, too. */
+    @Test
+    void bar_isWhatTheManualShows() throws IOException {
+        ProgressPrinter drawn = view(liveTerminal());
+        drawn.onJobStarted("orders", "deleted", ready("", "", 0, 0, false));
+        drawn.onChunkCommitted(chunk(0, 2_000_000, 0, false));
+        drawn.onRowsCounted(1_200_000, 0, "");
+        now += 60_000;
+        drawn.onChunkCommitted(chunk(600_000, 2_000_000, 600_000, false));
+
+        String line = "[############............]   50 %  600,000 deleted  10,000/s  done at";
+        assertThat(out.toString(StandardCharsets.UTF_8)).contains(line);
+        for (String page : List.of("../README.md", "../docs/change.md")) {
+            assertThat(Files.readString(Path.of(page))).contains(line);
+        }
+    }
+
+    @Test
+    void line_whileTheJobIsHeld_saysBecauseOfWhatAndForHowLong() {
+        begin();
+        progressed(600, false);
+        view.refused(answer("db3:3306", "lag"));
+        now += 12_000;
+        assertThat(line()).isEqualTo("30 %  held for 42 s: db3 is 4.2 s behind");
+        view.refused(answer("slot.cdc", "slots"));
+        assertThat(line()).contains("held for 1 min: the replication slot cdc keeps 420 %");
+        progressed(700, false);
+        assertThat(line()).doesNotContain("held");
+    }
+
+    @Test
+    void counted_whenMoreRowsArriveThanLeave_saysSo() {
+        begin();
+        progressed(0, false);
+        view.onRowsCounted(1_000, 0, "");
+        progressed(200, false);
+        view.onRowsCounted(900, 200, "");
+        assertThat(said()).isEqualTo("orders: 1,000 rows match");
+        progressed(300, false);
+        view.onRowsCounted(950, 300, "");
+        assertThat(out.toString(StandardCharsets.UTF_8))
+                .contains("More rows arrive than leave: 150 rows began to match while the job deleted 100.");
+    }
+
+    /**
+     * The rows that were deleted while the database counted were added again, and the end of a job came much earlier
+     * than its forecast.
+     */
+    @Test
+    void counted_whileRowsAreDeleted_hasEachOnce() {
+        begin();
+        view.onChunkCommitted(chunk(0, 2_000, 0, false));
+        long before = view.changedRows();
+        progressed(500, false);
+        view.onRowsCounted(1_000, before, "");
+        assertThat(line()).startsWith("50 %  500 deleted");
+    }
+
+    /** The rows of the run before were missing in the total if the count had begun before the first chunk. */
+    @Test
+    void counted_inAContinuedJob_addsWhatTheRunBeforeHasDone() {
+        view.onJobStarted("orders", "deleted", ready("", "", 1_000, 1_000, false));
+        long before = view.changedRows();
+        progressed(1_000, false);
+        view.onRowsCounted(1_000, before, "");
+        assertThat(line()).startsWith("50 %  1,000 deleted");
+    }
+
+    /** The end was shown as now for as long as the job read the rows after the last one that matches. */
+    @Test
+    void line_afterTheLastRowThatMatches_forecastsByTheRowsThatWereRead() {
+        begin();
+        view.onChunkCommitted(chunk(0, 4_000, 0, false));
+        view.onRowsCounted(1_000, 0, "");
+        now += 60_000;
+        view.onChunkCommitted(chunk(1_000, 4_000, 1_000, false));
+        assertThat(line()).contains("done by");
+    }
+
+    /** The error that followed said to look at the table first. */
+    @Test
+    void end_beforeAnErrorThatSaysWhatToDo_saysNothingOfTheNextRun() {
+        begin();
+        progressed(600, false);
+        view.printStoppedSummary("");
+        assertThat(said()).isEqualTo("Stopped at 30 %: 600 rows deleted.");
+    }
+
+    @Test
+    void end_tellsHoldsFromRests() {
+        begin();
+        progressed(600, false);
+        progressed(1_200, true);
+        now += 34_000;
+        view.waited(Duration.ofMillis(900), answer("db3", "lag"));
+        out.reset();
+        view.printFinishedSummary();
+        assertThat(said()).isEqualTo("Done: 1,200 rows deleted in 34 s. Held for 0.9 s.");
+    }
+
+    /** It was the total of all runs, with the time of the last one. */
+    @Test
+    void end_ofAContinuedJob_hasTheRowsOfThisRun() {
+        view.onJobStarted("orders", "deleted", ready("7000", "2026-12-22 02:10:00", 5_000, 4_600, false));
+        assertThat(said())
+                .isEqualTo(
+                        "Resuming after the key 7000 from the checkpoint of 2026-12-22 02:10:00: 4,600 rows deleted before");
+        out.reset();
+        progressed(5_000, true);
+        view.printFinishedSummary();
+        assertThat(said()).isEqualTo("Done: 400 rows deleted in 0.0 s. Earlier runs: 4,600 rows deleted.");
+    }
+
+    @Test
+    void end_whenAnEarlierRunHadDoneAll_saysSo() {
+        view.onJobStarted("orders", "deleted", ready("", "", 1_200, 1_200, true));
+        view.printFinishedSummary();
+        assertThat(said()).contains("An earlier run finished this job: 1,200 rows deleted.");
+    }
+
+    /** The manual's own example said "0 rows changed" after it had deleted 432 orders. */
+    @Test
+    void end_ofSeveralStatements_countsEachTable() {
+        view.onJobStarted(
+                "orders",
+                "changed",
+                new Step.Ready("", "", 0, 0, false, false, List.of(), Step.RestartBehavior.RESUMES));
+        view.onChunkCommitted(chunk(
+                432,
+                432,
+                List.of(
+                        new TableRowCount("items", Action.DELETED, 0),
+                        new TableRowCount("orders", Action.DELETED, 432)),
+                true));
+        view.printFinishedSummary();
+        assertThat(said()).isEqualTo("Done: 0 rows deleted from items and 432 rows deleted from orders, in 0.0 s.");
+    }
+
+    @Test
+    void end_ofAScript_addsUpItsJobs() {
+        for (long rows : List.of(2L, 3L)) {
+            begin();
+            progressed(rows, true);
+        }
+        view.onJobStarted(
+                "users",
+                "changed",
+                new Step.Ready("", "", 0, 0, false, false, List.of(), Step.RestartBehavior.RESUMES));
+        view.onChunkCommitted(chunk(1, 1, List.of(new TableRowCount("users", Action.UPDATED, 1)), true));
+        view.printFinishedSummary();
+        assertThat(said()).isEqualTo("Done: 5 rows deleted from orders and 1 row updated in users, in 0.0 s.");
+    }
+
+    /** "1,027 rows match" was followed by "1,068 rows deleted", which looks like the accident that people fear. */
+    @Test
+    void end_afterMoreRowsThanWereCounted_explainsTheDifference() {
+        begin();
+        view.onRowsCounted(1_027, 0, "");
+        out.reset();
+        progressed(1_068, true);
+        view.printFinishedSummary();
+        assertThat(said())
+                .isEqualTo("Done: 1,068 rows deleted in 0.0 s. That is more than were counted: 41 rows began to match"
+                        + " while the job ran.");
+    }
+
+    @Test
+    void counted_afterTheFirstChunk_saysThatTheNumberIsFromTheStart() {
+        begin();
+        progressed(149, false);
+        view.onRowsCounted(2_000, 0, "");
+        assertThat(said()).isEqualTo("orders: 2,000 rows matched at the start");
+    }
+
+    @Test
+    void counted_afterTheLastChunk_printsNothing() {
+        begin();
+        progressed(5, true);
+        view.onRowsCounted(5, 0, "");
+        assertThat(said()).isEmpty();
+    }
+
+    /** A purge that a delayed replica held all night ended with status 0, and did not name the replica. */
+    @Test
+    void end_ofAHeldJob_saysWhatHeldIt() {
+        begin();
+        view.refused(answer("db3:3306", "lag"));
+        now += 12_000;
+        view.printStoppedSummary("");
+        assertThat(said())
+                .isEqualTo("Stopped at 0 %: 0 rows deleted. Held for 12 s. The job was waiting: db3 is 4.2 s behind.");
+        assertThat(WaitReasons.suggestIgnoreFlag(answer("db3:3306", "lag"))).contains("--ignore db3 ");
+        assertThat(WaitReasons.suggestIgnoreFlag(answer("db1:3306", "busy"))).isEmpty();
+    }
+
+    /** In 80 columns, the line ended with "is 6.0 s behi…". */
+    @Test
+    void statusLine_widerThanTheWindow_isWrapped() {
+        ProgressPrinter drawn = view(liveTerminal());
+        drawn.onJobStarted("orders", "deleted", ready("", "", 0, 0, false));
+        drawn.refused(answer("replica-2.eu-central.db.example.com:3306", "lag"));
+        now += 5_000;
+        drawn.refreshProgress();
+        assertThat(said())
+                .contains("held for 5 s:\n", "replica-2.eu-central.db.example.com is 4.2 s behind\n")
+                .doesNotContain("…");
+    }
+}

@@ -1,0 +1,98 @@
+package dev.freno.cli.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.cli.migration.RuleImportPlan.ImportDecision;
+import dev.freno.cli.migration.RuleImportPlan.ImportOutcome;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RuleImportPlanTest {
+    private static final long NOW = 1_800_000_000_000L;
+    private static final long MINUTE = 60_000;
+
+    private static ListedRule throttle(String app, double ratio, long end) {
+        return new ListedRule(false, app, null, ratio, end, "", false);
+    }
+
+    private static List<ImportDecision> plan(boolean replaces, List<ListedRule> there, List<ListedRule> here) {
+        return new RuleImportPlan(true, replaces, NOW).decideImports(there, here);
+    }
+
+    private static ImportDecision only(ListedRule there) {
+        return plan(false, List.of(there), List.of()).getFirst();
+    }
+
+    @Test
+    void rule_thatIsTakenOver_neverEndsLater() {
+        for (long left = 2 * MINUTE; left < 4 * MINUTE; left += 997) {
+            ImportDecision step = only(throttle("a", 1, NOW + left));
+            assertThat(step.minutes() * MINUTE).isBetween(left - 2 * MINUTE, left - 1);
+        }
+        assertThat(only(throttle("a", 1, ListedRule.PERMANENT)).minutes()).isZero();
+    }
+
+    /** An app that was stopped there went on here, because the rule for another spelling of its name came first. */
+    @Test
+    void rules_forTwoSpellingsOfAName_bringTheStricterOne() {
+        List<ImportDecision> steps =
+                plan(false, List.of(throttle("Archiver", 0.1, 0), throttle("archiver", 1, 0)), List.of());
+        assertThat(steps)
+                .extracting(ImportDecision::outcome)
+                .containsExactly(ImportOutcome.LEFT_OUT, ImportOutcome.TAKEN);
+        assertThat(plan(
+                        false,
+                        List.of(throttle("Archiver", 0.1, 0), throttle("archiver", 0.5, 0)),
+                        List.of(throttle("archiver", 1, 0))))
+                .as("the one that is here stays")
+                .extracting(ImportDecision::outcome)
+                .containsExactly(ImportOutcome.LEFT_OUT, ImportOutcome.DIFFERENT);
+    }
+
+    /** Zero minutes would mean for ever. */
+    @Test
+    void rule_thatEndsSoonOrHasEnded_isLeftOut() {
+        for (long left : new long[] {-MINUTE, 0, 1, MINUTE}) {
+            assertThat(only(throttle("a", 1, NOW + left)).outcome()).isEqualTo(ImportOutcome.LEFT_OUT);
+        }
+    }
+
+    @Test
+    void rules_thatMeanSomethingElseHere_areLeftOutWithTheReason() {
+        assertThat(List.of(
+                        only(throttle("all", 1, 0)),
+                        only(throttle("abusing-app", 1, 0)),
+                        only(throttle("a", -1, 0)),
+                        only(throttle("freno", 1, 0)),
+                        only(new ListedRule(false, "a", "mysql/main1", 1, 0, "", false)),
+                        only(new ListedRule(true, "db1", null, 1, ListedRule.UNPARSABLE_EXPIRY, "", false))))
+                .allMatch(step ->
+                        step.outcome() == ImportOutcome.LEFT_OUT && !step.why().isEmpty());
+        assertThat(new RuleImportPlan(false, false, NOW)
+                        .decideImports(List.of(throttle("all", 1, 0)), List.of())
+                        .getFirst()
+                        .outcome())
+                .as("from another node of this freno")
+                .isEqualTo(ImportOutcome.TAKEN);
+    }
+
+    @Test
+    void rule_thatWasTakenOverBefore_isThereAlready() {
+        ListedRule there = throttle("Billing", 0.5, NOW + 10 * MINUTE);
+        assertThat(plan(false, List.of(there), List.of(throttle("billing", 0.5, NOW + 9 * MINUTE))))
+                .singleElement()
+                .matches(step -> step.outcome() == ImportOutcome.SAME);
+    }
+
+    @Test
+    void rule_thatIsAnotherOneHere_staysUnlessItShallBeReplaced() {
+        List<ListedRule> there = List.of(throttle("a", 1, 0));
+        List<ListedRule> here = List.of(throttle("a", 0.5, 0), throttle("b", 1, 0));
+        assertThat(plan(false, there, here))
+                .extracting(ImportDecision::outcome)
+                .containsExactly(ImportOutcome.DIFFERENT, ImportOutcome.ONLY_HERE);
+        assertThat(plan(true, there, here))
+                .extracting(ImportDecision::outcome)
+                .containsExactly(ImportOutcome.TAKEN, ImportOutcome.ONLY_HERE);
+    }
+}

@@ -1,0 +1,157 @@
+package dev.freno.client.change.chunk;
+
+import dev.freno.client.change.keyless.KeylessStrategy;
+import dev.freno.client.change.plan.ChangePlan;
+import dev.freno.client.change.plan.ChangePlan.MatchingChange;
+import dev.freno.client.change.plan.ConditionAnalysis;
+import dev.freno.client.change.sql.Dialect;
+import dev.freno.client.change.sql.Index;
+import dev.freno.client.change.sql.IndexAccess;
+import dev.freno.client.change.sql.IndexCursor;
+import dev.freno.client.change.sql.PostgreSqlDialect;
+import dev.freno.client.change.sql.SessionSource.TransactionPurpose;
+import dev.freno.client.change.sql.TableKey;
+import dev.freno.client.change.sql.TableKey.Column;
+import dev.freno.client.change.sql.TransactionRunner;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Types;
+import java.util.List;
+
+/**
+ * Chooses the {@link Chunker} and the {@link ChunkWriter} for a job's plan. Queries the catalog and {@code EXPLAIN} in
+ * separate transactions.
+ */
+public final class ChunkStrategy {
+    /** An index is used only if it selects at most one in this many rows of the table, since its reads are random. */
+    private static final int TABLE_ROWS_PER_MATCH = 4;
+
+    private final TransactionRunner transactions;
+    private final Connection connection;
+    private final Dialect dialect;
+    private final ChangePlan plan;
+    private final TableKey key;
+
+    public ChunkStrategy(TransactionRunner transactions, ChangePlan plan) {
+        this.transactions = transactions;
+        this.connection = transactions.connection();
+        this.dialect = transactions.dialect();
+        this.plan = plan;
+        this.key = plan.key();
+    }
+
+    /** Returns whether the job must collect the keys of all matching rows before it changes the first chunk. */
+    public boolean needsKeyList() throws SQLException {
+        return transactions.read(TransactionPurpose.CHANGE, open -> computeNeedsKeyList());
+    }
+
+    private boolean computeNeedsKeyList() throws SQLException {
+        MatchingChange matching = plan.matching();
+        if (matching == null || !key.isUnique()) {
+            return false;
+        }
+        boolean canChangeTwice = !matching.deletesRows() && !matching.isIdempotent();
+        return !plan.keyListReason().isEmpty()
+                || !key.supportsKeysetPagination()
+                || (canChangeTwice
+                        && keyBeginsWithStateColumn(key)
+                        && key.estimatedRows(connection) < MatchingKeys.MAX_ROWS / 2);
+    }
+
+    /**
+     * Returns whether a key looks like {@code (state, id)}, as in a table that is partitioned by state. If the
+     * application changes the state of an already processed row, keyset pagination can reach that row a second time.
+     */
+    private static boolean keyBeginsWithStateColumn(TableKey key) {
+        List<Column> columns = key.columns();
+        Column first = columns.get(0);
+        boolean isText = first.sqlType() == Types.VARCHAR
+                && !first.isSingleIntegerColumn()
+                && !first.castType().matches("uuid|bytea|date|timestamp.*|numeric.*");
+        return columns.size() > 1 && isText && columns.get(columns.size() - 1).isSingleIntegerColumn();
+    }
+
+    /** Chooses the chunker for a job that needs no key list. */
+    public Chunker chunker(int pageSize) throws SQLException {
+        return transactions.read(TransactionPurpose.SEARCH, open -> chooseChunker(pageSize));
+    }
+
+    private Chunker chooseChunker(int pageSize) throws SQLException {
+        if (!key.isUnique()) {
+            return KeylessStrategy.of(transactions, plan).chunker();
+        }
+        MatchingChange matching = plan.matching();
+        Chunker keysetChunker = new KeysetChunker(transactions, key, plan.canStartOver());
+        if (matching == null || !matching.analysis().isStable()) {
+            return keysetChunker;
+        }
+        if (matching.hasChildren() && dialect.hasRestrictingSelfReference(connection, key.table())) {
+            // In a self-referencing table, child rows usually have higher keys than their parents, and must be deleted
+            // first. So read the keys in descending order.
+            return createIndexChunker(matching, List.of(), true, pageSize, 0);
+        }
+        IndexAccess access = dialect.explainIndexAccess(
+                connection, key.table(), matching.alias(), plan.selectKeysSql("(" + matching.where() + ")"));
+        long tableRows = key.estimatedRows(connection);
+        if (access == null || access.estimatedRows() > tableRows / TABLE_ROWS_PER_MATCH) {
+            return keysetChunker;
+        }
+        long rows = access.estimatedRows();
+        List<Column> indexColumns = matching.deletesRows() ? indexColumns(access) : List.of();
+        // If pages are sorted by the table's key, each page rereads all rows that the index finds. That must cost less
+        // than one scan of the table.
+        boolean isCheaper = !indexColumns.isEmpty() || (double) rows * (rows / pageSize + 1) <= tableRows;
+        return isCheaper ? createIndexChunker(matching, indexColumns, false, pageSize, rows) : keysetChunker;
+    }
+
+    private List<Column> indexColumns(IndexAccess access) throws SQLException {
+        if (access.index().isEmpty()) {
+            return List.of();
+        }
+        return Index.readAll(connection, dialect, access.table()).stream()
+                .filter(index -> index.name().equals(access.index()))
+                .findFirst()
+                .map(Index::paginationColumns)
+                .orElse(List.of());
+    }
+
+    private Chunker createIndexChunker(
+            MatchingChange matching, List<Column> columns, boolean isDescending, int pageSize, long rows) {
+        IndexCursor cursor = new IndexCursor(dialect, key, matching.from(), matching.alias(), columns, isDescending);
+        return new IndexChunker(transactions, key, matching, cursor, pageSize, rows);
+    }
+
+    /**
+     * Chooses the cheapest {@link ChunkWriter} that tests the job's condition safely.
+     *
+     * @param refusalIfStillMatching the error to report if updated rows still match; see {@link LockingWriter}
+     */
+    public ChunkWriter writer(boolean hasKeyList, String refusalIfStillMatching) throws SQLException {
+        return transactions.read(TransactionPurpose.CHANGE, open -> chooseWriter(hasKeyList, refusalIfStillMatching));
+    }
+
+    private ChunkWriter chooseWriter(boolean hasKeyList, String refusalIfStillMatching) throws SQLException {
+        if (!key.isUnique()) {
+            return KeylessStrategy.of(transactions, plan).writer();
+        }
+        MatchingChange matching = plan.matching();
+        if (matching == null) {
+            return new StatementWriter(plan, plan.statements());
+        }
+        ConditionAnalysis analysis = matching.analysis();
+        boolean locksFirst = hasKeyList
+                || matching.move() != null
+                || matching.childTables() != null
+                || !refusalIfStillMatching.isEmpty()
+                || (matching.hasChildren() && analysis.readsOtherRows())
+                // MySQL refuses a DELETE or UPDATE with a subquery on the same table (error 1093).
+                || (analysis.readsOwnTable() && !(dialect instanceof PostgreSqlDialect))
+                || (matching.deletesRows() && dialect.maySkipRowsOnDelete(connection, key.table()));
+        if (!locksFirst) {
+            return new StatementWriter(plan, plan.statements());
+        }
+        RowSelector selector = new RowSelector(plan, matching, dialect.canLockRows(connection, key.table()));
+        LockingWriter writer = new LockingWriter(dialect, plan, matching, selector, refusalIfStillMatching);
+        return hasKeyList ? new KeyListWriter(transactions, plan, matching, selector, writer) : writer;
+    }
+}

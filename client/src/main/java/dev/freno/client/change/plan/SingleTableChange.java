@@ -1,0 +1,90 @@
+package dev.freno.client.change.plan;
+
+import dev.freno.client.change.sql.Query;
+import dev.freno.client.change.sql.SqlTemplate;
+import dev.freno.client.change.sql.TableKey;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A {@code DELETE} or {@code UPDATE} of one table, split at its {@code WHERE}.
+ *
+ * <p>Immutable.
+ *
+ * @param statementHead the statement up to its {@code WHERE}
+ * @param from the table, with its alias if it has one
+ * @param alias the prefix of the {@code {chunk}}, such as {@code o.}; can be empty
+ * @param where the condition without the {@code {chunk}}
+ * @param set the assignments of an {@code UPDATE}; null for a {@code DELETE}
+ */
+public record SingleTableChange(
+        String statementHead,
+        String from,
+        String alias,
+        String where,
+        @Nullable String set) {
+    private static final String[] UNSUPPORTED_CLAUSES = {"ORDER", "LIMIT", "RETURNING", "ONLY", "PARTITION"};
+
+    /**
+     * Splits a statement that changes only the table to which its {@code {chunk}} applies. A {@code DELETE} with a join
+     * is rewritten to {@code DELETE FROM t WHERE key IN (SELECT …)}.
+     *
+     * @return null for other statements, such as an {@code UPDATE} with a join
+     */
+    public static @Nullable SingleTableChange of(SqlTemplate statement, TableKey key) {
+        int tokenCount = statement.tokens.size();
+        int where = statement.findKeyword(0, "WHERE");
+        int set = statement.findKeyword(0, "SET");
+        boolean isDelete = statement.isTokenAt(0, "DELETE");
+        boolean isUpdate = statement.isTokenAt(0, "UPDATE") && statement.findKeyword(set, "FROM") == tokenCount;
+        int chunk = statement.chunkPlaceholderIndexes().get(0);
+        if (where == tokenCount
+                || chunk < where
+                || !(isDelete || isUpdate)
+                || statement.findKeyword(0, UNSUPPORTED_CLAUSES) < tokenCount) {
+            return null;
+        }
+        String alias = statement.tokens.get(chunk).aliasPrefix();
+        String from = from(statement);
+        String condition =
+                statement.of(statement.textOfRange(where + 1, tokenCount)).replacePlaceholders(name -> "TRUE");
+        boolean isJoin = from.contains("(")
+                || statement.tableReferences().stream()
+                                .filter(use -> use.enclosingQueryStart() == 0)
+                                .count()
+                        > 1;
+        if (!isJoin) {
+            String values = isDelete ? null : statement.textOfRange(set + 1, where);
+            return new SingleTableChange(statement.textOfRange(0, where), from, alias, condition, values);
+        }
+        List<String> aliasedKeyColumns = key.of(alias).columnNames();
+        String keys = "(" + String.join(", ", key.columnNames()) + ") IN (SELECT "
+                + String.join(", ", aliasedKeyColumns) + " FROM " + from + " WHERE " + condition + ")";
+        String verb = statement.textOfRange(0, new Query(statement, 0).indexAfterModifiers());
+        return isDelete ? new SingleTableChange(verb + " FROM " + key.table(), key.table(), "", keys, null) : null;
+    }
+
+    /**
+     * Converts the tables of a {@code DELETE} or {@code UPDATE} into the {@code FROM} clause of an equivalent {@code
+     * SELECT}.
+     */
+    public static String from(SqlTemplate statement) {
+        int first = statement.tableReferences().get(0).at();
+        int end = statement.findKeyword(first, statement.isTokenAt(0, "DELETE") ? "WHERE" : "SET");
+        int using = statement.syntax.isPostgres ? statement.findKeyword(first, "USING") : end;
+        return using < end
+                ? statement.textOfRange(first, using) + ", " + statement.textOfRange(using + 1, end)
+                : statement.textOfRange(first, end);
+    }
+
+    /** Whether the second statement deletes the rows that the first one copies. */
+    public static boolean isMove(SqlTemplate copy, SqlTemplate delete) {
+        return (copy.isTokenAt(0, "INSERT") || copy.isTokenAt(0, "REPLACE"))
+                && delete.isTokenAt(0, "DELETE")
+                && wordsAfterFrom(copy).equals(wordsAfterFrom(delete));
+    }
+
+    private static String wordsAfterFrom(SqlTemplate statement) {
+        return String.join(" ", statement.normalizedTokens(statement.findKeyword(1, "FROM"), statement.tokens.size()));
+    }
+}

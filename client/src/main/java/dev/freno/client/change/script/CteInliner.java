@@ -1,0 +1,201 @@
+package dev.freno.client.change.script;
+
+import dev.freno.client.change.sql.Query;
+import dev.freno.client.change.sql.SqlTemplate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Inlines common table expressions ({@code WITH}) as subqueries, so that a statement begins with {@code DELETE},
+ * {@code UPDATE} or {@code INSERT}.
+ */
+final class CteInliner {
+    private static final Set<String> CHANGES = Set.of("DELETE", "UPDATE", "INSERT");
+
+    /**
+     * One common table expression in a {@code WITH} clause.
+     *
+     * @param name the token index of the expression's name
+     * @param open the token index of the parenthesis before the expression's body
+     * @param end the token index after the expression's body
+     */
+    private record CteDefinition(int name, int open, int end) {}
+
+    private CteInliner() {}
+
+    /**
+     * Inlines a statement's {@code WITH} clause. A statement without {@code WITH} is returned unchanged, and so is one
+     * with a data-modifying {@code WITH}, unless the main query only counts the changed rows.
+     */
+    static SqlTemplate inline(SqlTemplate statement) {
+        SqlTemplate sql = statement;
+        while (true) {
+            int with = sql.findKeyword(0, "WITH");
+            List<CteDefinition> definitions =
+                    with < sql.findKeyword(0, "SELECT", "DELETE", "UPDATE") ? parseDefinitions(sql, with) : List.of();
+            if (definitions.isEmpty()) {
+                return sql;
+            }
+            int main = definitions.get(definitions.size() - 1).end();
+            if (sql.isKeyword(definitions.get(0).open() + 1, CHANGES)) {
+                return definitions.size() == 1 ? withoutCountWrapper(sql, definitions.get(0)) : sql;
+            }
+            if (sql.isTokenAt(with + 1, "RECURSIVE")
+                    || hasColumnList(sql, definitions)
+                    || readsTableThatIsRedefined(sql, definitions)) {
+                return inlineWholeWithClause(sql, with, definitions);
+            }
+            CteDefinition first = definitions.get(0);
+            SqlTemplate replaced = replaceCteReferences(
+                    sql, first.end(), name(sql, first), sql.textOfRange(first.open(), first.end()));
+            sql = sql.of(
+                    definitions.size() == 1
+                            ? replaced.replaceTokens(with, main, "")
+                            : replaced.replaceTokens(first.name(), first.end() + 1, ""));
+        }
+    }
+
+    private static List<CteDefinition> parseDefinitions(SqlTemplate sql, int with) {
+        List<CteDefinition> definitions = new ArrayList<>();
+        int name = sql.isTokenAt(with + 1, "RECURSIVE") ? with + 2 : with + 1;
+        while (true) {
+            int open = sql.findKeyword(name, "AS") + 1;
+            while (sql.isKeyword(open, Set.of("NOT", "MATERIALIZED"))) {
+                open++;
+            }
+            if (sql.qualifiedNameAt(name).isEmpty() || !sql.isTokenAt(open, "(")) {
+                return List.of();
+            }
+            int end = sql.findClosingParenthesis(open) + 1;
+            definitions.add(new CteDefinition(name, open, end));
+            if (!sql.isTokenAt(end, ",")) {
+                return definitions;
+            }
+            name = end + 1;
+        }
+    }
+
+    private static String name(SqlTemplate sql, CteDefinition definition) {
+        return sql.textOfRange(definition.name(), definition.name() + 1);
+    }
+
+    private static boolean hasColumnList(SqlTemplate sql, List<CteDefinition> definitions) {
+        return definitions.stream().anyMatch(definition -> sql.isTokenAt(definition.name() + 1, "("));
+    }
+
+    /**
+     * Returns whether a common table expression reads a real table that has the name of a later expression. After
+     * inlining, that name would wrongly refer to the later expression.
+     */
+    private static boolean readsTableThatIsRedefined(SqlTemplate sql, List<CteDefinition> definitions) {
+        return definitions.stream()
+                .anyMatch(later -> sql.tableReferences().stream()
+                        .anyMatch(use -> use.at() > definitions.get(0).open()
+                                && use.at() < later.name()
+                                && refersToCte(sql, use, sql.unquoteIdentifier(name(sql, later)))));
+    }
+
+    /** Copies the whole {@code WITH} clause into each place that uses it, as is needed for recursive expressions. */
+    private static SqlTemplate inlineWholeWithClause(SqlTemplate sql, int with, List<CteDefinition> definitions) {
+        if (definitions.stream().anyMatch(definition -> sql.isKeyword(definition.open() + 1, CHANGES))) {
+            return sql;
+        }
+        int main = definitions.get(definitions.size() - 1).end();
+        List<String> names = definitions.stream()
+                .map(definition -> sql.unquoteIdentifier(name(sql, definition)))
+                .toList();
+        SqlTemplate replaced = sql;
+        List<SqlTemplate.TableReference> uses = sql.tableReferences();
+        for (int i = uses.size() - 1; i >= 0; i--) {
+            SqlTemplate.TableReference use = uses.get(i);
+            if (use.at() >= main && names.stream().anyMatch(name -> refersToCte(sql, use, name))) {
+                replaced = replaceCteReference(
+                        replaced, use, "(" + sql.textOfRange(with, main) + " SELECT * FROM " + use.table() + ")");
+            }
+        }
+        return sql.of(replaced.replaceTokens(with, main, ""));
+    }
+
+    private static SqlTemplate replaceCteReferences(SqlTemplate sql, int from, String name, String subquery) {
+        SqlTemplate replaced = sql;
+        List<SqlTemplate.TableReference> uses = sql.tableReferences();
+        // Replace from the end, so that the indexes of earlier tokens stay valid.
+        for (int i = uses.size() - 1; i >= 0; i--) {
+            if (uses.get(i).at() >= from && refersToCte(sql, uses.get(i), sql.unquoteIdentifier(name))) {
+                replaced = replaceCteReference(replaced, uses.get(i), subquery);
+            }
+        }
+        return replaced;
+    }
+
+    /**
+     * Returns whether a table reference means the named common table expression. The target of an {@code INSERT}, and
+     * on PostgreSQL of an {@code UPDATE} or {@code DELETE}, is always a real table.
+     */
+    private static boolean refersToCte(SqlTemplate sql, SqlTemplate.TableReference use, String name) {
+        boolean isTarget = sql.isTokenAt(use.at() - 1, "INTO")
+                || (sql.isPostgres()
+                        && (sql.isTokenAt(use.at() - 1, "UPDATE") || sql.isTokenAt(use.at() - 2, "DELETE")));
+        return !isTarget
+                && sql.qualifiedNameAt(use.at()).size() == 1
+                && use.qualifiedNameAt().equalsIgnoreCase(name);
+    }
+
+    private static SqlTemplate replaceCteReference(SqlTemplate sql, SqlTemplate.TableReference use, String subquery) {
+        boolean hasAlias = new Query(sql, use.enclosingQueryStart())
+                .sources.stream()
+                        .anyMatch(source ->
+                                source.start() == use.at() && !source.alias().isEmpty());
+        return sql.of(sql.replaceTokens(use.at(), use.at() + 1, subquery + (hasAlias ? "" : " AS " + use.table())));
+    }
+
+    /**
+     * Reduces {@code WITH d AS (DELETE … RETURNING …) SELECT count(*) FROM d} to the plain {@code DELETE} (or
+     * {@code UPDATE}), because freno prints the row count anyway.
+     */
+    private static SqlTemplate withoutCountWrapper(SqlTemplate sql, CteDefinition change) {
+        String main = sql.textOfRange(change.end(), sql.tokens.size());
+        boolean onlyCounts = main.matches("(?i)SELECT count ?\\( ?[*\\w]+ ?\\)( (AS )?\\w+)? FROM \\w+");
+        if (!onlyCounts || sql.isTokenAt(change.open() + 1, "INSERT")) {
+            return sql;
+        }
+        Query query = new Query(sql, change.open() + 1);
+        return sql.of(sql.textOfRange(query.verb, query.findKeyword(query.tail, query.end, "RETURNING")));
+    }
+
+    /**
+     * Rewrites {@code WITH gone AS (DELETE … RETURNING …) INSERT … SELECT … FROM gone} as an {@code INSERT … SELECT}
+     * and a {@code DELETE}. In that form, the condition may read other rows of the table. Returns an empty list for
+     * other statements.
+     */
+    static List<String> asCopyAndDelete(SqlTemplate sql) {
+        List<CteDefinition> definitions = sql.isTokenAt(0, "WITH") ? parseDefinitions(sql, 0) : List.of();
+        if (definitions.size() != 1
+                || hasColumnList(sql, definitions)
+                || !sql.isTokenAt(definitions.get(0).open() + 1, "DELETE")) {
+            return List.of();
+        }
+        CteDefinition gone = definitions.get(0);
+        Query delete = new Query(sql, gone.open() + 1);
+        SqlTemplate insert = sql.of(sql.textOfRange(gone.end(), sql.tokens.size()));
+        Query select = insert.isTokenAt(0, "INSERT") ? StatementSplitter.findMainQuery(insert) : null;
+        if (select == null
+                || select.hasWhere()
+                || !select.fromClause().equals(name(sql, gone))
+                || delete.sources.size() != 1) {
+            return List.of();
+        }
+        Query.TokenRange list =
+                new Query.TokenRange(select.verb + 1, select.sources.get(0).start() - 1);
+        String returned = sql.textOfRange(delete.tail + 1, delete.end);
+        String selected = insert.textOfRange(list.start(), list.end());
+        if (!returned.equals("*") && !selected.equals("*")) {
+            return List.of();
+        }
+        String rows = " FROM " + delete.fromClause() + " WHERE " + delete.whereCondition();
+        return List.of(
+                insert.replaceTokens(list.start(), select.tail, (selected.equals("*") ? returned : selected) + rows),
+                "DELETE" + rows);
+    }
+}

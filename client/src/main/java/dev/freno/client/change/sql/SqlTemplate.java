@@ -1,0 +1,410 @@
+package dev.freno.client.change.sql;
+
+import dev.freno.client.change.sql.SqlTokenizer.Token;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * A tokenized SQL statement, which can contain the placeholder {@code {chunk}} for the condition that limits the
+ * statement to one chunk. Inside a string, a quoted identifier or a comment, {@code {chunk}} is ordinary text. All
+ * positions are indexes into {@link #tokens}.
+ *
+ * <p>Immutable.
+ */
+public final class SqlTemplate {
+    public static final String CHUNK = "{chunk}";
+
+    private static final Set<String> VERBS = Set.of("SELECT", "INSERT", "REPLACE", "UPDATE", "DELETE", "MERGE");
+    private static final Set<String> BEFORE_TABLES = Set.of("FROM", "JOIN", "STRAIGHT_JOIN", "USING", "UPDATE", "INTO");
+
+    /** The keywords that begin a clause. The nearest such keyword before a comma determines the comma's clause. */
+    private static final Set<String> CLAUSES =
+            Set.of("FROM", "JOIN", "USING", "UPDATE", "SELECT", "SET", "WHERE", "BY", "LIMIT", "RETURNING");
+
+    /**
+     * After these keywords, {@code UPDATE} does not begin a new query, as in {@code FOR UPDATE} or {@code DO UPDATE}.
+     */
+    private static final Set<String> BEFORE_CHANGE = Set.of("FOR", "KEY", "DO", "THEN");
+
+    private static final Set<String> AFTER_SET = Set.of("FROM", "WHERE", "ORDER", "LIMIT", "RETURNING", "WHEN");
+
+    public final SqlTokenizer syntax;
+    public final List<Token> tokens;
+    private final String sql;
+
+    public SqlTemplate(SqlTokenizer syntax, String sql) {
+        this.syntax = syntax;
+        this.sql = sql;
+        this.tokens = syntax.tokenize(sql);
+    }
+
+    /**
+     * Tokenizes a statement with the quoting rules of this connection.
+     *
+     * @throws IllegalArgumentException if a string, a comment or a parenthesis is not closed
+     */
+    public static SqlTemplate of(Connection connection, String sql) throws SQLException {
+        return new SqlTemplate(SqlTokenizer.of(connection), sql);
+    }
+
+    /** Tokenizes another statement with the same quoting rules as this statement. */
+    public SqlTemplate of(String other) {
+        return new SqlTemplate(syntax, other);
+    }
+
+    /**
+     * Validates a user's {@code WHERE} condition, and returns text that is safe to enclose in parentheses, even if the
+     * condition ends with a line comment.
+     *
+     * @throws IllegalArgumentException if the text is empty, or contains a semicolon or a {@code {chunk}} placeholder
+     */
+    public static String validateCondition(Connection connection, String where) throws SQLException {
+        SqlTemplate condition = of(connection, where);
+        if (condition.tokens.isEmpty()) {
+            throw new IllegalArgumentException("the condition is empty. For all rows, write true");
+        }
+        if (condition.tokens.stream().anyMatch(token -> token.matches(";"))) {
+            throw new IllegalArgumentException("a condition has no semicolon: " + where);
+        }
+        if (!condition.chunkPlaceholderIndexes().isEmpty()) {
+            throw new IllegalArgumentException("leave out " + CHUNK + ", which is added to the condition: " + where);
+        }
+        Token last = condition.tokens.get(condition.tokens.size() - 1);
+        boolean endsWithComment = !where.substring(last.end()).isBlank();
+        return condition.replacePlaceholders(alias -> "") + (endsWithComment ? "\n" : "");
+    }
+
+    /** Returns the token indexes of all {@code {chunk}} placeholders in the statement. */
+    public List<Integer> chunkPlaceholderIndexes() {
+        return IntStream.range(0, tokens.size())
+                .filter(i -> tokens.get(i).kind() == Token.Kind.CHUNK)
+                .boxed()
+                .toList();
+    }
+
+    /**
+     * Returns the SQL for a prepared statement, with each {@code {chunk}} placeholder replaced by a condition.
+     *
+     * @param condition receives the placeholder's alias prefix, such as {@code o.} or an empty string, and returns the
+     *     condition, which may contain {@code ?} parameters
+     */
+    public String replacePlaceholders(Function<String, String> condition) {
+        StringBuilder result = new StringBuilder();
+        int at = 0;
+        for (Token token : tokens) {
+            // Escape PostgreSQL's ? operator as ??, so that the JDBC driver does not treat the operator as a parameter.
+            boolean isOperator = syntax.isPostgres && token.matches("?");
+            if (token.kind() == Token.Kind.CHUNK || isOperator) {
+                result.append(sql, at, token.start()).append(isOperator ? "??" : condition.apply(token.aliasPrefix()));
+                at = token.end();
+            }
+        }
+        return result.append(sql.substring(at)).toString();
+    }
+
+    /** Splits this text at semicolons into separate statements, dropping empty statements. */
+    public List<SqlTemplate> splitStatements() {
+        List<SqlTemplate> parts = new ArrayList<>();
+        int start = 0;
+        for (Token end : tokens.stream().filter(token -> token.matches(";")).toList()) {
+            parts.add(of(sql.substring(start, end.start())));
+            start = end.end();
+        }
+        parts.add(of(sql.substring(start)));
+        return parts.stream().filter(part -> !part.tokens.isEmpty()).toList();
+    }
+
+    /**
+     * Returns the index of the next of these keywords directly inside the parentheses that open at token {@code group}.
+     * Returns the number of tokens if there is no such keyword.
+     */
+    public int findKeyword(int from, int group, Set<String> words) {
+        return IntStream.range(Math.max(0, from), tokens.size())
+                .filter(i -> tokens.get(i).group() == group && isKeyword(i, words))
+                .findFirst()
+                .orElse(tokens.size());
+    }
+
+    /** Returns the index of the next of these keywords outside of all parentheses, or else the number of tokens. */
+    public int findKeyword(int from, String... words) {
+        return findKeyword(from, -1, Set.of(words));
+    }
+
+    /**
+     * Returns whether a token is one of these keywords. The words in {@code IS DISTINCT FROM} do not count as keywords.
+     */
+    public boolean isKeyword(int i, Set<String> words) {
+        return i >= 0
+                && i < tokens.size()
+                && tokens.get(i).kind() == Token.Kind.WORD
+                && words.contains(tokens.get(i).text().toUpperCase(Locale.ROOT))
+                && !isTokenAt(i - 1, ".")
+                && !isTokenAt(i - 1, "@")
+                && !(isTokenAt(i, "FROM") && isTokenAt(i - 1, "DISTINCT"))
+                && !(isTokenAt(i, "DISTINCT") && isTokenAt(i + 1, "FROM"));
+    }
+
+    /** Returns whether the statement contains one of these keywords anywhere, including in subqueries. */
+    public boolean containsKeyword(Set<String> words) {
+        return IntStream.range(0, tokens.size()).anyMatch(i -> isKeyword(i, words));
+    }
+
+    public boolean isTokenAt(int i, String word) {
+        return i >= 0 && i < tokens.size() && tokens.get(i).matches(word);
+    }
+
+    /** Returns the unquoted parts of the qualified name that begins at a token; empty if no name begins there. */
+    public List<String> qualifiedNameAt(int from) {
+        List<String> name = new ArrayList<>();
+        for (int i = from; i >= 0 && i < tokens.size() && (i == from || isTokenAt(i - 1, ".")); i += 2) {
+            String part = tokens.get(i).text();
+            if (tokens.get(i).kind() == Token.Kind.NAME) {
+                String quote = part.substring(0, 1);
+                name.add(part.substring(1, part.length() - 1).replace(quote + quote, quote));
+            } else if (tokens.get(i).kind() == Token.Kind.WORD) {
+                name.add(part);
+            }
+        }
+        return name;
+    }
+
+    /** Returns the original SQL text of a range of tokens. The end of the range is exclusive. */
+    public String textOfRange(int from, int to) {
+        return from >= to
+                ? ""
+                : sql.substring(tokens.get(from).start(), tokens.get(to - 1).end());
+    }
+
+    public boolean isPostgres() {
+        return syntax.isPostgres;
+    }
+
+    /** Returns the token index of the closing parenthesis that matches an opening parenthesis. */
+    public int findClosingParenthesis(int open) {
+        int close = open + 1;
+        while (tokens.get(close).group() >= open) {
+            close++;
+        }
+        return close;
+    }
+
+    /** Returns the statement's text with a range of tokens replaced. Earlier tokens keep their indexes. */
+    public String replaceTokens(int from, int to, String replacement) {
+        String before = from == 0 ? "" : sql.substring(0, tokens.get(from - 1).end());
+        String after = to == tokens.size() ? "" : sql.substring(tokens.get(to).start());
+        return joinWithSpace(joinWithSpace(before, replacement), after);
+    }
+
+    private static String joinWithSpace(String left, String right) {
+        boolean needsNoSpace =
+                left.isEmpty() || right.isEmpty() || left.endsWith("(") || ").,".indexOf(right.charAt(0)) >= 0;
+        return left + (needsNoSpace ? "" : " ") + right;
+    }
+
+    /** Returns this statement without comments, and with each run of whitespace collapsed to one space. */
+    public SqlTemplate withoutCommentsAndIndent() {
+        StringBuilder compact = new StringBuilder();
+        for (int i = 0; i < tokens.size(); i++) {
+            Token token = tokens.get(i);
+            if (i > 0 && tokens.get(i - 1).end() < token.start()) {
+                // Keep a line break between adjacent string literals, because PostgreSQL concatenates them only across
+                // lines.
+                boolean continuesString =
+                        token.kind() == Token.Kind.TEXT && tokens.get(i - 1).kind() == Token.Kind.TEXT;
+                compact.append(continuesString ? '\n' : ' ');
+            }
+            compact.append(sql, token.start(), token.end());
+        }
+        return of(compact.toString());
+    }
+
+    /** Normalizes a range of tokens for comparison: without whitespace, and with unquoted words in upper case. */
+    public List<String> normalizedTokens(int from, int to) {
+        return IntStream.range(from, to)
+                .mapToObj(i -> tokens.get(i).kind() == Token.Kind.WORD
+                                && !tokens.get(i).isLiteral()
+                        ? textOfRange(i, i + 1).toUpperCase(Locale.ROOT)
+                        : textOfRange(i, i + 1))
+                .toList();
+    }
+
+    /** Removes the quotes from a single identifier. */
+    public String unquoteIdentifier(String name) {
+        List<String> parts = of(name).qualifiedNameAt(0);
+        return parts.isEmpty() ? name : parts.get(0);
+    }
+
+    /**
+     * A reference to a table in a statement.
+     *
+     * @param table the table's name as written
+     * @param at the token index of the name
+     * @param enclosingQueryStart the token index of the keyword, such as {@code SELECT}, that begins the query with this reference
+     * @param qualifiedNameAt the unqualified name of the table, without quotes
+     * @param nextWord the word after the table's name, which is the alias if the table has one
+     */
+    public record TableReference(
+            String table, int at, int enclosingQueryStart, String qualifiedNameAt, String nextWord) {}
+
+    public List<TableReference> tableReferences() {
+        List<TableReference> tables = new ArrayList<>();
+        for (int i = 1; i < tokens.size(); i++) {
+            List<String> name = qualifiedNameAt(i);
+            int next = i + 2 * name.size() - 1;
+            boolean isFunction = isTokenAt(next, "(") && !isTokenAt(i - 1, "INTO");
+            boolean isAlias = isTokenAt(next, "USING") && !isTokenAt(next + 1, "(") && !syntax.isPostgres;
+            if (!name.isEmpty()
+                    && !isFunction
+                    && !isAlias
+                    && !isKeyword(i, Set.of("SELECT", "WITH"))
+                    && !isModifier(i)
+                    && isTablePosition(i)) {
+                List<String> alias = qualifiedNameAt(isTokenAt(next, "AS") ? next + 1 : next);
+                String last = name.get(name.size() - 1);
+                tables.add(new TableReference(
+                        textOfRange(i, next), i, enclosingQueryStart(i), last, alias.isEmpty() ? "" : alias.get(0)));
+            }
+        }
+        return tables;
+    }
+
+    private boolean isTablePosition(int i) {
+        if (i < 1 || isTokenAt(i - 1, "(") || isModifier(i - 1)) {
+            return i > 0 && !isTokenAt(i - 2, "USING") && isTablePosition(i - 1);
+        }
+        int group = tokens.get(i).group();
+        int before = i - 1;
+        while (isTokenAt(i - 1, ",")
+                && before > group
+                && !(isInParenthesisGroup(before, group) && isKeyword(before, CLAUSES))) {
+            before--;
+        }
+        int query = enclosingQueryStart(i);
+        return isKeyword(before, BEFORE_TABLES)
+                && !(isTokenAt(before, "UPDATE") && isKeyword(before - 1, BEFORE_CHANGE))
+                && (query < 0 || isInParenthesisGroup(query, group) || isTablePosition(group));
+    }
+
+    private boolean isModifier(int i) {
+        return isKeyword(
+                i, syntax.isPostgres ? Set.of("ONLY", "LATERAL") : Set.of("LOW_PRIORITY", "IGNORE", "LATERAL"));
+    }
+
+    private boolean isInParenthesisGroup(int i, int group) {
+        return tokens.get(i).group() == group;
+    }
+
+    /**
+     * Returns whether a token is a keyword that begins a query, such as {@code SELECT} or {@code UPDATE}. The
+     * {@code UPDATE} in {@code FOR UPDATE} and the function {@code REPLACE()} do not count.
+     */
+    public boolean beginsQuery(int i) {
+        boolean isFunction = isTokenAt(i + 1, "(") && !isTokenAt(i, "SELECT");
+        return isKeyword(i, VERBS) && !isFunction && !isKeyword(i - 1, BEFORE_CHANGE);
+    }
+
+    /** Returns the index of the keyword that begins the innermost query around a token; -1 if there is none. */
+    public int enclosingQueryStart(int word) {
+        int group = tokens.get(word).group();
+        for (int i = word - 1; i >= 0; i--) {
+            if (i == group) {
+                group = tokens.get(i).group();
+            } else if (isInParenthesisGroup(i, group) && beginsQuery(i)) {
+                return i;
+            }
+        }
+        return -1;
+    }
+
+    /**
+     * Resolves a table name or alias that is used at a token, searching from the innermost query outwards. For an empty
+     * name, returns all tables of the innermost query that has any.
+     */
+    public List<TableReference> resolveTableName(int word, String name) {
+        List<TableReference> tables = tableReferences();
+        for (int query = enclosingQueryStart(word); query >= 0; query = enclosingQueryStart(query)) {
+            int verb = query;
+            List<TableReference> here = tables.stream()
+                    .filter(use -> use.enclosingQueryStart() == verb)
+                    .toList();
+            Stream<TableReference> aliases =
+                    here.stream().filter(use -> use.nextWord().equalsIgnoreCase(name));
+            Stream<TableReference> names =
+                    here.stream().filter(use -> use.qualifiedNameAt().equalsIgnoreCase(name));
+            List<TableReference> found = Stream.concat(aliases, names).limit(1).toList();
+            if (name.isEmpty() ? !here.isEmpty() : !found.isEmpty()) {
+                return name.isEmpty() ? here : found;
+            }
+        }
+        return List.of();
+    }
+
+    /**
+     * Returns the tables in which the statement updates or deletes rows. The target of an {@code INSERT} is not
+     * included.
+     */
+    public Set<TableReference> changedTables() {
+        Set<TableReference> changed = new LinkedHashSet<>();
+        for (TableReference first : tableReferences()) {
+            int verb = first.enclosingQueryStart();
+            List<TableReference> all = tableReferences().stream()
+                    .filter(use -> use.enclosingQueryStart() == verb)
+                    .toList();
+            if (!first.equals(all.get(0)) || !isKeyword(verb, Set.of("UPDATE", "DELETE", "MERGE"))) {
+                continue;
+            }
+            if (syntax.isPostgres || all.size() == 1) {
+                changed.add(first);
+            } else if (isTokenAt(verb, "UPDATE")) {
+                assignedColumnIndexes().stream()
+                        .filter(column -> isTokenAt(column + 1, "."))
+                        .forEach(column -> changed.addAll(resolveTableName(
+                                first.at(),
+                                qualifiedNameAt(column)
+                                        .get(qualifiedNameAt(column).size() - 2))));
+            } else {
+                IntStream.range(verb + 1, first.at())
+                        .filter(i ->
+                                !isTokenAt(i - 1, ".") && !qualifiedNameAt(i).isEmpty())
+                        .forEach(i -> changed.addAll(resolveTableName(
+                                first.at(),
+                                qualifiedNameAt(i).get(qualifiedNameAt(i).size() - 1))));
+            }
+        }
+        return changed;
+    }
+
+    /** Returns the token indexes of the columns that are assigned in a {@code SET} clause. */
+    public List<Integer> assignedColumnIndexes() {
+        List<Integer> assigned = new ArrayList<>();
+        for (int set = 1; set < tokens.size(); set++) {
+            int group = tokens.get(set).group();
+            boolean isName =
+                    isKeyword(set, Set.of("SET")) && !isTokenAt(set - 1, "CHARACTER") && !isTokenAt(set - 2, "DO");
+            int end = isName ? findKeyword(set, group, AFTER_SET) : set;
+            for (int i = set + 1; i < end && tokens.get(i).group() >= group; i++) {
+                if (isInParenthesisGroup(i, group) && (isTokenAt(i, "=") || isTokenAt(i, ","))) {
+                    isName = isTokenAt(i, ",");
+                } else if (isName
+                        && !isTokenAt(i - 1, ".")
+                        && !qualifiedNameAt(i).isEmpty()) {
+                    assigned.add(i);
+                }
+            }
+        }
+        return assigned;
+    }
+
+    @Override
+    public String toString() {
+        return sql;
+    }
+}

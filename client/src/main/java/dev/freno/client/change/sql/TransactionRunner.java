@@ -1,0 +1,139 @@
+package dev.freno.client.change.sql;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds a job's database connection, and runs transactions on that connection. No transaction stays open between two
+ * steps of the job.
+ *
+ * <p>Not thread-safe.
+ */
+public final class TransactionRunner {
+    /** The SQLSTATE class with which a server reports that it has rolled back the transaction. */
+    private static final String ROLLED_BACK = "40";
+
+    private final SessionSource sessions;
+    private @Nullable Connection connection;
+    private @Nullable Dialect dialect;
+    private boolean isClockStopped;
+    private boolean isCommitInDoubt;
+
+    /** A callback that executes statements within one transaction. */
+    @FunctionalInterface
+    public interface TransactionBody<T extends @Nullable Object> {
+        T run(Connection connection) throws SQLException;
+    }
+
+    public TransactionRunner(SessionSource sessions) {
+        this.sessions = sessions;
+    }
+
+    public boolean isConnected() {
+        return connection != null;
+    }
+
+    /** Opens a connection and turns auto-commit on, because some pools return connections with auto-commit off. */
+    public void connect() throws SQLException {
+        Connection opened = sessions.open();
+        connection = opened;
+        isCommitInDoubt = false;
+        dialect = Dialect.of(opened);
+        opened.setAutoCommit(true);
+    }
+
+    public Connection connection() {
+        return Objects.requireNonNull(connection, "the job is connected during a step");
+    }
+
+    public Dialect dialect() {
+        return Objects.requireNonNull(dialect, "the job has been connected");
+    }
+
+    /** Runs read-only statements in a transaction, and rolls back, so that MySQL does not keep the old snapshot. */
+    public <T extends @Nullable Object> T read(SessionSource.TransactionPurpose purpose, TransactionBody<T> work)
+            throws SQLException {
+        begin(purpose, false);
+        T result = work.run(connection());
+        rollback();
+        return result;
+    }
+
+    /**
+     * Runs statements in a transaction, and commits. After an exception, the caller must roll back or close the
+     * connection.
+     *
+     * @param needsOneSnapshot whether all statements must see the same snapshot and the same {@code NOW()}
+     */
+    public <T extends @Nullable Object> T write(boolean needsOneSnapshot, TransactionBody<T> work) throws SQLException {
+        begin(SessionSource.TransactionPurpose.CHANGE, needsOneSnapshot);
+        T result = work.run(connection());
+        try {
+            connection().commit();
+        } catch (SQLException failed) {
+            isCommitInDoubt = !String.valueOf(failed.getSQLState()).startsWith(ROLLED_BACK);
+            throw failed;
+        }
+        unfreezeSessionTime();
+        return result;
+    }
+
+    /** Begins a transaction, which the caller must end with {@link #rollback}. */
+    public void begin(SessionSource.TransactionPurpose purpose, boolean needsOneSnapshot) throws SQLException {
+        connection().setAutoCommit(false);
+        if (needsOneSnapshot) {
+            Sql.execute(connection(), "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ");
+        }
+        applyTimeouts(purpose);
+        if (needsOneSnapshot) {
+            isClockStopped = true;
+            dialect().freezeSessionTime(connection());
+        }
+    }
+
+    /** Applies the timeouts for the given purpose to the remaining statements of the open transaction. */
+    public void applyTimeouts(SessionSource.TransactionPurpose purpose) throws SQLException {
+        sessions.prepareTransaction(connection(), purpose);
+    }
+
+    public void rollback() throws SQLException {
+        connection().rollback();
+        unfreezeSessionTime();
+    }
+
+    private void unfreezeSessionTime() throws SQLException {
+        if (isClockStopped) {
+            isClockStopped = false;
+            dialect().unfreezeSessionTime(connection());
+        }
+    }
+
+    /**
+     * Returns whether the last {@code COMMIT} failed with an unknown outcome, for example because the connection was
+     * lost.
+     */
+    public boolean isCommitInDoubt() {
+        return isCommitInDoubt;
+    }
+
+    /** Rolls back any open transaction, and closes the connection. Ignores errors from an already broken connection. */
+    public void disconnect() {
+        Connection open = connection;
+        if (open == null) {
+            return;
+        }
+        try (open) {
+            if (!open.getAutoCommit()) {
+                rollback();
+            }
+        } catch (SQLException | RuntimeException lost) {
+            System.getLogger(TransactionRunner.class.getPackageName())
+                    .log(System.Logger.Level.DEBUG, "the connection is lost, and its transaction with it", lost);
+        } finally {
+            connection = null;
+            isClockStopped = false;
+        }
+    }
+}

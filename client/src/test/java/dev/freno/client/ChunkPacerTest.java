@@ -1,0 +1,53 @@
+package dev.freno.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ChunkPacerTest {
+    private static final long CHUNK = Duration.ofMillis(100).toNanos();
+    private static final long SECOND = Duration.ofSeconds(1).toNanos();
+
+    @ParameterizedTest
+    @CsvSource({"0, 0", "0.5, 0", "0.75, 100", "0.9, 400", "0.95, 900", "1, 900"})
+    void restNanos_growsWithTheLoad(double load, long millis) {
+        assertThat(ChunkPacer.pauseNanos(CHUNK, load, 1))
+                .isCloseTo(Duration.ofMillis(millis).toNanos(), within(1000L));
+    }
+
+    @Test
+    void restNanos_whileTheStoreIsAboutToRefuse_hasNoEnd() {
+        assertThat(ChunkPacer.pauseNanos(0, 1.001, 1)).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, 5", "60, 5", "86400, 5"})
+    void restNanos_afterALongTime_isThatOfAChunk(long seconds, long counted) {
+        assertThat(ChunkPacer.pauseNanos(Duration.ofSeconds(seconds).toNanos(), 0.75, 1))
+                .isEqualTo(Duration.ofSeconds(counted).toNanos());
+    }
+
+    /** A job wrote at full speed again as soon as a slow replica had caught up, and threw it back as far as before. */
+    @Test
+    void speed_afterTheStoreWasBusy_isLessAndDoubles() {
+        ChunkPacer pace = new ChunkPacer();
+        long busy = System.nanoTime() + SECOND;
+        long doubled = busy + Duration.ofMillis(800).toNanos();
+        assertThat(pace.speedAt(busy)).isEqualTo(1);
+
+        pace.recordOverload(busy - SECOND / 20);
+        pace.recordOverload(busy);
+
+        assertThat(pace.speedAt(busy)).isEqualTo(0.3);
+        assertThat(pace.speedAt(doubled)).isEqualTo(0.6);
+        assertThat(pace.speedAt(busy + 3 * SECOND)).isEqualTo(1);
+
+        pace.recordOverload(doubled);
+        assertThat(pace.speedAt(doubled)).isCloseTo(0.18, within(0.001));
+        assertThat(ChunkPacer.pauseNanos(CHUNK, 0, 0.2)).isEqualTo(4 * CHUNK);
+    }
+}

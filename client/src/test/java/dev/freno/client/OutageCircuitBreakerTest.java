@@ -1,0 +1,56 @@
+package dev.freno.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class OutageCircuitBreakerTest {
+    private static final long SECOND = Duration.ofSeconds(1).toNanos();
+
+    /** Near the overflow of the clock, which can begin anywhere. */
+    private static final long START = Long.MAX_VALUE - 5 * SECOND;
+
+    private final OutageCircuitBreaker outage = new OutageCircuitBreaker(Duration.ofSeconds(4));
+
+    /** A job that asked at 02:00 and at 02:10, each time in a short restart, wrote without an answer: ten minutes were "over". */
+    @Test
+    void length_whenNothingWasAskedForLong_isZero() {
+        outage.recordFailure(START, START + SECOND);
+        long later = START + 600 * SECOND;
+        assertThat(outage.outageDuration(later)).isZero();
+
+        outage.recordFailure(later, later + 2 * SECOND);
+        assertThat(outage.outageDuration(later + 3 * SECOND)).isEqualTo(Duration.ofSeconds(3));
+        assertThat(outage.recordSuccess(later + 600 * SECOND)).isEqualTo(Duration.ofSeconds(600));
+    }
+
+    @Test
+    void length_whileQuestionsFail_isThatSinceTheFirst() {
+        for (int i = 0; i < 60; i++) {
+            outage.recordFailure(START + 10 * i * SECOND, START + (10 * i + 2) * SECOND);
+        }
+        assertThat(outage.outageDuration(START + 600 * SECOND)).isEqualTo(Duration.ofSeconds(600));
+        assertThat(outage.recordSuccess(START + 600 * SECOND)).isEqualTo(Duration.ofSeconds(600));
+        assertThat(outage.outageDuration(START + 601 * SECOND)).isZero();
+    }
+
+    /** With a timeout of 30 s for each of two nodes, jobs never went on without freno. */
+    @Test
+    void length_whileQuestionsTakeLong_isThatSinceTheFirst() {
+        OutageCircuitBreaker slow = new OutageCircuitBreaker(Duration.ofSeconds(60));
+        slow.recordFailure(START, START + 60 * SECOND);
+        slow.recordFailure(START + 65 * SECOND, START + 125 * SECOND);
+        assertThat(slow.outageDuration(START + 130 * SECOND)).isEqualTo(Duration.ofSeconds(130));
+    }
+
+    /** The 5 s for which a node was asked to wait were part of the outage. */
+    @Test
+    void missingSince_ofAQuestionThatMayWait_isWhenItsAnswerWasDue() {
+        Duration wait = Duration.ofSeconds(5);
+        assertThat(HttpCheck.overdueSinceNanos(START, wait, START + 7 * SECOND)).isEqualTo(START + 5 * SECOND);
+        assertThat(HttpCheck.overdueSinceNanos(START, wait, START + SECOND)).isEqualTo(START + SECOND);
+        assertThat(HttpCheck.overdueSinceNanos(START, Duration.ZERO, START + SECOND))
+                .isEqualTo(START);
+    }
+}

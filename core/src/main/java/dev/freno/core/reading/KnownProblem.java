@@ -1,0 +1,143 @@
+package dev.freno.core.reading;
+
+/** A diagnosed problem of a database server, with the remedy that freno shows wherever it reports the problem. */
+public enum KnownProblem {
+    UNKNOWN_NAME(
+            "The host name cannot be resolved.",
+            "Correct the name in `Primary` or in the store's list of hosts, or add the name to the DNS."),
+    NO_CONNECTION_LEFT(
+            "The server or freno's account has reached its connection limit.",
+            "End sessions that are no longer needed, or raise `max_connections` or the account's limit."
+                    + " Allow 5 connections per freno node and store."),
+    TLS_DEMANDED(
+            "The server accepts only encrypted connections.",
+            "Set `\"TLS\": {\"Mode\": \"verify-full\"}`, or `required` if you cannot check certificates."),
+    BAD_CERTIFICATE(
+            "The server's certificate has expired, is for another host name, or is signed by a CA that"
+                    + " is not in `TLS.CA`.",
+            "Renew the server's certificate, or correct `TLS.CA` or the host name."),
+    WRONG_PASSWORD(
+            "The account does not exist, has another password, or may not log in from this machine.",
+            "Correct `User` and `Password`, then run `sudo freno config reload`. A password in `/etc/default/freno` needs a restart of"
+                    + " the node."),
+    NOT_LET_IN_PLAIN(
+            "`pg_hba.conf` has no entry that allows freno to connect without TLS.",
+            "If `pg_hba.conf` has a `hostssl` entry for freno, or if you cannot edit the file, set"
+                    + " `\"TLS\": {\"Mode\": \"verify-full\"}`. Otherwise, add an entry for freno's account, database"
+                    + " and address, and run `select pg_reload_conf()`."),
+    NOT_LET_IN(
+            "`pg_hba.conf` has no entry for freno.",
+            "Add an entry to `pg_hba.conf` for freno's account, database and address, and run `select"
+                    + " pg_reload_conf()`."),
+    ACCOUNT_LOCKED(
+            "The account is locked, perhaps after too many wrong passwords.",
+            "If freno has a wrong password, correct that first. Then run `alter user … account unlock`."),
+    PASSWORD_EXPIRED(
+            "The password has expired.",
+            "Set the password again with `alter user`, or give the account `password expire never`."),
+    RIGHT_MISSING(
+            "The account lacks a privilege, or has the privilege only through a role that is not" + " active.",
+            "Grant the privilege that the error names. To activate a role, run `set default role all to"
+                    + " ACCOUNT`, or on MariaDB `set default role ROLE for ACCOUNT`."),
+    UNWATCHABLE_REPLICA(
+            "`freno serve --database` cannot list a replica, find the replica's address, or log in to"
+                    + " the replica.",
+            "Run the `GRANT`, or follow the other instructions in the error. freno tries again within"
+                    + " ten seconds. If jobs can do without this replica, leave it out with `freno skip-host`."),
+    NO_SUCH_DATABASE("The server has no such database.", "Correct `Database`, or create the database."),
+    OFFLINE_MODE(
+            "The server is in offline mode, in which only administrators can log in.",
+            "When the maintenance of the server is finished, run `set global offline_mode = off`."),
+    APPLIER_STOPPED(
+            "The replica has stopped receiving or applying changes, so it falls further behind.",
+            "`show replica status` on the replica has the error. After a fix, run `start replica`,"
+                    + " unless the server has been promoted. Until then, jobs can continue without this replica:"
+                    + " `freno skip-host`."),
+    SAME_ID(
+            "The replica has the same `server_uuid` or `server_id` as another server, for example"
+                    + " because its disk was cloned.",
+            "Delete `auto.cnf` in the replica's data directory, or give the replica a unique"
+                    + " `server_id`. Then restart the replica."),
+    LOG_GONE(
+            "The primary cannot send the binary log that the replica needs, usually because that log"
+                    + " has been purged.",
+            "If `show replica status` confirms that the binary log is purged, rebuild the replica from"
+                    + " a copy. Until then, jobs can continue without this replica: `freno skip-host`."),
+    APPLIER_WAITS(
+            "A session on the replica holds a lock that blocks the replication applier.",
+            "Look for a backup or a long transaction in `show processlist` on the replica. Wait for"
+                    + " that session, or end it with `kill`."),
+    DELAYED(
+            "The replica is configured for delayed replication.",
+            "Leave the delayed replica out: at once with `freno skip-host`, and permanently with" + " `IgnoreHosts`."),
+    REPLAY_PAUSED(
+            "The standby has paused WAL replay.",
+            "If the standby's log reports that a setting is too low, raise that setting and restart the"
+                    + " standby. Otherwise, run `select pg_wal_replay_resume()` on the standby."),
+    NOT_RECEIVING(
+            "The standby receives no WAL from its primary.",
+            "The standby's log has the reason, such as a wrong `primary_conninfo` or a WAL segment that"
+                    + " has been removed."),
+    OTHER_CLUSTER(
+            "The standby's system identifier differs from the primary's, for example after `pg_upgrade`"
+                    + " or `initdb` on the primary.",
+            "Rebuild the standby from the primary with `pg_basebackup`, or remove the standby from the"
+                    + " configuration."),
+    REPLAY_WAITS(
+            "A query on the standby blocks WAL replay.",
+            "End the query's session with `select pg_terminate_backend(PID)`, or wait for the query to" + " finish."),
+    OLD_TIMELINE(
+            "The standby is on an older timeline than its primary, as after a failover or a point-in-time recovery.",
+            "If this lasts longer than a few seconds, see the standby's log. A standby that has passed"
+                    + " the point at which the timelines forked needs `pg_rewind` or a new `pg_basebackup`. Until"
+                    + " then, jobs can continue without this standby: `freno skip-host`."),
+    REPLACED(
+            "The server does not replicate from the primary, like an old primary after a failover,"
+                    + " or a replica during a restore.",
+            "Until this server is a replica again, jobs can continue without it: `freno skip-host`. But"
+                    + " if your applications write to this server, skip the server that freno treats as the"
+                    + " primary instead."),
+    TWO_POSSIBLE_PRIMARIES(
+            "Either of the two servers named in the message may be the primary.",
+            "Find out which server your applications write to, and leave the other one out with `freno"
+                    + " skip-host`. If checks are still refused, or if this topology is permanent, set `Primary`"
+                    + " to the server that your applications write to."),
+    PRIMARY_CHANGED(
+            "The replica has just switched to another primary, or has just started to replicate.",
+            "Wait a few seconds, until freno has measured the replica's lag again."),
+    ELSEWHERE(
+            "When freno connects to the address of the replica's replication source, it reaches a"
+                    + " different server than the replica does.",
+            "Set `Primary` to the address at which freno reaches the primary."),
+    SLOT_UNREAD(
+            "A replication slot retains WAL that no consumer reads.",
+            "Restart the slot's consumer. If the consumer is gone for good, drop the slot, which frees"
+                    + " the disk space: `select pg_drop_replication_slot('…')`."),
+    ARCHIVE_FAILS(
+            "The server cannot archive its WAL, so WAL files fill the disk.",
+            "The server's log has the error of `archive_command`.");
+
+    private final String description;
+    private final String remedy;
+
+    KnownProblem(String description, String remedy) {
+        this.description = description;
+        this.remedy = remedy;
+    }
+
+    /** Returns a description of the problem. Commands and names are in backticks, as in the {@link #remedy}. */
+    public String description() {
+        return description;
+    }
+
+    /** Returns the description as a plain-text clause: without the initial capital, the final period and backticks. */
+    public String descriptionAsClause() {
+        return (Character.toLowerCase(description.charAt(0)) + description.substring(1, description.length() - 1))
+                .replace('`', '\'');
+    }
+
+    /** Returns instructions with which an operator can fix the problem. */
+    public String remedy() {
+        return remedy;
+    }
+}

@@ -1,0 +1,47 @@
+package dev.freno.core.reading;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An explanation of a high value or of a failed probe.
+ *
+ * @param text a clause for a message, with the server's error text if there is one; it names no account
+ * @param cause the diagnosed problem; null if there is only the text
+ */
+public record ReadingExplanation(String text, @Nullable KnownProblem cause) {
+    /** Creates an explanation that consists only of a text, without a known problem and its remedy. */
+    public static ReadingExplanation of(String text) {
+        return new ReadingExplanation(text, null);
+    }
+
+    /**
+     * Joins several explanations with semicolons, and keeps the first diagnosed problem. Returns null if all are null.
+     */
+    public static @Nullable ReadingExplanation join(@Nullable ReadingExplanation... notes) {
+        List<ReadingExplanation> some =
+                Arrays.stream(notes).filter(Objects::nonNull).toList();
+        return some.isEmpty()
+                ? null
+                : new ReadingExplanation(
+                        some.stream().map(ReadingExplanation::text).collect(Collectors.joining("; ")),
+                        some.stream()
+                                .map(ReadingExplanation::cause)
+                                .filter(Objects::nonNull)
+                                .findFirst()
+                                .orElse(null));
+    }
+
+    /** Returns a copy of this note with a prefix and a suffix around its text. */
+    public ReadingExplanation withPrefixAndSuffix(String before, String after) {
+        return new ReadingExplanation(before + text + after, cause);
+    }
+
+    @Override
+    public String toString() {
+        return text;
+    }
+}

@@ -1,0 +1,28 @@
+package dev.freno.core.check;
+
+import java.util.random.RandomGenerator;
+
+/** Draws one given number, and counts how often. */
+final class CountingRandom implements RandomGenerator {
+    private final double drawn;
+    private int draws;
+
+    CountingRandom(double drawn) {
+        this.drawn = drawn;
+    }
+
+    int drawCount() {
+        return draws;
+    }
+
+    @Override
+    public double nextDouble() {
+        draws++;
+        return drawn;
+    }
+
+    @Override
+    public long nextLong() {
+        throw new AssertionError("only nextDouble is expected");
+    }
+}

@@ -1,0 +1,82 @@
+package dev.freno.core.position;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class CatchUpEstimatorTest {
+    private static final int MB = 1_000_000;
+    private static final long LOOK = Duration.ofMillis(50).toNanos();
+
+    private final CatchUpEstimator backlog = new CatchUpEstimator();
+    private double applied;
+    private double missing;
+    private long nanos;
+
+    /** So many bytes of one history. */
+    private record Log(int history, double bytes) implements Position {
+        @Override
+        public boolean contains(Position other) {
+            return missingBytes(other) == 0;
+        }
+
+        @Override
+        public double missingBytes(Position other) {
+            return other instanceof Log log && log.history == history ? Math.max(0, log.bytes - bytes) : Double.NaN;
+        }
+    }
+
+    /** Looks at a follower for a second, while so much is written and applied; returns what it needs at the end. */
+    private double after(Duration time, double writtenPerSecond, double appliedPerSecond) {
+        double seconds = 0;
+        for (long end = nanos + time.toNanos(); nanos < end; ) {
+            nanos += LOOK;
+            double some = Math.min(appliedPerSecond * LOOK / 1e9, missing + writtenPerSecond * LOOK / 1e9);
+            applied += some;
+            missing += writtenPerSecond * LOOK / 1e9 - some;
+            seconds = backlog.estimateCatchUpSeconds(new Log(1, applied), missing, nanos);
+        }
+        return seconds;
+    }
+
+    @Test
+    void seconds_ofAFollowerThatKeepsUp_are0HoweverMuchIsWritten() {
+        assertThat(after(Duration.ofSeconds(9), 500 * MB, 600 * MB)).isZero();
+    }
+
+    @Test
+    void seconds_ofAQuickFollowerThatLacksMuch_areFew() {
+        missing = 50 * MB;
+        assertThat(after(Duration.ofSeconds(1), 500 * MB, 500 * MB)).isCloseTo(0.1, within(0.01));
+    }
+
+    /** Its lag is 0.2 s then. */
+    @Test
+    void seconds_ofOneThatStandsStill_areManySoon() {
+        after(Duration.ofSeconds(1), 50 * MB, 60 * MB);
+        assertThat(after(Duration.ofMillis(200), 50 * MB, 0)).isGreaterThan(1);
+    }
+
+    @Test
+    void seconds_ofASlowOne_areWhatItTakes() {
+        missing = 10 * MB;
+        assertThat(after(Duration.ofSeconds(1), 5 * MB, 5 * MB)).isCloseTo(2, within(0.6));
+    }
+
+    /** What it applied while there was nothing to do says nothing of its speed. */
+    @Test
+    void seconds_afterAnIdleTime_areNotKnownAtOnce() {
+        after(Duration.ofSeconds(5), 1_000, 60 * MB);
+        missing = 20 * MB;
+        assertThat(after(Duration.ofNanos(LOOK), 0, 0)).isZero();
+    }
+
+    @Test
+    void seconds_whereTheHistoryHasChanged_areNotKnownAtOnce() {
+        after(Duration.ofSeconds(1), 50 * MB, 0);
+        assertThat(backlog.estimateCatchUpSeconds(new Log(2, 0), 50 * MB, nanos + LOOK))
+                .isZero();
+    }
+}

@@ -1,0 +1,136 @@
+package dev.freno.bench.change;
+
+import dev.freno.bench.change.JobCase.Action;
+import dev.freno.bench.change.JobCase.Command;
+import dev.freno.bench.change.JobCase.ConditionInput;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Generates the {@code freno change} arguments for a test job: as options, as SQL with {@code {chunk}}, or as plain
+ * SQL.
+ */
+record CommandGenerator(
+        SeededRandom dice, Schema schema, Action action, ConditionInput reads, String condition, String assignments) {
+    static final String NO_ITEMS = "not exists (select 1 from items where items.ordered = orders.n)";
+
+    private static final Pattern BY_REGION =
+            Pattern.compile("shop in \\(select id from shops where (region <= \\d)\\)");
+    private static final String DUPLICATES = "exists (select 1 from orders newer where newer.mail";
+
+    /** Matches the number in a comparison of a WHERE condition, which can be replaced by a variable. */
+    private static final Pattern BOUND = Pattern.compile("(?<=[<>=] )\\d+(?![.\\d])");
+
+    Command generate() {
+        boolean hasOptions = action == Action.DELETE || action == Action.UPDATE || action == Action.MOVE;
+        // A move whose condition reads its own table is accepted only in the form with --move-to, so prefer that form.
+        boolean prefersOptions = action == Action.MOVE && reads == ConditionInput.ITS_OWN_TABLE && !dice.chanceOneIn(4);
+        if (hasOptions && (dice.chanceOneIn(3) || prefersOptions)) {
+            return commandExpectedToPass(optionArguments());
+        }
+        if (action == Action.DELETE_WITH_ITEMS && schema.allowsChildrenFirst() && !dice.chanceOneIn(4)) {
+            return commandExpectedToPass(List.of("--delete-from", "orders", "--where", condition, "--children-first"));
+        }
+        // Deleting items and then orders as two separate jobs would violate the foreign key if another session inserts
+        // an item in between.
+        boolean needsOneTransaction =
+                action == Action.DELETE_WITH_ITEMS && schema.items() == Schema.ForeignKey.RESTRICT;
+        // Plain SQL that selects its rows with a LIMIT is refused as the body of a batching loop, so prefer the {chunk}
+        // form.
+        if (needsOneTransaction || dice.chanceOneIn(3) || (condition.contains(" limit ") && !dice.chanceOneIn(4))) {
+            List<String> statements = statements(" where (" + conditionForServer() + ") and {chunk}");
+            return commandExpectedToPass(
+                    action == Action.COPY ? List.of("--table", "orders", statements.getFirst()) : statements);
+        }
+        return plainSqlCommand();
+    }
+
+    private static Command commandExpectedToPass(List<String> arguments) {
+        return new Command(arguments, false);
+    }
+
+    private List<String> optionArguments() {
+        if (action == Action.UPDATE) {
+            return List.of("--update", "orders", "--set", assignments, "--where", condition);
+        }
+        return action == Action.MOVE
+                ? List.of("--delete-from", "orders", "--where", condition, "--move-to", "old_orders")
+                : List.of("--delete-from", "orders", "--where", condition);
+    }
+
+    /** Wraps a condition that reads the job's own table in a derived table, because MySQL rejects it otherwise. */
+    private String conditionForServer() {
+        return reads == ConditionInput.ITS_OWN_TABLE && schema.server() == ServerKind.MYSQL
+                ? "n in (select n from (select n from orders where " + condition + ") found)"
+                : condition;
+    }
+
+    private List<String> statements(String where) {
+        String copy = "insert into old_orders select * from orders" + where;
+        String delete = "delete from orders" + where;
+        return switch (action) {
+            case DELETE -> List.of(delete);
+            case UPDATE -> List.of("update orders set " + assignments + where);
+            case MOVE -> List.of(copy, delete);
+            case COPY -> List.of(copy);
+            case DELETE_WITH_ITEMS ->
+                List.of("delete from items where ordered in (select n from orders" + where + ")", delete);
+        };
+    }
+
+    private Command plainSqlCommand() {
+        String where = conditionForServer();
+        boolean isOneStatement = action == Action.DELETE || action == Action.UPDATE;
+        String join = isOneStatement ? joinStatement() : "";
+        if (!join.isEmpty()) {
+            return commandExpectedToPass(List.of(join));
+        }
+        if (isOneStatement && condition.equals("true")) {
+            return new Command(statements(""), true);
+        }
+        if (isOneStatement && !schema.isPostgres() && dice.chanceOneIn(8)) {
+            return new Command(statements(" where " + where + " limit 10"), true);
+        }
+        if (isOneStatement && schema.isPostgres() && reads == ConditionInput.ITS_OWN_TABLE && dice.chanceOneIn(3)) {
+            return commandExpectedToPass(List.of("with found as (select n from orders where " + where + ") "
+                    + statements(" where n in (select n from found)").getFirst()));
+        }
+        String settings = "";
+        Matcher bound = BOUND.matcher(where);
+        if (bound.find() && dice.chanceOneIn(2)) {
+            settings = (schema.isPostgres() ? "set app.bound = " : "set @bound = ") + bound.group() + "; ";
+            where = bound.replaceFirst(schema.isPostgres() ? "current_setting('app.bound')::int" : "@bound");
+        }
+        return commandExpectedToPass(
+                List.of(settings + String.join("; /* next; */ ", statements(" where " + where)) + ";"));
+    }
+
+    /** Writes the test job as a statement with a join; empty if the job's condition has no equivalent join. */
+    private String joinStatement() {
+        Matcher byRegion = BY_REGION.matcher(condition);
+        if (byRegion.matches()) {
+            return joinStatement("shops s", "s.id = o.shop", "s." + byRegion.group(1));
+        }
+        if (condition.startsWith(DUPLICATES) && action == Action.DELETE && schema.isPostgres()) {
+            return joinStatement("orders newer", "newer.mail = o.mail", "newer.n > o.n");
+        }
+        if (condition.startsWith(DUPLICATES) && action == Action.DELETE) {
+            return "delete o from orders o join orders newer on newer.mail = o.mail and newer.n > o.n";
+        }
+        return condition.equals(NO_ITEMS) && action == Action.DELETE && !schema.isPostgres()
+                ? "delete o from orders o left join items i on i.ordered = o.n where i.id is null"
+                : "";
+    }
+
+    private String joinStatement(String table, String on, String where) {
+        String set = assignments.replace("orders.", "o.");
+        if (schema.isPostgres()) {
+            return (action == Action.DELETE ? "delete from orders o using " : "update orders o set " + set + " from ")
+                    + table + " where " + on + " and " + where;
+        }
+        String tables = "orders o join " + table + " on " + on;
+        return (action == Action.DELETE ? "delete o from " + tables : "update " + tables + " set " + set) + " where "
+                + where;
+    }
+}

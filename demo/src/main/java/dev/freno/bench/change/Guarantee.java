@@ -1,0 +1,35 @@
+package dev.freno.bench.change;
+
+/** The guarantees of {@code freno change}. */
+enum Guarantee {
+    /** If no other session writes, all tables end up as if the statements had run once, without chunks. */
+    SAME_RESULT,
+    /** A row is changed only if it matches the condition, or would match had the job itself changed nothing. */
+    STILL_MATCHING,
+    /** No row is changed twice, and a move copies exactly the rows that it deletes. */
+    ONCE,
+    /**
+     * Exit status 0 means that every row that matched throughout the job was changed. The reported row counts are
+     * correct, and concurrent writes do not make the job fail.
+     */
+    TRUE_REPORT,
+    /** No transaction is larger than a chunk, including the transactions that write the checkpoint. */
+    BOUNDED;
+
+    /** Thrown to end a test case as soon as the job violates one of the guarantees of {@code freno change}. */
+    static final class Violation extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        /** The violation's message without its details, used to group violations in the summary. */
+        final String kind;
+
+        private Violation(String kind, Object details) {
+            super(kind + ": " + details);
+            this.kind = kind;
+        }
+    }
+
+    Violation violation(String what, Object details) {
+        return new Violation(this + ", " + what, details);
+    }
+}

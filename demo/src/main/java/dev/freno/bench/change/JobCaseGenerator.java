@@ -1,0 +1,232 @@
+package dev.freno.bench.change;
+
+import dev.freno.bench.change.JobCase.Action;
+import dev.freno.bench.change.JobCase.ConditionInput;
+import dev.freno.bench.change.Schema.ForeignKey;
+import dev.freno.bench.change.Schema.SpecialFeature;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Generates a test case from a seed. The {@code ~} and {@code ?} in the SQL templates are replaced by random numbers.
+ */
+final class JobCaseGenerator {
+    /** This many consecutive seeds share a schema, because creating the tables costs more than running a job. */
+    private static final int SEEDS_PER_SCHEMA = 5;
+
+    private static final String ROW_CONDITIONS = """
+            true
+            total < ~
+            total < ~ or total is null
+            state = 'old'
+            state = 'old' and total > ?0
+            not (customer = ?)
+            created < '2021-0?-07'
+            follows is null
+            times = 0
+            """;
+
+    private static final String INDEXED_CONDITIONS = """
+            created < '2020-04-1?'
+            created < '2020-05-01' and total > ?
+            created between '2021-01-0?' and '2021-03-31'
+            created > '2022-03-1?'
+            state = 'done'
+            state = 'old' and total < 2?
+            """;
+
+    private static final String SHOP_CONDITIONS = """
+            shop in (select id from shops where region <= ?)
+            shop not in (select id from shops where quota < ~)
+            not exists (select 1 from shops where shops.id = orders.shop and shops.quota > ~)
+            total < (select avg(quota) from shops)
+            """;
+
+    private static final String ITEM_CONDITIONS = CommandGenerator.NO_ITEMS + "\n" + """
+            n not in (select ordered from items where ordered is not null)
+            n in (select ordered from items where note = 'late')
+            count_items(n) = 0
+            total < ~ and (select count(*) from items) > 30
+            """;
+
+    private static final String OWN_TABLE_CONDITIONS = """
+            total < (select avg(total) from orders)
+            total > (select avg(other.total) from orders other where other.customer = orders.customer)
+            n in (select n from (select n from orders order by created, n limit 1?) oldest)
+            n in (select n from (select n from orders order by total desc, n limit 1?) largest)
+            exists (select 1 from orders newer where newer.mail = orders.mail and newer.n > orders.n)
+            n not in (select max(n) from orders group by mail)
+            mail in (select mail from orders group by mail having count(*) > 1)
+            customer in (select customer from orders group by customer having count(*) > 2 + ?)
+            customer in (select customer from customers where placed > 2 + ?)
+            count_orders(customer) > 2 + ?
+            not exists (select 1 from orders reply where reply.follows = orders.n)
+            follows in (select n from orders where state = 'old')
+            """;
+
+    /** Conditions that read the job's own table, match most of its 1,200 orders, and are fast without an index. */
+    private static final String LARGE_CONDITIONS = """
+            total < (select avg(total) + 40 from orders)
+            n in (select n from (select n from orders order by created, n limit 11~) oldest)
+            """;
+
+    private static final String ASSIGNMENTS = """
+            times = times + 1
+            times = times + 1, total = total + 30
+            times = times + 1, state = 'done'
+            times = times + 1, created = created + interval '1' month
+            times = times + 1, customer = customer + 1
+            times = times + 1, total = (select quota from shops where shops.id = orders.shop)
+            times = 1
+            """;
+
+    private final SeededRandom dice;
+    private final Schema schema;
+
+    private JobCaseGenerator(SeededRandom dice, Schema schema) {
+        this.dice = dice;
+        this.schema = schema;
+    }
+
+    static JobCase generate(ServerKind server, long seed) {
+        Schema schema = Schema.generate(server, new SeededRandom(Math.floorDiv(seed, SEEDS_PER_SCHEMA)).split());
+        return new JobCaseGenerator(new SeededRandom(seed), schema).generate();
+    }
+
+    private JobCase generate() {
+        Action action = pickAction();
+        ConditionInput reads = pickConditionInput(action);
+        boolean hasLongKeys = schema.key() == Schema.Key.CODE
+                && reads == ConditionInput.ITS_OWN_TABLE
+                && schema.follows() != ForeignKey.CASCADE
+                && dice.chanceOneIn(3);
+        String condition = hasLongKeys ? dice.fillRandomTemplate(LARGE_CONDITIONS) : pickCondition(reads, action);
+        if (schema.items() == ForeignKey.RESTRICT && (action == Action.DELETE || action == Action.MOVE)) {
+            condition = "(" + condition + ") and " + CommandGenerator.NO_ITEMS;
+        }
+        String assignments = action == Action.UPDATE ? dice.fillRandomTemplate(ASSIGNMENTS) : "";
+        return new JobCase(
+                schema,
+                action,
+                reads,
+                condition,
+                assignments,
+                new CommandGenerator(dice, schema, action, reads, condition, assignments).generate(),
+                pickAccount(action, condition),
+                pickEvents(action, condition),
+                hasLongKeys ? 1_200 : reads == ConditionInput.AN_INDEX ? 120 : dice.nextIntBetween(20, 50),
+                hasLongKeys ? 200 : dice.nextIntBetween(3, 8),
+                hasLongKeys);
+    }
+
+    private Action pickAction() {
+        if (schema.key() == Schema.Key.NONE && !dice.chanceOneIn(10)) {
+            // The table has no unique key, so generate a delete or a move; most other kinds of job need a key.
+            return dice.chanceOneIn(3) ? Action.MOVE : Action.DELETE;
+        }
+        if (schema.allowsChildrenFirst() && dice.chanceOneIn(4)) {
+            return Action.DELETE_WITH_ITEMS;
+        }
+        if (schema.quirk() == SpecialFeature.NARROW_ARCHIVE
+                || schema.quirk() == SpecialFeature.GENERATED_COLUMN
+                || schema.preventsSomeDeletes()) {
+            return dice.pick(List.of(Action.MOVE, Action.MOVE, Action.DELETE, Action.UPDATE));
+        }
+        // Avoid deletes: a cascade to an order that has items would violate the items' foreign key, even without freno.
+        if (schema.items() == ForeignKey.RESTRICT && schema.follows() == ForeignKey.CASCADE) {
+            return dice.chanceOneIn(4) ? Action.COPY : Action.UPDATE;
+        }
+        // freno must refuse a move whose delete cascades, so generate moves less often for such schemas.
+        boolean cascades = schema.items() == ForeignKey.CASCADE || schema.follows() != ForeignKey.NONE;
+        if (dice.chanceOneIn(cascades ? 8 : 3)) {
+            return Action.MOVE;
+        }
+        if (dice.chanceOneIn(7)) {
+            return dice.chanceOneIn(3) ? Action.COPY : Action.DELETE_WITH_ITEMS;
+        }
+        return dice.chanceOneIn(2) ? Action.DELETE : Action.UPDATE;
+    }
+
+    private ConditionInput pickConditionInput(Action action) {
+        if (schema.hasTenants() || schema.preventsSomeDeletes()) {
+            return dice.chanceOneIn(3) ? ConditionInput.OTHER_TABLES : ConditionInput.THE_ROW;
+        }
+        if (action == Action.MOVE && dice.chanceOneIn(15)) {
+            return ConditionInput.CHANCE;
+        }
+        if (schema.hasIndexes() && dice.chanceOneIn(4)) {
+            return ConditionInput.AN_INDEX;
+        }
+        // Copies and deletes with items get no condition that reads other orders. In a job with two plain statements,
+        // the second statement would evaluate such a condition against already changed rows.
+        boolean allowsOwnTable = action != Action.DELETE_WITH_ITEMS && action != Action.COPY;
+        // A table without a key allows no key list, so freno must refuse a condition that reads the job's own table.
+        return allowsOwnTable && dice.nextIntBetween(1, schema.key() == Schema.Key.NONE ? 30 : 5) <= 2
+                ? ConditionInput.ITS_OWN_TABLE
+                : dice.pick(List.of(ConditionInput.THE_ROW, ConditionInput.OTHER_TABLES));
+    }
+
+    private String pickCondition(ConditionInput reads, Action action) {
+        return switch (reads) {
+            case THE_ROW -> dice.fillRandomTemplate(ROW_CONDITIONS);
+            case AN_INDEX -> dice.fillRandomTemplate(INDEXED_CONDITIONS);
+            case OTHER_TABLES ->
+                dice.fillRandomTemplate(
+                        action == Action.DELETE_WITH_ITEMS ? SHOP_CONDITIONS : SHOP_CONDITIONS + ITEM_CONDITIONS);
+            case ITS_OWN_TABLE -> dice.fillRandomTemplate(OWN_TABLE_CONDITIONS);
+            case CHANCE -> schema.isPostgres() ? "random() < 0.5" : "rand() < 0.5";
+        };
+    }
+
+    /**
+     * Returns whether the job's account needs privileges on the whole database. MySQL and MariaDB hide a function's
+     * body from other accounts, so the job must watch all tables to verify that a row still matches. With only
+     * table-level privileges, the job cannot do that, and skips such rows.
+     */
+    private boolean needsDatabasePrivileges(String condition) {
+        return !schema.isPostgres() && condition.contains("count_orders");
+    }
+
+    private Account pickAccount(Action action, String condition) {
+        if (needsDatabasePrivileges(condition)) {
+            return Account.OWNER;
+        }
+        if (schema.hasTenants() || schema.quirk() == SpecialFeature.POLICY_KEEPS_ROWS) {
+            return Account.COLLEAGUE;
+        }
+        // MariaDB hides foreign keys from accounts with only table-level privileges, so freno must refuse their moves.
+        // Prefer the owner for moves.
+        if (action == Action.MOVE && schema.server() == ServerKind.MARIADB && !dice.chanceOneIn(3)) {
+            return Account.OWNER;
+        }
+        return dice.chanceOneIn(10) ? Account.GUEST : dice.chanceOneIn(3) ? Account.COLLEAGUE : Account.OWNER;
+    }
+
+    /** Picks only a few kinds of events for each test case, so that a failure shows which events caused it. */
+    private Set<InjectedEvent> pickEvents(Action action, String condition) {
+        Set<InjectedEvent> events = EnumSet.noneOf(InjectedEvent.class);
+        for (InjectedEvent event : EnumSet.complementOf(EnumSet.of(InjectedEvent.ADVICE))) {
+            int oneIn =
+                    switch (event) {
+                        case WRITE, CHANGE_KEY -> 2;
+                        case STOP, LOSE_CONNECTION -> 3;
+                        case KILL, SECOND_RUN -> 5;
+                        case ALTER_TABLE, EARLIER_JOB -> 7;
+                        case CHANGE_ROLE, RELOAD, NEXT_NIGHT, ADVICE -> 10;
+                    };
+            if (dice.chanceOneIn(oneIn)) {
+                events.add(event);
+            }
+        }
+        if (schema.key() != Schema.Key.STAGE_AND_ID || action == Action.COPY) {
+            events.remove(InjectedEvent.CHANGE_KEY);
+        }
+        if (schema.hasTenants()
+                || schema.quirk() == SpecialFeature.POLICY_KEEPS_ROWS
+                || needsDatabasePrivileges(condition)) {
+            events.remove(InjectedEvent.CHANGE_ROLE);
+        }
+        return events;
+    }
+}

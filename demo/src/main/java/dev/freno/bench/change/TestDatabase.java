@@ -1,0 +1,208 @@
+package dev.freno.bench.change;
+
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.ResultSetMetaData;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Administrator access to one database of an {@link TestDatabaseServer}, for setting up and inspecting the test tables. */
+final class TestDatabase implements AutoCloseable {
+    private static final int INSTALLATIONS_PER_VACUUM = 20;
+
+    private final boolean isPostgres;
+    private final String name;
+    private final Connection connection;
+
+    /**
+     * The schema of the existing tables. The tables are recreated only if the next test case has a different schema.
+     */
+    private @Nullable Schema installed;
+
+    private int installations;
+    private int addedIndexes;
+
+    TestDatabase(ServerKind kind, String name, Connection connection) {
+        this.isPostgres = kind == ServerKind.POSTGRESQL;
+        this.name = name;
+        this.connection = connection;
+    }
+
+    static void execute(Connection connection, String sql) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(sql);
+        }
+    }
+
+    void execute(List<String> statements) throws SQLException {
+        for (String sql : statements) {
+            execute(connection, sql);
+        }
+    }
+
+    /** Resets the database to the empty tables of this schema, and drops the checkpoint tables of earlier jobs. */
+    void reset(Schema schema) throws SQLException {
+        if (!schema.equals(installed)) {
+            createTables(schema);
+            return;
+        }
+        for (; addedIndexes > 0; addedIndexes--) {
+            execute(connection, "drop index added_" + addedIndexes + (isPostgres ? "" : " on orders"));
+        }
+        for (String table : checkpointTables()) {
+            execute(connection, "drop table " + table + (isPostgres ? " cascade" : ""));
+        }
+        deleteAllRows();
+    }
+
+    private void createTables(Schema schema) throws SQLException {
+        installed = null;
+        addedIndexes = 0;
+        String creators = Account.COLLEAGUE.userName() + ", " + Account.NEIGHBOUR.userName();
+        String writers = creators + ", " + Account.GUEST.userName();
+        if (isPostgres) {
+            execute(List.of(
+                    "drop schema public cascade",
+                    "create schema public authorization " + Account.OWNER.userName(),
+                    "set role " + Account.OWNER.userName()));
+            execute(schema.createStatements());
+            execute(List.of(
+                    "grant usage on schema public to " + writers,
+                    "grant create on schema public to " + creators,
+                    "grant select, insert, update, delete on all tables in schema public to " + writers,
+                    "reset role"));
+            if (++installations % INSTALLATIONS_PER_VACUUM == 0) {
+                // Dead rows in PostgreSQL's catalog would slow down all later test cases.
+                execute(connection, "vacuum");
+            }
+        } else {
+            execute(List.of("drop database " + name, "create database " + name, "use " + name));
+            execute(schema.createStatements());
+            for (String table : Schema.TABLES) {
+                execute(connection, "grant select, insert, update, delete on " + table + " to " + writers);
+            }
+            execute(List.of(
+                    "grant select on customers to " + writers,
+                    "grant execute on function count_items to " + writers,
+                    "grant execute on function count_orders to " + writers));
+        }
+        installed = schema;
+    }
+
+    void deleteAllRows() throws SQLException {
+        if (isPostgres) {
+            execute(connection, "truncate " + String.join(", ", Schema.TABLES));
+        } else {
+            executeWithoutForeignKeys(
+                    Schema.TABLES.stream().map(table -> "delete from " + table).toList());
+        }
+    }
+
+    void truncateOrders() throws SQLException {
+        if (isPostgres) {
+            execute(connection, "truncate orders, items");
+        } else {
+            executeWithoutForeignKeys(List.of("delete from items", "truncate orders"));
+        }
+    }
+
+    private void executeWithoutForeignKeys(List<String> statements) throws SQLException {
+        execute(connection, "set foreign_key_checks = 0");
+        execute(statements);
+        execute(connection, "set foreign_key_checks = 1");
+    }
+
+    /** Updates the table statistics, so that a job's query plan does not depend on the previous test case. */
+    void analyze() throws SQLException {
+        execute(connection, isPostgres ? "analyze orders" : "analyze table orders");
+    }
+
+    /** Adds an index on the column, and returns the executed SQL statement. */
+    String addIndex(String column) throws SQLException {
+        String sql = "create index added_" + (addedIndexes + 1) + " on orders (" + column + ", n)";
+        execute(connection, sql);
+        addedIndexes++;
+        return sql;
+    }
+
+    /**
+     * Rebuilds the table {@code orders} with {@code VACUUM FULL} or {@code OPTIMIZE TABLE}, and returns the executed
+     * statement.
+     */
+    String rewriteOrders() throws SQLException {
+        String sql = isPostgres ? "vacuum full orders" : "optimize table orders";
+        execute(connection, sql);
+        return sql;
+    }
+
+    TablesSnapshot snapshot(String condition) throws SQLException {
+        return new TablesSnapshot(
+                indexByColumn("n", queryRows("select * from orders")),
+                indexByColumn("id", queryRows("select * from items")),
+                queryRows("select * from old_orders order by n"),
+                findMatchingOrders(condition));
+    }
+
+    Set<Integer> findMatchingOrders(String condition) throws SQLException {
+        return new TreeSet<>(indexByColumn("n", queryRows("select n from orders where " + condition))
+                .keySet());
+    }
+
+    /** Returns the rows of freno's own checkpoint tables, each formatted as one string. */
+    Set<String> checkpointRows() throws SQLException {
+        Set<String> texts = new HashSet<>();
+        for (String table : checkpointTables()) {
+            queryRows("select * from " + table).forEach(row -> texts.add(row.toString()));
+        }
+        return texts;
+    }
+
+    private List<String> checkpointTables() throws SQLException {
+        String query = isPostgres
+                ? "select relname from pg_class where relkind = 'r' and relname like 'freno%'"
+                : "show tables like 'freno%'";
+        return queryRows(query).stream()
+                .flatMap(row -> row.values().values().stream())
+                .toList();
+    }
+
+    private static Map<Integer, Row> indexByColumn(String column, List<Row> rows) {
+        Map<Integer, Row> numbered = new TreeMap<>();
+        rows.forEach(row -> numbered.put(row.intValue(column), row));
+        return numbered;
+    }
+
+    private List<Row> queryRows(String query) throws SQLException {
+        List<Row> rows = new ArrayList<>();
+        try (Statement statement = connection.createStatement();
+                ResultSet result = statement.executeQuery(query)) {
+            ResultSetMetaData columns = result.getMetaData();
+            List<String> names = new ArrayList<>();
+            for (int column = 1; column <= columns.getColumnCount(); column++) {
+                names.add(columns.getColumnLabel(column));
+            }
+            while (result.next()) {
+                Map<String, String> values = new LinkedHashMap<>();
+                for (int i = 0; i < names.size(); i++) {
+                    values.put(names.get(i), String.valueOf(result.getString(i + 1)));
+                }
+                rows.add(new Row(values));
+            }
+        }
+        return rows;
+    }
+
+    @Override
+    public void close() throws SQLException {
+        connection.close();
+    }
+}

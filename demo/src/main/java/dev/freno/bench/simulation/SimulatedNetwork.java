@@ -1,0 +1,201 @@
+package dev.freno.bench.simulation;
+
+import dev.freno.core.reading.FailureKind;
+import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.ReadingExplanation;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.core.time.TimeSource;
+import dev.freno.server.net.LimitedDatabaseSocket;
+import dev.freno.server.net.ReconnectPolicy;
+import dev.freno.server.stores.probe.ServerException;
+import dev.freno.server.stores.probe.ServerSession;
+import dev.freno.server.stores.probe.ServerSettings;
+import dev.freno.server.stores.topology.ServerStatus;
+import dev.freno.server.stores.topology.WritePosition;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The simulated network between the freno node and the database servers. A probe and its answer each take time, during
+ * which the servers change. An answer can therefore be outdated when it arrives.
+ *
+ * @param random chooses the latencies. It is the node's generator and not the world's, because the number of probes
+ *     depends on the node's code
+ * @param lag whether {@code Seconds_Behind_Source} is used while the primary cannot be probed
+ * @param deadline how long an answer may take
+ */
+record SimulatedNetwork(SimulatedCluster world, RandomGenerator random, LagMethod lag, Duration deadline)
+        implements ServerSettings {
+    private static final long MICRO = 1_000;
+    private static final ReadingExplanation SHUTDOWN = ReadingExplanation.of("Server shutdown in progress");
+
+    @Override
+    public LagMethod lagMethod(int metric) {
+        return lag;
+    }
+
+    @Override
+    public Connector newConnector(Duration limit, TimeSource moments) {
+        return this::connect;
+    }
+
+    private ServerSession connect(InstanceKey address) throws ServerException {
+        SimulationScheduler scheduler = world.scheduler;
+        SimulatedServer server = world.addresses.get(address);
+        scheduler.awaitTimeout(scheduler.newTimeout(randomLatencyNanos()));
+        if (server == null || server.health == SimulatedServer.Health.DEAD || server.isCutOff) {
+            scheduler.awaitTimeout(scheduler.newTimeout(deadline.toNanos()));
+            throw ServerException.unreachable(new SocketTimeoutException("connect timed out"));
+        }
+        if (server.health == SimulatedServer.Health.STOPPED || server.health == SimulatedServer.Health.SHUTTING_DOWN) {
+            throw ServerException.unreachable(new ConnectException("connection refused"));
+        }
+        SimulatedSession session = new SimulatedSession(server);
+        boolean isGreeted = session.sendProbe(() -> true);
+        while (!isGreeted && LimitedDatabaseSocket.KEEP_WAITING_FOR_LOGIN.get().getAsBoolean()) {
+            isGreeted = session.sendProbe(() -> true);
+        }
+        if (!isGreeted) {
+            throw new ServerException(FailureKind.TIMEOUT, "no answer in time", ReconnectPolicy.SOON);
+        }
+        return session;
+    }
+
+    /**
+     * Picks a network latency: usually below a millisecond, but up to seconds during incidents, as after packet loss.
+     */
+    private long randomLatencyNanos() {
+        int kind = world.isRepaired ? 0 : random.nextInt(1_000);
+        int millis = kind < 960 ? 1 : kind < 996 ? 20 : kind < 999 ? 500 : 3_000;
+        return MICRO * (50 + random.nextInt(500 * millis));
+    }
+
+    /**
+     * A simulated database connection. It stays connected to the same server even if the address moves to another one.
+     */
+    private final class SimulatedSession implements ServerSession {
+        private final SimulatedServer server;
+        private final int starts;
+        private final InetAddress machine;
+        /** The replication source that this connection reported in its last replication status. */
+        private @Nullable InstanceKey reportedSource;
+
+        SimulatedSession(SimulatedServer server) {
+            this.server = server;
+            this.starts = server.restartCount;
+            this.machine = server.machine;
+        }
+
+        /** The outcome of a probe that has been sent to a simulated server. */
+        private static final class PendingProbe {
+            boolean isAnswered;
+            boolean isBroken;
+        }
+
+        @Override
+        public ServerStatus readReplicationState() throws ServerException {
+            return Objects.requireNonNull(runProbe(() -> {
+                if (isShuttingDown()) {
+                    return ServerStatus.ofError(world.dialect.serverId(server), FailureKind.QUERY, SHUTDOWN)
+                            .withMachine(server.name);
+                }
+                reportedSource = server.sourceAddress;
+                return world.dialect.replicationStatus(server);
+            }));
+        }
+
+        @Override
+        public WritePosition readLatestWrite() throws ServerException {
+            return Objects.requireNonNull(runProbe(
+                    () -> isShuttingDown() ? WritePosition.failed(SHUTDOWN) : world.dialect.writePosition(server)));
+        }
+
+        @Override
+        public @Nullable Reading readMetric(int metric, long askedNanos) throws ServerException {
+            boolean showsSource = !(world.dialect instanceof PostgresDialect);
+            return runProbe(() -> showsSource && !Objects.equals(reportedSource, server.sourceAddress)
+                    ? null
+                    : selfReportedLag(askedNanos));
+        }
+
+        /**
+         * Returns the lag that a replica reports itself, like {@code Seconds_Behind_Source}: the lag behind its direct
+         * source, however far that source is behind the primary.
+         */
+        private Reading selfReportedLag(long askedNanos) {
+            SimulatedServer source = server.source;
+            if (isShuttingDown()) {
+                return new Reading.Failure(FailureKind.QUERY, SHUTDOWN, askedNanos);
+            }
+            if (server.sourceAddress == null) {
+                return new Reading.Failure(FailureKind.NOT_A_REPLICA, "it replicates from no server", askedNanos);
+            }
+            if (source == null) {
+                return new Reading.Failure(FailureKind.REPLICATION_BROKEN, "it is not connected", askedNanos);
+            }
+            long sinceNanos = server.nextInSourceLog < source.log.size()
+                    ? source.log.get(server.nextInSourceLog).atNanos()
+                    : world.scheduler.nowNanos();
+            return new Reading.Value((world.scheduler.nowNanos() - sinceNanos) / 1e9, askedNanos);
+        }
+
+        private boolean isShuttingDown() {
+            return server.health == SimulatedServer.Health.SHUTTING_DOWN;
+        }
+
+        @Override
+        public InetAddress address() {
+            return machine;
+        }
+
+        private <T> @Nullable T runProbe(Supplier<@Nullable T> query) throws ServerException {
+            @SuppressWarnings("unchecked")
+            @Nullable T[] answer = (T[]) new Object[1];
+            if (!sendProbe(() -> {
+                answer[0] = query.get();
+                return true;
+            })) {
+                throw new ServerException(FailureKind.TIMEOUT, "no answer in time", ReconnectPolicy.SOON);
+            }
+            return answer[0];
+        }
+
+        /** Sends a probe, and returns whether the answer arrives within the deadline. */
+        boolean sendProbe(Supplier<Boolean> query) throws ServerException {
+            PendingProbe probe = new PendingProbe();
+            SimulationScheduler.ScheduledStep timeout = world.scheduler.newTimeout(deadline.toNanos());
+            world.scheduler.scheduleAfter(randomLatencyNanos(), () -> deliverProbe(probe, query, timeout));
+            world.scheduler.awaitTimeout(timeout);
+            if (probe.isBroken) {
+                throw new ServerException(FailureKind.QUERY, "the connection is lost", ReconnectPolicy.SOON);
+            }
+            return probe.isAnswered;
+        }
+
+        private void deliverProbe(
+                PendingProbe probe, Supplier<Boolean> query, SimulationScheduler.ScheduledStep timeout) {
+            // PostgreSQL ends its sessions at the start of a shutdown, whereas MySQL answers them with errors.
+            boolean hasEndedSessions = isShuttingDown() && world.dialect instanceof PostgresDialect;
+            if (server.health == SimulatedServer.Health.STOPPED || server.restartCount != starts || hasEndedSessions) {
+                probe.isBroken = true;
+                world.scheduler.shortenTimeout(timeout, randomLatencyNanos());
+            } else if (server.isReachable() || (isShuttingDown() && !server.isCutOff)) {
+                probe.isAnswered = query.get();
+                world.scheduler.shortenTimeout(timeout, randomLatencyNanos());
+            } else if (server.health != SimulatedServer.Health.DEAD) {
+                // The server is frozen or cut off from freno. Try again every 5 ms, so that it answers as soon as it is
+                // back.
+                world.scheduler.scheduleAfter(5 * SimulatedCluster.MILLI, () -> deliverProbe(probe, query, timeout));
+            }
+        }
+
+        @Override
+        public void close() {}
+    }
+}

@@ -1,0 +1,112 @@
+package dev.freno.bench.simulation;
+
+import dev.freno.server.net.HttpFetcher;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run of the simulation, with one store. It has one or two rounds of incidents, each of 5 to 20 seconds. Before the
+ * first round and after each round, the store is healthy for six seconds, and in the sixth second every check must be
+ * allowed.
+ */
+final class SimulationRun {
+    private static final List<Supplier<SimulatedDialect>> DIALECTS =
+            List.of(MySqlDialect::new, MariaDbDialect::new, PostgresDialect::new);
+    private static final long SECOND = 1_000_000_000;
+
+    private final EventLog events = new EventLog();
+    private final SimulationScheduler scheduler = new SimulationScheduler();
+    private final SimulatedCluster world;
+    private final SimulatedNode node;
+    private final IncidentGenerator incidents;
+    private final AnswerVerifier oracle;
+    private int roundsLeft;
+
+    /**
+     * The outcome of one simulation run.
+     *
+     * @param wrongAnswer a description of freno's first wrong answer; null if there was none
+     * @param refusals how often freno correctly refused a check because of replication lag
+     */
+    record RunOutcome(@Nullable String wrongAnswer, int refusals, NeedlessRefusals needlessRefusals, EventLog events) {}
+
+    private SimulationRun(long worldSeed, long nodeSeed, double strictness, HttpFetcher fetcher) {
+        SplittableRandom worldRandom = new SplittableRandom(worldSeed);
+        SimulatedDialect dialect =
+                DIALECTS.get(worldRandom.nextInt(DIALECTS.size())).get();
+        world = new SimulatedCluster(dialect, scheduler, events, worldRandom);
+        SimulatedHostDiscovery discovery = new SimulatedHostDiscovery(world);
+        SimulatedNode.StoreSettings settings = SimulatedNode.StoreSettings.random(world);
+        world.logEvent(
+                "the threshold is " + settings.currentThreshold() + " s, and the lag is measured " + settings.lag());
+        node = new SimulatedNode(world, discovery, settings, new SplittableRandom(nodeSeed).split(), fetcher);
+        incidents = new IncidentGenerator(world, discovery, node);
+        oracle = new AnswerVerifier(world, discovery, node, strictness);
+        roundsLeft = 1 + world.randomInt(2);
+        scheduler.setBeforeEachStep(oracle::verifyAnswer);
+        sendChecksPeriodically();
+        scheduler.scheduleAfter(AnswerVerifier.RECOVERY_NANOS, this::startHealthyPeriod);
+    }
+
+    /**
+     * Performs one simulation run, until its end or until freno's first wrong answer.
+     *
+     * @param worldSeed determines the servers, the configuration and the incidents
+     * @param nodeSeed determines the latencies of probes, and the node's own random choices
+     * @param strictness the share of the threshold above which a lag must cause a refusal; 1 is what freno promises
+     */
+    static RunOutcome run(long worldSeed, long nodeSeed, double strictness, HttpFetcher fetcher) {
+        SimulationRun history = new SimulationRun(worldSeed, nodeSeed, strictness, fetcher);
+        String wrongAnswer;
+        try {
+            history.scheduler.run();
+            wrongAnswer = history.oracle.firstWrongAnswer();
+        } catch (RuntimeException | Error bug) {
+            StringWriter trace = new StringWriter();
+            bug.printStackTrace(new PrintWriter(trace));
+            wrongAnswer = trace.toString();
+        }
+        return new RunOutcome(
+                wrongAnswer, history.oracle.correctRefusalCount(), history.oracle.needlessRefusals(), history.events);
+    }
+
+    /** Sends a job's check every 150 ms on average, throughout the simulation run. */
+    private void sendChecksPeriodically() {
+        oracle.sendCheck();
+        scheduler.scheduleAfter((1 + world.randomInt(300)) * SimulatedCluster.MILLI, this::sendChecksPeriodically);
+    }
+
+    private void startHealthyPeriod() {
+        oracle.startExpectingAllowed();
+        for (int left = world.randomInt(3); left > 0; left--) {
+            scheduler.scheduleAfter(world.randomInt(500) * SimulatedCluster.MILLI, incidents::startHarmlessEvent);
+        }
+        scheduler.scheduleAfter(SECOND, this::startIncidentRound);
+    }
+
+    private void startIncidentRound() {
+        oracle.stopExpectingAllowed();
+        if (roundsLeft == 0) {
+            node.close();
+            scheduler.stop();
+            return;
+        }
+        roundsLeft--;
+        world.isRepaired = false;
+        incidents.endMaintenance();
+        long length = (5 + world.randomInt(15)) * SECOND;
+        for (long at = 0;
+                at < length;
+                at += (50 + world.randomInt(world.randomInt(2) == 0 ? 500 : 5_000)) * SimulatedCluster.MILLI) {
+            scheduler.scheduleAfter(at, incidents::startRandomIncident);
+        }
+        scheduler.scheduleAfter(length, () -> {
+            incidents.repairEverything();
+            scheduler.scheduleAfter(AnswerVerifier.RECOVERY_NANOS, this::startHealthyPeriod);
+        });
+    }
+}

@@ -1,0 +1,28 @@
+package dev.freno.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The shortest form of {@code freno bench orphans}. */
+@Tag("patient")
+class OrphanPurgeBenchIT {
+    @Test
+    void orphans_ofAFewRows_measuresMemoryAndTransactions() throws Exception {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        OrphanPurgeBench bench = new OrphanPurgeBench();
+        bench.launcher = BuiltFreno.launcher();
+        bench.sizes = List.of(900);
+        bench.servers = List.of("postgresql");
+        bench.out = new PrintStream(out, true, StandardCharsets.UTF_8);
+        bench.measure();
+
+        String measured = " \\| 900 \\| [0-9.]+ s \\| [1-9][0-9]* MiB \\| [1-9][0-9]* \\| [0-9]+ KiB \\| about [1-9]";
+        assertThat(out.toString(StandardCharsets.UTF_8)).containsPattern("PostgreSQL" + measured);
+    }
+}

@@ -1,0 +1,70 @@
+package dev.freno.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Whatever comes over a connection is an answer or none: a client that ended by anything else would see no more. */
+class SimpleHttpClientTest {
+    private static TimedResponse whenAnswered(String answer) throws Exception {
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                SimpleHttpClient client = new SimpleHttpClient(
+                        (InetSocketAddress) server.getLocalSocketAddress(), Duration.ofSeconds(60))) {
+            FutureTask<Socket> serving = new FutureTask<>(() -> {
+                Socket accepted = server.accept();
+                accepted.getOutputStream().write(answer.getBytes(StandardCharsets.US_ASCII));
+                accepted.shutdownOutput();
+                return accepted;
+            });
+            Thread.startVirtualThread(serving);
+            TimedResponse got = client.get("/");
+            serving.get().close();
+            return got;
+        }
+    }
+
+    @Test
+    void get_ofAnAnswer_isItsStatusAndBody() throws Exception {
+        TimedResponse answer = whenAnswered("HTTP/1.1 404 Not Found\r\nContent-Length: 2\r\n\r\nno");
+        assertThat(answer.status()).isEqualTo(404);
+        assertThat(answer.body()).isEqualTo("no");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "\r\n\r\n",
+                "nonsense\r\n\r\n",
+                "HTTP/1.1 abc\r\n\r\n",
+                "HTTP/1.1 2000000000000 OK\r\n\r\n",
+                "HTTP/1.1 200 OK\r\nContent-Length: 99999999\r\n\r\n{"
+            })
+    void get_ofAnythingElse_isNoAnswer(String answer) throws Exception {
+        assertThat(whenAnswered(answer)).satisfies(none -> {
+            assertThat(none.status()).isZero();
+            assertThat(none.wasSent()).isTrue();
+        });
+    }
+
+    /** So what was to be done surely is not. */
+    @Test
+    void get_whereNobodyListens_isNotSent() throws IOException {
+        InetSocketAddress closed;
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            closed = (InetSocketAddress) server.getLocalSocketAddress();
+        }
+        try (SimpleHttpClient client = new SimpleHttpClient(closed, Duration.ofSeconds(60))) {
+            assertThat(client.get("/").wasSent()).isFalse();
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package dev.freno.bench.users;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.assertj.core.data.Offset;
+import org.junit.jupiter.api.Test;
+
+class PacingComparisonTest {
+    private static final Offset<Double> TINY = Offset.offset(1e-9);
+    private static final Pacing NONE = Pacing.fixedSleep(0);
+    private static final Pacing SLEEP = Pacing.fixedSleep(20);
+    private static final Pacing BUSY = new Pacing("busy ≤ 1", Pacing.Kind.BUSY, _ -> {});
+
+    /** Users wait 10 ms without a job, 15 ms with one that sleeps, and 30 ms with one that does not. */
+    private static ScenarioResults results(double rows, double... latencies) {
+        ScenarioResults results = new ScenarioResults(List.of(Pacing.NO_JOB, NONE, SLEEP, BUSY));
+        for (double latency : latencies) {
+            results.add(Pacing.NO_JOB, run(0, 10));
+            results.add(SLEEP, run(20_000, 15));
+            results.add(NONE, run(50_000, 30));
+            results.add(BUSY, run(rows, latency));
+        }
+        return results;
+    }
+
+    private static RunResult run(double rows, double p95) {
+        return new RunResult(rows, 1, p95, 99, 1, 0, 0);
+    }
+
+    @Test
+    void besideSleeps_isTheRatioToASleepWithAsManyRows() {
+        assertThat(new PacingComparison(results(20_000, 12))
+                        .latencyRelativeToFixedSleep(BUSY)
+                        .median())
+                .isCloseTo(0.8, TINY);
+        // Halfway between two sleeps it would be 22.5 ms, and halfway between the longest one and no job 12.5.
+        assertThat(new PacingComparison(results(35_000, 18))
+                        .latencyRelativeToFixedSleep(BUSY)
+                        .median())
+                .isCloseTo(0.8, TINY);
+        assertThat(new PacingComparison(results(10_000, 15))
+                        .latencyRelativeToFixedSleep(BUSY)
+                        .median())
+                .isCloseTo(1.2, TINY);
+        // No job is faster than one without a pause, but for chance.
+        assertThat(new PacingComparison(results(51_000, 30))
+                        .latencyRelativeToFixedSleep(BUSY)
+                        .median())
+                .isCloseTo(1, TINY);
+    }
+
+    @Test
+    void lines_sayInWordsWhetherASleepIsBetter() {
+        assertThat(new PacingComparison(results(20_000, 12, 13, 14)).lines())
+                .anyMatch(line -> line.contains("no fixed"));
+        assertThat(new PacingComparison(results(20_000, 16, 17, 18)).lines())
+                .anyMatch(line -> line.contains("a fixed"));
+        assertThat(new PacingComparison(results(20_000, 12, 13, 18)).lines())
+                .anyMatch(line -> line.contains("do not agree"));
+    }
+}

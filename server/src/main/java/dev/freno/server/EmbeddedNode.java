@@ -1,0 +1,85 @@
+package dev.freno.server;
+
+import dev.freno.core.store.StoreKey;
+import dev.freno.core.time.TimeSource;
+import dev.freno.server.config.StoreConfig;
+import dev.freno.server.events.EventPublisher;
+import dev.freno.server.group.EmbeddedGroup;
+import dev.freno.server.http.check.InProcessChecks;
+import dev.freno.server.stores.GroupChangeDispatcher;
+import dev.freno.server.stores.check.DormancySettings;
+import dev.freno.server.stores.check.WaitingChecks;
+import dev.freno.server.stores.report.StoreListener;
+import dev.freno.server.stores.report.StoreReport;
+import io.vertx.core.Vertx;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * A freno node embedded in the process of one job. It probes stores and decides checks like any node, but listens on no
+ * port and writes nothing to disk.
+ *
+ * <p>Thread-safe. {@link #start} and {@link #close} block briefly.
+ */
+public final class EmbeddedNode implements AutoCloseable {
+    private static final Duration STANDBY = Duration.ofSeconds(1);
+
+    private final ShutdownSequence shutdown = new ShutdownSequence();
+    private final NodeCore core;
+    private final InProcessChecks checks;
+
+    private EmbeddedNode(EventPublisher events) {
+        FrenoServer.shortenDnsCaching();
+        TimeSource moments = new FrenoServer.SystemTimeSource();
+        Vertx vertx = FrenoServer.createVertx(1, moments, shutdown);
+        EmbeddedGroup group = new EmbeddedGroup();
+        GroupChangeDispatcher groupToStores = new GroupChangeDispatcher(events, moments);
+        core = NodeCore.assemble(
+                new NodeCore.NodeDependencies(
+                        vertx,
+                        group,
+                        groupToStores,
+                        DormancySettings.DEFAULT,
+                        STANDBY,
+                        store -> StoreListener.combine(List.of()),
+                        events,
+                        moments),
+                shutdown);
+        checks = new InProcessChecks(core.checker(), shutdown.add("waiting checks", new WaitingChecks(core.checker())));
+        groupToStores.leadershipChanged(true);
+    }
+
+    /**
+     * Starts an embedded node that probes these stores.
+     *
+     * @param events receives the events of the stores
+     * @throws IllegalArgumentException naming the store that cannot be served, and why; nothing is left running
+     */
+    public static EmbeddedNode start(List<StoreConfig> stores, EventPublisher events) {
+        EmbeddedNode node = new EmbeddedNode(events);
+        try {
+            node.core.running().start(stores);
+            node.core.inventory().start();
+            return node;
+        } catch (RuntimeException | Error e) {
+            node.close();
+            throw e;
+        }
+    }
+
+    /** Returns the in-process API for checks, which gives the same answers as the HTTP API. */
+    public InProcessChecks localChecks() {
+        return checks;
+    }
+
+    /** Returns the current report on one of this node's stores. */
+    public StoreReport storeReport(StoreKey store) {
+        return Objects.requireNonNull(core.running().report(store), () -> "no store " + store);
+    }
+
+    @Override
+    public void close() {
+        shutdown.close();
+    }
+}

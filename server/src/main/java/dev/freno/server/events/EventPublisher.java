@@ -1,0 +1,24 @@
+package dev.freno.server.events;
+
+import dev.freno.core.rules.RuleCommand;
+import dev.freno.server.events.Event.RequestSender;
+import java.io.IOException;
+
+/** Accepts events from any thread at any time. Publishing an event is quick, and never throws. */
+@FunctionalInterface
+public interface EventPublisher {
+    void publish(Event event);
+
+    /**
+     * Records a rule command before the command is carried out. The caller must wait for this method to return. May
+     * block.
+     *
+     * @throws IOException if the command cannot be recorded, and therefore must not be carried out
+     */
+    default void recordBeforeExecution(RuleCommand command, RequestSender sender) throws IOException {}
+
+    /** Returns true if every command's outcome must be published, even if the command changes nothing. */
+    default boolean wantsAllCommands() {
+        return false;
+    }
+}

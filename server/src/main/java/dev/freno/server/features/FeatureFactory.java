@@ -1,0 +1,17 @@
+package dev.freno.server.features;
+
+import dev.freno.server.config.FeatureConfigReader;
+
+/** Declares a feature's configuration keys and metrics, and creates the feature for a node. */
+public interface FeatureFactory extends FeatureConfigReader {
+    /**
+     * Returns the definitions of the metrics that the feature exports, one per line, in the format {@code Prometheus
+     * name | labels | key in /debug/vars | help text}.
+     */
+    default String metricDefinitions() {
+        return "";
+    }
+
+    /** Creates the feature for a node that has not been started yet. */
+    Feature createFeature(FeatureContext node);
+}

@@ -1,0 +1,313 @@
+package dev.freno.server.features.live;
+
+import dev.freno.core.check.CheckReason;
+import dev.freno.core.check.MetricFinding;
+import dev.freno.core.check.StoreState;
+import dev.freno.core.check.Verdict;
+import dev.freno.core.reading.FailureKind;
+import dev.freno.core.reading.HostReading;
+import dev.freno.core.reading.HostStatus;
+import dev.freno.core.reading.KnownProblem;
+import dev.freno.core.reading.Reading;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.core.store.MetricSpec;
+import dev.freno.core.store.MetricSpec.ProbeTarget;
+import dev.freno.core.store.StoreKey;
+import dev.freno.core.time.Moment;
+import dev.freno.server.events.EventText;
+import dev.freno.server.http.check.RefusalAdvice;
+import dev.freno.server.http.check.VerdictFormatter;
+import dev.freno.server.net.JsonWriter;
+import dev.freno.server.responses.StoreStatus;
+import dev.freno.server.responses.StoreStatus.HostRow;
+import dev.freno.server.responses.StoreStatus.OtherHostRow;
+import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
+import dev.freno.server.stores.report.StoreNote;
+import dev.freno.server.stores.report.StoreReport;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Renders the current state of a store and its hosts as JSON for the web page. Stateless. */
+public final class StoreJsonRenderer {
+    private static final long NANOS_PER_MILLI = 1_000_000;
+    private static final long OLD_INVENTORY_NANOS = Duration.ofMinutes(2).toNanos();
+
+    /**
+     * Even an unchanged store is sent to the browser again after this many five-second intervals, so that the store's
+     * chart keeps moving.
+     */
+    private static final int RESEND_STEPS = 6;
+
+    private StoreJsonRenderer() {}
+
+    /**
+     * Adds a store's current state to the web page's live data.
+     *
+     * @param shortName the store's name, without its type if that is unambiguous
+     * @param waiting the apps that the store currently refuses, ordered by refused checks, most first
+     * @param blockedByRule the apps that rules refuse on this store
+     */
+    static void render(
+            WebPageSnapshot snapshot,
+            StoreReport report,
+            String shortName,
+            List<String> waiting,
+            List<String> blockedByRule,
+            StoreLoadHistory history,
+            Moment now) {
+        StoreState state = report.state();
+        boolean dormant = report.dormant();
+        Verdict.ByMetrics verdict = report.withLastKnownValues(now).verdict(now);
+        Verdict.RequiredStoreVerdict blocker = verdict.blocker();
+        MetricFinding decisive = VerdictFormatter.mostRelevantFinding(verdict);
+        // Find the metric that decides the store's state by its name. The deciding result itself, such as "the primary
+        // is read-only", may not be in the list of per-metric results.
+        int index =
+                verdict.findings().stream().map(MetricFinding::metric).toList().indexOf(decisive.metric());
+        MetricSpec metric = state.spec().metrics().get(index);
+        String name = state.spec().key().toString();
+        Double value = decisive.reason().hasValue() ? Double.valueOf(decisive.value()) : null;
+        boolean isRefusedElsewhere = blocker == null && verdict.reason() == CheckReason.SHARE_DOMAIN;
+        String worst = decisive.host() == null || blocker != null || isRefusedElsewhere
+                ? null
+                : decisive.host().toString();
+        String failure = decisive.failure() != null
+                ? describeFailure(decisive.failure())
+                : decisive.reason() == CheckReason.READ_ONLY
+                        ? "is read-only"
+                        : blocker != null
+                                ? "it requires " + blocker.store().name() + ", which refuses writes"
+                                : isRefusedElsewhere
+                                        ? "another group of the share domain reports it as unhealthy"
+                                        : worst == null
+                                                ? explainMissingHosts(report.inventory(), verdict.reason())
+                                                : null;
+        KnownProblem cause = verdict.allows() ? null : report.causeOf(decisive);
+        String hint = cause == null
+                ? findWarning(report, now)
+                : RefusalAdvice.of(cause).remedyAsPlainText().replaceFirst("\\.$", "");
+        Long since = history.refusingSinceMillis(report.refusal(), now);
+        List<HostRow> hosts = report.hosts(metric, now).stream()
+                .map(host ->
+                        toHostDisplayRow(host, metric, dormant, report.failureStartNanos(metric, host.host()), now))
+                .toList();
+        Map<MetricSpec, List<HostRow>> others = new LinkedHashMap<>();
+        // The web page lists the replicas with the store's first metric that is measured on replicas, even if a metric
+        // of the primary comes earlier in the configuration.
+        MetricSpec first = state.spec().metrics().stream()
+                .filter(one -> one.probeTarget().isReadFromEachHost())
+                .findFirst()
+                .orElse(metric);
+        for (MetricSpec other : state.spec().metrics()) {
+            boolean isShown = other.probeTarget() == ProbeTarget.FOLLOWERS
+                    || (other.equals(first) && !metric.probeTarget().isReadFromEachHost());
+            if (isShown && !other.equals(metric)) {
+                others.put(
+                        other,
+                        report.hosts(other, now).stream()
+                                .filter(follower -> other.probeTarget() != ProbeTarget.FOLLOWERS
+                                        || follower.host().port() == InstanceKey.NO_PORT)
+                                .map(follower -> toHostDisplayRow(
+                                        follower,
+                                        other,
+                                        dormant,
+                                        report.failureStartNanos(other, follower.host()),
+                                        now))
+                                .toList());
+            }
+        }
+
+        // The store is sent to the browser again whenever one of these values changes. To save traffic, the list omits
+        // the age of values, small changes of values, and the worst host of a healthy store.
+        List<@Nullable Object> changeKey = new ArrayList<@Nullable Object>(Arrays.<@Nullable Object>asList(
+                shortName,
+                metric,
+                verdict.reason(),
+                verdict.reason() == CheckReason.OK ? null : worst,
+                roundForChangeDetection(value, decisive.threshold()),
+                since,
+                failure,
+                hint,
+                Set.copyOf(waiting),
+                blockedByRule,
+                report.notes().stream().map(StoreNote::redrawKey).toList(),
+                history.lastCompletedLoad(),
+                (history.currentIntervalIndex() + Math.floorMod(name.hashCode(), RESEND_STEPS)) / RESEND_STEPS));
+        hosts.forEach(host -> changeKey.add(Arrays.asList(
+                host.name(),
+                roundForChangeDetection(host.value(), decisive.threshold()),
+                host.failure(),
+                host.detail(),
+                host.exclusion())));
+        others.forEach((other, followers) -> followers.forEach(host -> changeKey.add(Arrays.asList(
+                host.name(),
+                roundForChangeDetection(host.value(), other.threshold()),
+                host.failure(),
+                host.exclusion()))));
+
+        snapshot.stores.putFragment(name, changeKey, () -> {
+            List<OtherHostRow> otherHosts = new ArrayList<>();
+            others.forEach((other, rows) ->
+                    rows.forEach(row -> otherHosts.add(new OtherHostRow(row, other.threshold(), other.unit()))));
+            StoreStatus status = new StoreStatus(
+                    name,
+                    shortName,
+                    verdict.findings().size() > 1 ? metric.name() : null,
+                    decisive.threshold(),
+                    metric.unit(),
+                    verdict.reason().toString(),
+                    blocker == null
+                            ? VerdictFormatter.messageFor(verdict.reason(), decisive)
+                            : VerdictFormatter.message(verdict),
+                    since,
+                    worst,
+                    value,
+                    value == null ? null : decisive.roundedLoad(),
+                    failure,
+                    hint,
+                    waiting,
+                    blockedByRule,
+                    history.toRecentLoads(),
+                    hosts,
+                    others.isEmpty() ? null : otherHosts);
+            JsonWriter json = JsonWriter.startObject();
+            status.write(json, notesJson -> report.notes().forEach(note -> note.writeJson(notesJson)));
+            return json.closeObject().text();
+        });
+    }
+
+    /**
+     * Adds a placeholder for a store that cannot be rendered because of a bug in freno, with its name and whether it
+     * refuses writes.
+     */
+    static void renderErrorPlaceholder(
+            WebPageSnapshot snapshot,
+            StoreKey store,
+            String shortName,
+            StoreLoadHistory history,
+            @Nullable Long since) {
+        List<@Nullable Object> changeKey =
+                Arrays.<@Nullable Object>asList(shortName, since, history.currentIntervalIndex());
+        snapshot.stores.putFragment(store.toString(), changeKey, () -> {
+            String why = "freno cannot show it because of a bug: see the log of this node";
+            JsonWriter json = JsonWriter.startObject();
+            StoreStatus.writePlaceholder(
+                    json,
+                    store.toString(),
+                    shortName,
+                    (since == null ? CheckReason.OK : CheckReason.PROBE_FAILED).toString(),
+                    since == null ? "" : why,
+                    since,
+                    why,
+                    history.toRecentLoads());
+            return json.closeObject().text();
+        });
+    }
+
+    /**
+     * Rounds a metric value coarsely, so that small fluctuations cause no update of the web page. The granularity is 5
+     * % of the threshold, or about 5 % of the value if the value exceeds the threshold.
+     */
+    private static @Nullable Long roundForChangeDetection(@Nullable Double value, double threshold) {
+        if (value == null) {
+            return null;
+        }
+        double load = threshold > 0 ? value / threshold : value;
+        return Math.round(20 * (load <= 1 ? load : 1 + Math.log(load)));
+    }
+
+    private static HostRow toHostDisplayRow(
+            HostReading host, MetricSpec metric, boolean dormant, @Nullable Long failingSinceNanos, Moment now) {
+        String name = host.host().toString();
+        HostStatus status = host.status(metric.freshnessNanos(), now.nanos());
+        String why = status == HostStatus.COUNTED ? null : status.name();
+        return switch (host.reading()) {
+            case Reading.Value value -> {
+                long age = Math.max(0, now.nanos() - value.atNanos());
+                String failure = age > metric.freshnessNanos() && !dormant ? describeFailure(FailureKind.STALE) : null;
+                yield new HostRow(
+                        name,
+                        value.value(),
+                        age / NANOS_PER_MILLI,
+                        failure,
+                        value.note() == null ? null : value.note().text(),
+                        why);
+            }
+            case Reading.Failure failure -> {
+                long since = failingSinceNanos == null ? failure.atNanos() : failingSinceNanos;
+                long age = (now.nanos() - since) / NANOS_PER_MILLI;
+                yield new HostRow(name, null, Math.max(0, age), describeFailure(failure.kind()), failure.detail(), why);
+            }
+            case null -> new HostRow(name, null, null, null, null, why);
+        };
+    }
+
+    /**
+     * Explains why a store has no host to measure: host discovery has failed before finding any, or every host is
+     * skipped, ignored or the primary. Returns null in all other cases.
+     */
+    private static @Nullable String explainMissingHosts(DiscoveryStatus inventory, CheckReason reason) {
+        if (inventory.isFailing()) {
+            return inventory.hosts() == 0 ? "it has no hosts yet: " + inventory.failure() : null;
+        }
+        return reason == CheckReason.NO_HOSTS && inventory.hosts() > 0
+                ? "none of its hosts counts: each is skipped, ignored, or the primary"
+                : null;
+    }
+
+    /**
+     * Returns a warning for operators about a problem that need not block writes, such as failing host discovery, or
+     * null if there is none.
+     */
+    static @Nullable String findWarning(StoreReport report, Moment now) {
+        DiscoveryStatus inventory = report.inventory();
+        Long confirmed = inventory.confirmedAtNanos();
+        if (inventory.isFailing() && confirmed != null && now.nanos() - confirmed > OLD_INVENTORY_NANOS) {
+            return "its hosts were last named " + EventText.formatDuration(Duration.ofNanos(now.nanos() - confirmed))
+                    + " ago: " + inventory.failure();
+        }
+        List<Reading> readings = report.hosts().stream()
+                .flatMap(List::stream)
+                .map(HostReading::reading)
+                .filter(Objects::nonNull)
+                .toList();
+        if (inventory.warning() != null
+                && readings.stream()
+                        .anyMatch(reading ->
+                                reading instanceof Reading.Failure failure && failure.kind() == FailureKind.CONNECT)) {
+            return inventory.warning();
+        }
+        return readings.stream()
+                .filter(reading -> reading instanceof Reading.Value value && value.mayJump())
+                .map(reading -> "its lag is what " + ((Reading.Value) reading).note())
+                .findFirst()
+                .orElse(report.unlistedStandbysWarning());
+    }
+
+    /** Describes a probe failure as a phrase that follows the host's name, such as "cannot be reached". */
+    static String describeFailure(FailureKind failure) {
+        return switch (failure) {
+            case CONNECT -> "cannot be reached";
+            case TIMEOUT -> "does not answer in time";
+            case AUTH -> "does not let freno in";
+            case LOGIN_METHOD -> "wants a login method that freno does not use";
+            case BARRED -> "bars freno after too many connection errors";
+            case QUERY -> "cannot answer the query";
+            case PARSE -> "gives no usable number";
+            case NO_DATA -> "has no data";
+            case NOT_CAUGHT_UP -> "has not caught up yet";
+            case NOT_A_REPLICA -> "is not a replica";
+            case REPLICATION_BROKEN -> "does not replicate";
+            case PRIMARY_UNKNOWN -> "has a primary that cannot be asked";
+            case PRIMARY_UNCLEAR -> "has two possible primaries";
+            case STALE -> "has no fresh value";
+        };
+    }
+}

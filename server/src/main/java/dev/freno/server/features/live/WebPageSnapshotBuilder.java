@@ -1,0 +1,469 @@
+package dev.freno.server.features.live;
+
+import dev.freno.core.check.Verdict;
+import dev.freno.core.rules.AppName;
+import dev.freno.core.rules.AppRule;
+import dev.freno.core.rules.Rule;
+import dev.freno.core.rules.Rules;
+import dev.freno.core.rules.SkippedHost;
+import dev.freno.core.rules.Throttle;
+import dev.freno.core.store.StoreKey;
+import dev.freno.core.time.Moment;
+import dev.freno.server.events.Event.EventTopic;
+import dev.freno.server.events.EventBus;
+import dev.freno.server.events.EventEntry;
+import dev.freno.server.group.MemberStatus;
+import dev.freno.server.http.nodes.PeerQueryClient;
+import dev.freno.server.http.wire.NodeComponents;
+import dev.freno.server.net.JsonFields;
+import dev.freno.server.net.JsonWriter;
+import dev.freno.server.responses.LiveRule;
+import dev.freno.server.responses.LiveUpdate;
+import dev.freno.server.responses.NodeSummary;
+import dev.freno.server.responses.ReloadStatus;
+import dev.freno.server.stores.check.LiveStore;
+import dev.freno.server.stores.check.RefusalPeriod;
+import dev.freno.server.stores.check.WaitingCheckCounts;
+import dev.freno.server.stores.report.StoreReport;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gathers the live data that the web page shows (stores, apps, rules and events) into a {@link WebPageSnapshot}. Values
+ * for charts, such as each store's load, are sampled continuously at little cost. Everything else is read only when a
+ * client requests the data. Used by one thread, which may block.
+ */
+final class WebPageSnapshotBuilder {
+    /** Interval at which store loads and check counts are sampled for the web page. */
+    static final Duration SAMPLE_INTERVAL = Duration.ofMillis(500);
+
+    private static final Logger LOG = LoggerFactory.getLogger(WebPageSnapshotBuilder.class);
+
+    /**
+     * How long a follower's web page keeps showing the data last fetched from the leader while the leader does not
+     * respond.
+     */
+    private static final long LEADER_TIMEOUT_NANOS = Duration.ofSeconds(3).toNanos();
+
+    /**
+     * The kinds of events that each freno node records about itself. A follower adds its own events of these kinds to
+     * the data that it fetches from the leader for the web page.
+     */
+    private static final Set<EventTopic> LOCAL_TOPICS =
+            Set.of(EventTopic.GROUP, EventTopic.CONFIGURATION, EventTopic.ACCESS);
+
+    private static final int LEADER_IDS = 3;
+
+    private final NodeComponents node;
+    private final EventBus events;
+    private final WebPageSnapshot snapshot;
+    private final RecentChecks checks;
+    private final Map<StoreKey, StoreLoadHistory> loads = new HashMap<>();
+
+    /**
+     * Remembers which exception class has been logged for which store, so that a bug in displaying a store is logged
+     * once rather than every second.
+     */
+    private final Set<String> loggedErrors = new HashSet<>();
+
+    private long stepMillis;
+
+    private @Nullable String leader;
+    private @Nullable Long leaderSince;
+    private @Nullable Long noLeaderSince;
+
+    /**
+     * The wall-clock time at which each freno node was last seen to respond. Updated only while a client watches the
+     * web page's live data.
+     */
+    private final Map<String, Long> lastResponseMillis = new HashMap<>();
+
+    /**
+     * The version ids of the last few updates of the web page's data that this follower fetched from the leader; empty
+     * while this node shows its own data. The follower requests changes since the oldest id, for compatibility with
+     * freno 1.0.0: such a leader sends only the newest points of a store's load chart to a client that names one of the
+     * two latest versions.
+     */
+    private final Deque<String> leaderIds = new ArrayDeque<>();
+
+    private @Nullable String reportedLeader;
+    private @Nullable Long reportedLeaderSince;
+    private long leaderResponseNanos;
+
+    WebPageSnapshotBuilder(NodeComponents node, EventBus events) {
+        this.node = node;
+        this.events = events;
+        this.checks = new RecentChecks(node.counters().checkCounters());
+        this.stepMillis = node.moments().now().epochMillis();
+        this.snapshot = new WebPageSnapshot(stepMillis);
+    }
+
+    WebPageSnapshot snapshot() {
+        return snapshot;
+    }
+
+    String leaderRequestPath() {
+        return leaderIds.size() == LEADER_IDS ? "/now?after=" + leaderIds.peek() : "/now";
+    }
+
+    /** Samples the load of each store, the check counters, and the current leader. */
+    void sampleStoresAndChecks() {
+        Moment now = node.moments().now();
+        String latest = node.group().status().leader();
+        if (latest == null || !latest.equals(leader)) {
+            leader = latest;
+            leaderSince = latest == null ? null : now.epochMillis();
+        }
+        if (latest != null) {
+            noLeaderSince = null;
+        } else if (noLeaderSince == null) {
+            noLeaderSince = now.epochMillis();
+        }
+        Set<StoreKey> served = new HashSet<>();
+        for (LiveStore store : node.stores().all()) {
+            served.add(store.key());
+            StoreLoadHistory history = loadHistoryOf(store.key(), now);
+            if (!runCatchingStoreErrors(store.key(), () -> {
+                Verdict.ByMetrics verdict = node.stores().evaluateStore(store, now);
+                boolean hasValue = verdict.decisive().reason().hasValue();
+                float load = hasValue ? (float) verdict.decisive().roundedLoad() : Float.NaN;
+                history.recordLoad(now.epochMillis(), load);
+            })) {
+                history.recordLoad(now.epochMillis(), Float.NaN);
+            }
+        }
+        loads.keySet().retainAll(served);
+        if (Math.abs(now.epochMillis() - stepMillis) >= RecentChecks.STEP.toMillis()) {
+            stepMillis = now.epochMillis();
+            checks.startNextInterval();
+        }
+    }
+
+    /**
+     * Runs an action for one store, so that a bug that affects only this store does not hide the other stores. If the
+     * action throws, logs the exception once and returns false.
+     */
+    private boolean runCatchingStoreErrors(StoreKey store, Runnable action) {
+        try {
+            action.run();
+            return true;
+        } catch (RuntimeException bug) {
+            if (loggedErrors.add(store + " " + bug.getClass())) {
+                LOG.error("{} cannot be shown because of a bug in freno", store, bug);
+            }
+            return false;
+        }
+    }
+
+    private StoreLoadHistory loadHistoryOf(StoreKey store, Moment now) {
+        return loads.computeIfAbsent(store, key -> new StoreLoadHistory(now.epochMillis()));
+    }
+
+    /**
+     * Rebuilds the web page's live data from this node's own state, without the leader's data.
+     *
+     * @param others the other nodes' replies, which show which nodes are up while there is no leader; otherwise empty
+     */
+    void refreshFromLocalState(List<PeerQueryClient.PeerReply> others) {
+        beginSnapshot();
+        addLocalState(others, node.group().isLeading());
+    }
+
+    /**
+     * On a follower, rebuilds the web page's live data from the leader's response, because only the leader sees the
+     * apps' checks and probes the stores continuously. Falls back to this node's own state if the leader does not
+     * respond.
+     */
+    void refreshFromLeader(List<PeerQueryClient.PeerReply> answers) {
+        beginSnapshot();
+        long now = node.moments().now().nanos();
+        for (PeerQueryClient.PeerReply answer : answers) {
+            if (answer instanceof PeerQueryClient.PeerReply.Answered response) {
+                try {
+                    applyLeaderResponse(JsonFields.parse(response.body().getBytes()));
+                    leaderResponseNanos = now;
+                } catch (IOException e) {
+                    LOG.debug("{} was asked for what it sees", response.member().name(), e);
+                    leaderIds.clear();
+                }
+            }
+        }
+        if (answers.isEmpty() || leaderIds.isEmpty() || now - leaderResponseNanos >= LEADER_TIMEOUT_NANOS) {
+            boolean refuses = answers.stream()
+                    .anyMatch(answer -> answer instanceof PeerQueryClient.PeerReply.Failed silence && silence.leads());
+            addLocalState(List.of(), refuses || node.group().isLeading());
+        } else {
+            addNodeAndLeaderStatus(reportedLeader, reportedLeaderSince, null);
+            events.recentEntries().stream()
+                    .filter(entry -> LOCAL_TOPICS.contains(entry.topic()))
+                    .forEach(snapshot::addEvent);
+        }
+    }
+
+    /**
+     * Starts a new version of the web page's live data, and adds the throttle rules, exemptions and skipped hosts, of
+     * which every node has its own copy.
+     */
+    private void beginSnapshot() {
+        sampleStoresAndChecks();
+        checks.readCheckCounters();
+        long now = node.moments().now().epochMillis();
+        snapshot.beginNextVersion(now);
+        Rules rules = node.group().rules().withoutExpiredRules(now);
+        // If both an alert and an operator throttle the same app, the web page shows only the stronger rule. Also send
+        // an operator's rule that an alert hides, so that the page can restore it when the operator undoes a change.
+        List<Throttle> shown = List.copyOf(AppRule.strongestPerName(rules.throttles()));
+        addRules(LiveUpdate.THROTTLES, shown);
+        Set<String> ofAlerts = shown.stream()
+                .filter(rule -> rule.alert() != null)
+                .map(Throttle::name)
+                .collect(Collectors.toSet());
+        addRules(
+                "Hidden",
+                rules.throttles().stream()
+                        .filter(rule -> rule.alert() == null && ofAlerts.contains(rule.name()))
+                        .toList());
+        addRules(LiveUpdate.SKIPPED_HOSTS, rules.skippedHosts());
+        addRules(LiveUpdate.EXEMPTIONS, rules.exemptions());
+    }
+
+    /**
+     * Fills the web page's live data from this node's own state. The page names a leader only if the leader has
+     * responded or is this node, because with an unreachable leader this node cannot answer checks.
+     */
+    private void addLocalState(List<PeerQueryClient.PeerReply> others, boolean hasLeader) {
+        leaderIds.clear();
+        addNodeAndLeaderStatus(hasLeader ? leader : null, hasLeader ? leaderSince : null, noLeaderSince);
+        addGroupMembers(others);
+        addStores();
+        checks.addToSnapshot(snapshot);
+        events.recentEntries().forEach(snapshot::addEvent);
+    }
+
+    /**
+     * Adds this node's name and status, and the name of the current leader, to the web page's live data.
+     *
+     * @param name the leader's name, or null if no leader is known
+     */
+    private void addNodeAndLeaderStatus(@Nullable String name, @Nullable Long since, @Nullable Long leaderlessSince) {
+        JsonWriter head = JsonWriter.startObject(new NodeSummary(
+                node.group().status().serviceId(),
+                name,
+                since,
+                leaderlessSince,
+                node.config()
+                        .openAccessWarning(
+                                node.access().identities().anonymousCaller().level()),
+                node.group().status().forced(),
+                node.warnings().get(),
+                ReloadStatus.of(node.configuration().get())));
+        snapshot.putFragment("Node", head.text(), () -> head);
+    }
+
+    private void addGroupMembers(List<PeerQueryClient.PeerReply> others) {
+        Map<String, Boolean> answering = new HashMap<>();
+        others.stream()
+                .filter(answer -> answer.member().http() != null)
+                .forEach(answer ->
+                        answering.put(answer.member().name(), answer instanceof PeerQueryClient.PeerReply.Answered));
+        long now = node.moments().now().epochMillis();
+        Set<String> names = new HashSet<>();
+        JsonWriter json = JsonWriter.startObject().openArray("Nodes");
+        for (MemberStatus member : node.group().members()) {
+            String name = member.name();
+            names.add(name);
+            Boolean up = member.reachable() == null ? answering.get(name) : member.reachable();
+            Long silence = member.sinceLastResponse() == null
+                    ? null
+                    : Long.valueOf(member.sinceLastResponse().toSeconds() * 1_000);
+            Long lastResponse = lastResponseMillis.get(name);
+            if (Boolean.TRUE.equals(up)) {
+                lastResponseMillis.put(name, now - (silence == null ? 0 : silence));
+            } else if (up != null && silence == null && lastResponse != null) {
+                silence = Math.max(0, now - lastResponse);
+            }
+            json.openObject()
+                    .put("Name", name)
+                    .put("Up", up)
+                    .put("Behind", member.entriesBehind())
+                    .put("AnswerMillis", silence)
+                    .closeObject();
+        }
+        json.closeArray();
+        lastResponseMillis.keySet().retainAll(names);
+        snapshot.putFragment("Nodes", json.text(), () -> json);
+    }
+
+    private void addStores() {
+        List<LiveStore> all = node.stores().all();
+        Map<String, Integer> storeCountByName = new HashMap<>();
+        // Find the checks with a "wait" parameter that are blocked because their store refuses writes. On a store that
+        // allows writes, a blocked check waits because of a throttle rule, and is listed separately.
+        Map<StoreKey, List<WaitingCheckCounts.WaitingApp>> waitingChecks = new HashMap<>();
+        for (LiveStore store : all) {
+            StoreKey key = store.key();
+            storeCountByName.merge(key.name(), 1, Integer::sum);
+            if (node.stores().refusalPeriod(store).sinceNanos() != RefusalPeriod.NEVER) {
+                waitingChecks.put(key, node.checker().waitingCheckCounts().waitingApps(key));
+            }
+        }
+        checks.recordWaitingChecks(waitingChecks);
+        Map<StoreKey, List<String>> waiting = checks.appsWaitingByStore(waitingChecks.keySet());
+        Map<StoreKey, Set<String>> denied = checks.appsDeniedByRule();
+        Set<String> throttled = throttledApps();
+        Set<String> names = new HashSet<>();
+        for (LiveStore live : all) {
+            StoreKey store = live.key();
+            String shortName = storeCountByName.getOrDefault(store.name(), 1) == 1 ? store.name() : store.toString();
+            StoreLoadHistory history = loadHistoryOf(store, node.moments().now());
+            if (!runCatchingStoreErrors(store, () -> {
+                StoreReport report = node.reports().apply(store);
+                if (report != null) {
+                    names.add(store.toString());
+                    StoreJsonRenderer.render(
+                            snapshot,
+                            report,
+                            shortName,
+                            waiting.getOrDefault(store, List.of()),
+                            appsBlockedByRules(
+                                    store,
+                                    denied.getOrDefault(store, Set.of()),
+                                    waiting.getOrDefault(store, List.of()),
+                                    throttled),
+                            history,
+                            node.moments().now());
+                }
+            })) {
+                names.add(store.toString());
+                Long since = history.refusingSinceMillis(
+                        node.stores().refusalPeriod(live), node.moments().now());
+                StoreJsonRenderer.renderErrorPlaceholder(snapshot, store, shortName, history, since);
+            }
+        }
+        snapshot.stores.removeFragmentsExcept(names::contains);
+    }
+
+    /**
+     * Returns the case-folded names of the apps with an active throttle rule. An app whose rule has expired no longer
+     * counts as throttled.
+     */
+    private Set<String> throttledApps() {
+        return node.group().rules().withoutExpiredRules(node.moments().now().epochMillis()).throttles().stream()
+                .filter(rule -> rule.ratio() > 0)
+                .map(rule -> AppName.normalize(rule.app()))
+                .collect(Collectors.toSet());
+    }
+
+    /**
+     * Returns the apps that an active throttle rule currently blocks on a store, without the apps that are blocked by
+     * the store's lag or other metrics.
+     */
+    private List<String> appsBlockedByRules(
+            StoreKey store, Set<String> denied, List<String> waitForStore, Set<String> throttled) {
+        // Include apps whose checks are still blocked by a "wait" parameter, because the check counters include a check
+        // only once it is answered. If the store allows writes, such a check can only be waiting because of a rule.
+        return Stream.concat(
+                        denied.stream(),
+                        node.checker().waitingCheckCounts().waitingApps(store).stream()
+                                .map(WaitingCheckCounts.WaitingApp::name))
+                .distinct()
+                .filter(app -> !waitForStore.contains(app))
+                .filter(app -> AppName.selfAndAncestors(app).stream().anyMatch(throttled::contains))
+                .sorted()
+                .toList();
+    }
+
+    private void addRules(String name, List<? extends Rule> rules) {
+        snapshot.putFragment(
+                name,
+                rules,
+                () -> JsonWriter.startObject()
+                        .putRecords(
+                                name,
+                                rules.stream()
+                                        .map(WebPageSnapshotBuilder::toLiveRule)
+                                        .toList()));
+    }
+
+    private static LiveRule toLiveRule(Rule rule) {
+        return new LiveRule(
+                rule instanceof SkippedHost,
+                switch (rule) {
+                    case AppRule appRule -> appRule.app();
+                    case SkippedHost host -> host.host();
+                },
+                rule instanceof AppRule appRule ? appRule.store() : null,
+                rule instanceof Throttle throttle ? Double.valueOf(throttle.ratio()) : null,
+                rule.origin().atMillis(),
+                rule.expiry().isPermanent() ? null : Long.valueOf(rule.expiry().epochMillis()),
+                rule.origin().who(),
+                rule.origin().reason());
+    }
+
+    /**
+     * On a follower, copies the changes from the leader's {@code /now} response into the web page's live data. The JSON
+     * of stores and apps is copied unmodified.
+     */
+    private void applyLeaderResponse(JsonFields response) {
+        NodeSummary sender = NodeSummary.readIfPresent(response);
+        if (sender != null) {
+            if (!sender.name().equals(sender.leader())) {
+                leaderIds.clear();
+                return;
+            }
+            reportedLeader = sender.leader();
+            reportedLeaderSince = Objects.requireNonNullElse(sender.leaderSinceMillis(), 0L);
+        }
+        if (response.hasField("Nodes")) {
+            long now = node.moments().now().epochMillis();
+            for (JsonFields each : response.getObjects("Nodes")) {
+                if (each.isTrue("Up")) {
+                    lastResponseMillis.put(each.getString("Name"), now - (long) each.getNumber("AnswerMillis", 0));
+                }
+            }
+            JsonWriter nodes = JsonWriter.startObject().put("Nodes", response.getList("Nodes"));
+            snapshot.putFragment("Nodes", nodes.text(), () -> nodes);
+        }
+        copyItemsFromLeader(response, LiveUpdate.STORES, snapshot.stores);
+        copyItemsFromLeader(response, "Apps", snapshot.apps);
+        for (JsonFields event : response.getObjects(LiveUpdate.EVENTS)) {
+            EventEntry entry = EventEntry.of(event);
+            // Skip events that this version of freno cannot parse.
+            if (entry != null) {
+                snapshot.addEvent(entry);
+            }
+        }
+        String id = response.getString("Id");
+        if (!id.equals(leaderIds.peekLast())) {
+            leaderIds.add(id);
+        }
+        if (leaderIds.size() > LEADER_IDS) {
+            leaderIds.remove();
+        }
+    }
+
+    private static void copyItemsFromLeader(JsonFields response, String list, WebPageSnapshot.JsonFragmentSet parts) {
+        Set<String> names = new HashSet<>();
+        for (JsonFields item : response.getObjects(list)) {
+            String name = item.getString("Name");
+            names.add(name);
+            parts.putFragment(
+                    name, item, () -> JsonWriter.serialize(item).toString().strip());
+        }
+        List<String> gone = response.getObject(LiveUpdate.REMOVED).getStrings(list);
+        parts.removeFragmentsExcept(response.hasField("After") ? name -> !gone.contains(name) : names::contains);
+    }
+}

@@ -1,0 +1,82 @@
+package dev.freno.server.features.memcached;
+
+import dev.freno.core.check.CheckRequest;
+import dev.freno.core.check.CheckRequest.Origin;
+import dev.freno.core.check.StoreState;
+import dev.freno.core.reading.MetricAggregate.HighestValue;
+import dev.freno.core.rules.AppName;
+import dev.freno.core.store.StoreSpec;
+import dev.freno.core.time.Moment;
+import dev.freno.server.stores.check.Checker;
+import dev.freno.server.stores.check.LiveStore;
+import dev.freno.server.stores.check.StoreRegistry;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A store's value as it may be published to memcached at one instant.
+ *
+ * <p>A memcached entry can live for up to {@link #LIFETIME}, and no shorter expiry exists. So a value is written only
+ * if it stays fresh for at least that long. The entry is then valid until it expires, even if this process is killed or
+ * frozen right after the write.
+ *
+ * @param value the value of the store's first metric
+ * @param atNanos when the probe that measured the value was sent
+ * @param isAlmostStale whether the value may become stale within {@link #LIFETIME}
+ */
+record MemcacheStoreValue(double value, long atNanos, boolean isAlmostStale) {
+    /** The expiry time of published entries, which is the shortest that memcached supports. */
+    static final Duration LIFETIME = Duration.ofSeconds(1);
+
+    /**
+     * Returns the value to publish in memcached for a store. Returns null if there is no fresh value, or if checks are
+     * refused for a reason that clients cannot see in this value: another metric, a store that this store depends on,
+     * the recovery period after an overload, or the report of another freno group in the share domain.
+     */
+    static @Nullable MemcacheStoreValue of(LiveStore store, StoreRegistry stores, Checker checker, Moment now) {
+        StoreState state = store.state();
+        if (!(state.aggregates().getFirst() instanceof HighestValue first)
+                || state.readOnlyPrimary() != null
+                || !checker.isHealthy(buildCheckRequest(state.spec(), first.value()), store, now)
+                || !stores.requiredStores(store).values().stream().allMatch(other -> checker.isHealthy(other, now))) {
+            return null;
+        }
+        // Memcached clients see only the store's first metric. So the entry must also expire before any other metric
+        // that can refuse writes becomes stale.
+        long until = Math.min(first.staleAfterNanos(), freshUntilNanos(state));
+        for (LiveStore other : stores.requiredStores(store).values()) {
+            until = Math.min(until, freshUntilNanos(other.state()));
+        }
+        long left = until - now.nanos();
+        return left < 0 ? null : new MemcacheStoreValue(first.value(), first.atNanos(), left < LIFETIME.toNanos());
+    }
+
+    /**
+     * Builds the internal check that must pass before a store's value is published to memcached. A value above the
+     * threshold is published too, so that clients wait. But a client may apply a higher threshold of its own, so
+     * everything else must still be healthy. For such a value, the check is therefore a read check with an unlimited
+     * threshold. A read check also passes if a store that this store depends on is read-only or recovering from an
+     * overload.
+     */
+    private static CheckRequest buildCheckRequest(StoreSpec store, double value) {
+        boolean isHigh = value > store.metrics().getFirst().threshold();
+        return new CheckRequest(
+                AppName.SELF_CHECK,
+                store.key().type(),
+                store.key().name(),
+                isHigh ? Double.MAX_VALUE : null,
+                false,
+                false,
+                Origin.CLIENT);
+    }
+
+    private static long freshUntilNanos(StoreState state) {
+        long until = Long.MAX_VALUE;
+        for (int i = 0; i < state.aggregates().size(); i++) {
+            if (!state.spec().metrics().get(i).watchOnly() && state.aggregates().get(i) instanceof HighestValue found) {
+                until = Math.min(until, found.staleAfterNanos());
+            }
+        }
+        return until;
+    }
+}

@@ -1,0 +1,108 @@
+package dev.freno.server.features.metrics;
+
+import dev.freno.core.check.MetricFinding;
+import dev.freno.core.check.Verdict;
+import dev.freno.core.reading.HostReading;
+import dev.freno.core.reading.Reading;
+import dev.freno.core.store.MetricSpec;
+import dev.freno.core.store.StoreKey;
+import dev.freno.core.time.Moment;
+import dev.freno.server.counters.MetricWriter;
+import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
+import dev.freno.server.stores.check.LiveStore;
+import dev.freno.server.stores.check.StoreRegistry;
+import dev.freno.server.stores.report.StoreReport;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the current Prometheus metrics of the stores, their host discovery and their hosts. Stateless. */
+final class StoreMetricsCollector {
+    /**
+     * Maximum number of per-host series in {@code /metrics}. Stores are exported in name order, so beyond this limit
+     * the hosts of the alphabetically last stores are omitted.
+     */
+    static final int MAX_HOSTS = 10_000;
+
+    private static final double NANOS_PER_SECOND = 1e9;
+
+    private StoreMetricsCollector() {}
+
+    /**
+     * Writes the metrics of all served stores.
+     *
+     * @param reports returns a store's report, or null if the store has just been removed
+     * @param hasHosts whether to write a series for each host
+     */
+    static void addMetricsOfAllStores(
+            MetricWriter metrics,
+            StoreRegistry stores,
+            Function<StoreKey, @Nullable StoreReport> reports,
+            boolean hasHosts,
+            Moment now) {
+        int hostsLeft = hasHosts ? MAX_HOSTS : 0;
+        for (LiveStore store : stores.all()) {
+            addStoreMetrics(metrics, store, stores.evaluateStore(store, now));
+            StoreReport report = reports.apply(store.key());
+            if (report != null) {
+                addInventoryMetrics(metrics, store.key().toString(), report.inventory(), now);
+                hostsLeft = addHostMetrics(metrics, report, now, hostsLeft);
+            }
+        }
+        metrics.add(
+                "freno_stores_dormant",
+                stores.all().stream().filter(LiveStore::isDormant).count());
+    }
+
+    private static void addStoreMetrics(MetricWriter metrics, LiveStore store, Verdict.ByMetrics verdict) {
+        String name = store.key().toString();
+        for (MetricFinding finding : verdict.findings()) {
+            boolean isFresh = finding.reason().hasValue();
+            metrics.add("freno_store_value", isFresh ? finding.value() : Double.NaN, name, finding.metric());
+            metrics.add("freno_store_threshold", finding.threshold(), name, finding.metric());
+            metrics.add("freno_store_load", isFresh ? finding.roundedLoad() : Double.NaN, name, finding.metric());
+        }
+        // Omit freno_store_refuses for a dormant store, which is rarely probed because no client checks it. Its stale
+        // values do not mean that it refuses writes: the next check would wait for a fresh probe.
+        if (!store.isDormant()) {
+            metrics.add(
+                    "freno_store_refuses",
+                    verdict.allows() ? 0 : 1,
+                    name,
+                    verdict.reason().name());
+        }
+    }
+
+    private static void addInventoryMetrics(MetricWriter metrics, String store, DiscoveryStatus inventory, Moment now) {
+        Long confirmed = inventory.confirmedAtNanos();
+        metrics.add("freno_inventory_hosts", inventory.hosts(), store);
+        metrics.add(
+                "freno_inventory_age_seconds",
+                confirmed == null ? Double.NaN : Math.max(0, now.nanos() - confirmed) / NANOS_PER_SECOND,
+                store);
+        metrics.add("freno_inventory_failing", inventory.isFailing() ? 1 : 0, store);
+    }
+
+    /** Exports the metric values of a store's hosts, and returns how many more per-host series fit within the limit. */
+    private static int addHostMetrics(MetricWriter metrics, StoreReport store, Moment now, int maxSeries) {
+        int left = maxSeries;
+        List<MetricSpec> specs = store.state().spec().metrics();
+        for (int i = 0; i < specs.size(); i++) {
+            long oldest = now.nanos() - specs.get(i).freshnessNanos();
+            for (HostReading host : store.hosts().get(i)) {
+                if (left > 0) {
+                    left--;
+                    metrics.add(
+                            "freno_host_value",
+                            host.reading() instanceof Reading.Value value && value.atNanos() >= oldest
+                                    ? value.value()
+                                    : Double.NaN,
+                            store.state().spec().key().toString(),
+                            specs.get(i).name(),
+                            host.host().toString());
+                }
+            }
+        }
+        return left;
+    }
+}

@@ -1,0 +1,188 @@
+package dev.freno.server.group.mysql;
+
+import dev.freno.core.store.InstanceKey;
+import dev.freno.core.time.TimeSource;
+import dev.freno.server.config.GroupSettings;
+import dev.freno.server.config.PemFiles;
+import dev.freno.server.config.PemFiles.PemException;
+import dev.freno.server.net.MySqlConnection;
+import dev.freno.server.net.MySqlConnector;
+import dev.freno.server.net.MySqlFailure;
+import dev.freno.server.net.ReconnectPolicy;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.SocketTimeoutException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Opens connections to the MySQL backend, the database that holds the group's lease and rules. After a refused login,
+ * all callers share one backoff period. Thread-safe.
+ */
+final class BackendConnector {
+    /**
+     * The size limit of a query result from the MySQL backend, in bytes. It is enough for the maximum number of rules
+     * with the longest names.
+     */
+    private static final int MAX_ANSWER_BYTES = 32 << 20;
+
+    /**
+     * The session settings of each backend connection: UTC, strict mode so that oversized values fail instead of being
+     * truncated, lock waits of at most 1 s, and a {@code wait_timeout} of 5 s so that the server releases the locks of
+     * a dead node.
+     */
+    private static final String SESSION_SETTINGS = "SET SESSION time_zone = '+00:00', sql_mode ="
+            + " 'STRICT_ALL_TABLES,NO_ENGINE_SUBSTITUTION', innodb_lock_wait_timeout = 1, lock_wait_timeout = 1,"
+            + " wait_timeout = 5, autocommit = 1";
+
+    private static final Logger LOG = LoggerFactory.getLogger(BackendConnector.class);
+
+    private final InstanceKey address;
+    private final MySqlConnector.Account account;
+    private final String session;
+    private final TimeSource moments;
+    private @Nullable FutureTask<InetAddress> lookup;
+    private @Nullable SQLException loginFailure;
+    private long refusedNanos;
+    private long backoffNanos;
+
+    /**
+     * Validates the backend settings without connecting.
+     *
+     * @throws IllegalArgumentException if the CA file for TLS is unreadable; the message names the file
+     */
+    BackendConnector(GroupSettings.MySqlBackend settings, TimeSource moments) {
+        this.address = new InstanceKey(settings.host(), settings.port());
+        this.account =
+                new MySqlConnector.Account(settings.user(), settings.password(), settings.schema(), "", settings.tls());
+        this.session = SESSION_SETTINGS
+                + (settings.collation().isEmpty() ? "" : ", collation_connection = " + settings.collation());
+        this.moments = moments;
+        Path ca = settings.tls().trustedCaFile();
+        if (ca != null) {
+            try {
+                var _ = PemFiles.createTrustManager(ca);
+            } catch (PemException e) {
+                throw new IllegalArgumentException("TLS: " + e.getMessage(), e);
+            }
+        }
+    }
+
+    /** Connects and logs in to the backend. Blocks; the timeout applies separately to each round trip. */
+    MySqlConnection connect(Duration timeout) throws SQLException {
+        long beganNanos = beginAttempt();
+        try {
+            resolveHost(timeout);
+            MySqlConnection connection =
+                    new MySqlConnector(account, timeout, MAX_ANSWER_BYTES, moments).connect(address);
+            try {
+                connection.query(session);
+            } catch (SQLException e) {
+                connection.abort();
+                throw e;
+            }
+            recordAttempt(beganNanos, null);
+            return connection;
+        } catch (IOException unreachable) {
+            SQLException failure = new SQLException(unreachable);
+            recordAttempt(beganNanos, failure);
+            throw failure;
+        } catch (SQLException e) {
+            recordAttempt(beganNanos, e);
+            throw e;
+        }
+    }
+
+    /**
+     * Starts an attempt to connect to the MySQL backend, or rethrows the last login failure during its backoff period.
+     * After that period one caller may try again, while the others keep getting the last failure.
+     */
+    private synchronized long beginAttempt() throws SQLException {
+        long now = nowNanos();
+        if (loginFailure != null) {
+            if (now - refusedNanos < backoffNanos) {
+                throw loginFailure;
+            }
+            refusedNanos = now;
+        }
+        return now;
+    }
+
+    private synchronized void recordAttempt(long beganNanos, @Nullable SQLException error) {
+        ReconnectPolicy retry = error == null ? ReconnectPolicy.SOON : chooseBackoff(MySqlFailure.of(error));
+        if (retry == ReconnectPolicy.SOON) {
+            loginFailure = null;
+        } else if (loginFailure == null || beganNanos >= refusedNanos) {
+            if (loginFailure == null && retry != ReconnectPolicy.SLOWLY) {
+                LOG.warn(
+                        "the {} refuses the login. It is tried again after {} s, and each time after twice as long, up to {}"
+                                + " min. A restart tries at once",
+                        this,
+                        TimeUnit.NANOSECONDS.toSeconds(retry.initialDelayNanos()),
+                        TimeUnit.NANOSECONDS.toMinutes(retry.maxDelayNanos()));
+            }
+            backoffNanos = loginFailure == null
+                    ? retry.initialDelayNanos()
+                    : Math.min(2 * backoffNanos, retry.maxDelayNanos());
+            refusedNanos = nowNanos();
+            loginFailure = error;
+        }
+    }
+
+    /**
+     * Chooses the backoff after a failed connection attempt. Timeouts back off because a frozen MySQL server still
+     * accepts connections, counts each abandoned login as an error, and blocks this host at {@code max_connect_errors}.
+     */
+    private static ReconnectPolicy chooseBackoff(MySqlFailure failure) {
+        return switch (failure.classifyError()) {
+            case TIMEOUT -> ReconnectPolicy.SLOWLY;
+            case CONNECT -> ReconnectPolicy.SOON;
+            default -> failure.retry();
+        };
+    }
+
+    /**
+     * Resolves the backend's host name on another thread with a timeout, because DNS can take half a minute. The JVM
+     * caches the result, so the login does not wait for DNS again.
+     */
+    private void resolveHost(Duration timeout) throws IOException {
+        FutureTask<InetAddress> pendingLookup;
+        synchronized (this) {
+            pendingLookup = lookup;
+            if (pendingLookup == null || pendingLookup.isDone()) {
+                pendingLookup = new FutureTask<>(() -> InetAddress.getByName(address.host()));
+                lookup = pendingLookup;
+                Thread.ofPlatform().daemon().name("freno-mysql-name").start(pendingLookup);
+            }
+        }
+        try {
+            pendingLookup.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException late) {
+            throw new SocketTimeoutException(
+                    "the name " + address.host() + " was not found within " + timeout.toMillis() + " ms");
+        } catch (ExecutionException unknown) {
+            throw new IOException(unknown.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted", e);
+        }
+    }
+
+    long nowNanos() {
+        return moments.now().nanos();
+    }
+
+    /** Describes the backend by its address, without credentials. */
+    @Override
+    public String toString() {
+        return "MySQL backend at " + address;
+    }
+}

@@ -1,0 +1,382 @@
+package dev.freno.server.group.mysql;
+
+import dev.freno.core.rules.Rule;
+import dev.freno.core.rules.RuleCommand;
+import dev.freno.core.rules.Rules;
+import dev.freno.core.time.TimeSource;
+import dev.freno.server.group.CommandResult;
+import dev.freno.server.group.LeaderLease;
+import dev.freno.server.net.OutageTracker;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Holds this node's copy of the rules: reloads them from the MySQL backend, and executes commands there in order of
+ * arrival. Both happen on one thread, so an older read never overwrites a newer write. {@link #rules} and
+ * {@link #submit} are thread-safe and do not block.
+ *
+ * <p>Each command is one transaction. The rule's row is locked, written, and read back, because the table may not store
+ * the value exactly. Then the lease row is locked and must name this node. So nothing commits after another node has
+ * taken the lease, and a new leader reads every acknowledged rule. A failure before COMMIT is sent changes nothing; a
+ * later failure leaves the outcome unknown.
+ */
+final class BackendRuleStore {
+    /** How often the rules are reloaded from the backend, to pick up changes by other nodes. */
+    static final Duration RELOAD_INTERVAL = Duration.ofSeconds(2);
+
+    /** The maximum number of commands that are queued or running at one time. */
+    static final int MAX_IN_FLIGHT = 1000;
+
+    /** A command that has waited this long in the queue is rejected as busy instead of being started. */
+    static final Duration QUEUE_TIMEOUT = Duration.ofSeconds(3);
+
+    /**
+     * The maximum length of a rule's name ({@code app}, {@code app/store} or a host) that is sent to the MySQL backend.
+     * The columns may have a lower limit.
+     */
+    static final int MAX_NAME = 512;
+
+    private static final Logger LOG = LoggerFactory.getLogger(BackendRuleStore.class);
+
+    private final BackendConnection backendConnection;
+    private final BackendNodeIdentity self;
+    private final LeaderLease lease;
+    private final TimeSource moments;
+    private final Executor thread;
+    private final Executor events;
+    private final Consumer<Rules> onRulesChanged;
+    private final BackendErrors failures;
+    private final RuleOriginTable origins = new RuleOriginTable();
+    private final OutageTracker tooMany = new OutageTracker();
+    private final Semaphore inFlightPermits = new Semaphore(MAX_IN_FLIGHT);
+    private volatile Rules rules = Rules.NONE;
+    private volatile boolean hasLoadedRules;
+    private boolean isMissingTableLogged;
+    private boolean isCommitting;
+    private boolean isLastCommitUnknown;
+
+    /**
+     * Creates an empty set of rules without contacting the backend.
+     *
+     * @param events delivers command results and rule changes, so that slow callbacks do not block {@code thread}
+     */
+    BackendRuleStore(
+            BackendConnection backendConnection,
+            BackendNodeIdentity self,
+            LeaderLease lease,
+            TimeSource moments,
+            Executor thread,
+            Executor events,
+            Consumer<Rules> onRulesChanged,
+            String backend) {
+        this.backendConnection = backendConnection;
+        this.self = self;
+        this.lease = lease;
+        this.moments = moments;
+        this.thread = thread;
+        this.events = events;
+        this.onRulesChanged = onRulesChanged;
+        this.failures = new BackendErrors(
+                "the rules at the " + backend + " cannot be read", "The rules last known stay in force on this node");
+    }
+
+    Rules rules() {
+        return rules;
+    }
+
+    /** Returns whether any rules have been loaded, from the backend or from the copy on disk. */
+    boolean hasLoadedRules() {
+        return hasLoadedRules;
+    }
+
+    /** Initializes the rules from the copy that an earlier process saved on disk. */
+    void restoreRules(Rules before) {
+        publishRules(before);
+    }
+
+    /** Reloads all rules, and notifies the listener if they have changed. Returns false if the reload failed. */
+    boolean reloadRules() {
+        return reloadRules(holdsLease());
+    }
+
+    /**
+     * Reloads all rules on the node that holds the leader lease, and verifies that the connected MySQL server has that
+     * lease. After a DNS failover of the backend, an open connection may still lead to the demoted primary, whose rules
+     * are outdated.
+     */
+    boolean reloadAsLeaseHolder() {
+        return reloadRules(true);
+    }
+
+    private boolean reloadRules(boolean asHolder) {
+        return failures.runAndLogFailure(() -> backendConnection.run(connection -> {
+            if (asHolder && !LeaseTable.holdsLease(connection, self)) {
+                throw new SQLException("this server does not have the lease of this node");
+            }
+            return readAllRules(connection);
+        }));
+    }
+
+    private Rules readAllRules(Connection connection) throws SQLException {
+        long now = moments.now().epochMillis();
+        List<Rule> loaded = new ArrayList<>();
+        boolean isTooMany = false;
+        for (RuleTable table : RuleTable.values()) {
+            List<Optional<Rule>> rows = table == RuleTable.EXEMPTIONS
+                    ? readExemptions(connection, now)
+                    : table.readActiveRules(connection, origins, now);
+            isTooMany |= rows.size() > table.maxRules;
+            rows.stream().limit(table.maxRules).flatMap(Optional::stream).forEach(loaded::add);
+        }
+        if (isTooMany && tooMany.recordFailure()) {
+            LOG.error(
+                    "the backend holds more than {} throttles, {} skipped hosts or {} exemptions: those last by name are not"
+                            + " in force",
+                    Rules.MAX_THROTTLES,
+                    Rules.MAX_SKIPPED_HOSTS,
+                    Rules.MAX_EXEMPTIONS);
+        } else if (!isTooMany && tooMany.recordSuccess()) {
+            LOG.info("the backend holds no more rules than are kept: all are in force again");
+        }
+        publishRules(Rules.of(loaded));
+        return rules;
+    }
+
+    /** Reads the exemptions. Returns none if {@code exempt_apps} is unusable, because older schemas lack that table. */
+    private List<Optional<Rule>> readExemptions(Connection connection, long nowMillis) throws SQLException {
+        try {
+            return RuleTable.EXEMPTIONS.readActiveRules(connection, origins, nowMillis);
+        } catch (SQLException e) {
+            if (!BackendErrors.isSchemaOrPrivilegeError(e)) {
+                throw e;
+            }
+            if (!isMissingTableLogged) {
+                isMissingTableLogged = true;
+                LOG.info("{}; all else works", describeMissingExemptionsTable(e));
+            }
+            return List.of();
+        }
+    }
+
+    /** Returns the message that explains why apps cannot be exempted, and how to create the missing table. */
+    private static String describeMissingExemptionsTable(SQLException error) {
+        return "no app can be exempt: the backend's table " + RuleTable.EXEMPTIONS.table + " cannot be used ("
+                + BackendErrors.describeError(error) + "); run `freno schema`, which prints it, and create it";
+    }
+
+    /** Replaces this node's rules, and notifies the listener if they have changed. */
+    private void publishRules(Rules latest) {
+        if (!latest.equals(rules)) {
+            rules = latest;
+            events.execute(() -> onRulesChanged.accept(latest));
+        }
+        hasLoadedRules = true;
+    }
+
+    /**
+     * Deletes expired rules, and the rows of {@code rule_origins} that belong to no rule, from the MySQL backend. After
+     * a failure, the next purge tries again.
+     */
+    void purgeExpiredRules() {
+        long now = moments.now().epochMillis();
+        try {
+            backendConnection.run(connection -> {
+                purgeExpiredRules(connection, origins, now);
+                return true;
+            });
+        } catch (SQLException e) {
+            LOG.debug("rows that have ended are not removed: {}", BackendErrors.describeError(e));
+        }
+    }
+
+    static void purgeExpiredRules(Connection connection, RuleOriginTable origins, long nowMillis) throws SQLException {
+        RuleTable.THROTTLES.purgeExpiredRules(connection, nowMillis);
+        RuleTable.HOSTS.purgeExpiredRules(connection, nowMillis);
+        purgeOptionalTable(() -> origins.deleteOrphanedOrigins(connection));
+        purgeOptionalTable(() -> RuleTable.EXEMPTIONS.purgeExpiredRules(connection, nowMillis));
+    }
+
+    /** Purges a table that older schemas lack, and ignores errors about a missing table or privilege. */
+    private static void purgeOptionalTable(BackendErrors.BackendOperation purge) throws SQLException {
+        try {
+            purge.run();
+        } catch (SQLException e) {
+            if (!BackendErrors.isSchemaOrPrivilegeError(e)) {
+                throw e;
+            }
+        }
+    }
+
+    CompletionStage<CommandResult> submit(RuleCommand command) {
+        if (!holdsLease()) {
+            return CompletableFuture.completedFuture(new CommandResult.NoLeader());
+        }
+        RuleTable table = RuleTable.of(command);
+        if (table == null) {
+            // DropExpired needs no statement: expired rows have no effect, and the periodic purge deletes them.
+            return CompletableFuture.completedFuture(new CommandResult.Committed());
+        }
+        String refusalReason = findRefusalReason(command);
+        if (refusalReason != null) {
+            return CompletableFuture.completedFuture(new CommandResult.Refused(refusalReason));
+        }
+        if (!inFlightPermits.tryAcquire()) {
+            return CompletableFuture.completedFuture(new CommandResult.Busy(MAX_IN_FLIGHT + " commands are under way"));
+        }
+        long until = moments.now().nanos() + QUEUE_TIMEOUT.toNanos();
+        return CompletableFuture.supplyAsync(() -> executeCommand(command, table, until), thread)
+                .whenComplete((result, bug) -> inFlightPermits.release())
+                .thenApplyAsync(Function.identity(), events)
+                .minimalCompletionStage();
+    }
+
+    private boolean holdsLease() {
+        return lease.isValidAt(moments.now().nanos());
+    }
+
+    /** Returns the reason why a command cannot be stored as a row of the backend, or null if it can. */
+    static @Nullable String findRefusalReason(RuleCommand command) {
+        String name = rowKey(command);
+        if (name.length() > MAX_NAME) {
+            return "a name of " + name.length() + " characters is longer than the MySQL backend's tables hold";
+        }
+        boolean sets = command instanceof RuleCommand.ThrottleApp || command instanceof RuleCommand.ExemptApp;
+        if (sets && command instanceof RuleCommand.AppCommand app && app.app().contains("/")) {
+            return "an app's name holds no slash: '" + name + "'";
+        }
+        return command instanceof RuleCommand.SkipHost skip && skip.expiry().isPermanent()
+                ? "a host is skipped until an instant, not for ever"
+                : null;
+    }
+
+    /** Returns the primary key of the row that a command changes: {@code app}, {@code app/store} or the host. */
+    private static String rowKey(RuleCommand command) {
+        return switch (command) {
+            case RuleCommand.AppCommand app -> {
+                String scope = app.scope();
+                yield scope == null ? app.app() : app.app() + "/" + scope;
+            }
+            case RuleCommand.HostCommand host -> host.host();
+            case RuleCommand.DropExpired _ -> "";
+        };
+    }
+
+    private CommandResult executeCommand(RuleCommand command, RuleTable table, long untilNanos) {
+        if (!holdsLease()) {
+            return new CommandResult.NoLeader();
+        }
+        if (moments.now().nanos() >= untilNanos) {
+            return new CommandResult.Busy("no turn within " + QUEUE_TIMEOUT.toSeconds() + " s");
+        }
+        isCommitting = false;
+        try {
+            return backendConnection.run(connection -> runTransaction(connection, command, table));
+        } catch (SQLException e) {
+            String why = BackendErrors.describeError(e);
+            if (isCommitting) {
+                isLastCommitUnknown = true;
+                thread.execute(this::reloadRules);
+                return new CommandResult.OutcomeUnknown(why);
+            }
+            return BackendErrors.isInvalidValueError(e)
+                    ? new CommandResult.Refused("the MySQL backend cannot hold it: " + why)
+                    : new CommandResult.Failed("the MySQL backend failed: " + why);
+        }
+    }
+
+    private CommandResult runTransaction(Connection connection, RuleCommand command, RuleTable table)
+            throws SQLException {
+        if (isLastCommitUnknown) {
+            // The outcome of an earlier COMMIT is unknown, so this node's copy of the rules may be out of date.
+            readAllRules(connection);
+            isLastCommitUnknown = false;
+        }
+        JdbcStatements.executeUpdate(connection, "start transaction");
+        Rules.ApplyResult change = writeRuleRow(connection, command, table);
+        if (change.refusal() != null) {
+            JdbcStatements.executeUpdate(connection, "rollback");
+            return new CommandResult.Refused(change.refusal());
+        }
+        if (!LeaseTable.lockAndCheckLease(connection, self)) {
+            lease.shortenTo(LeaderLease.DISTANT_PAST);
+            JdbcStatements.executeUpdate(connection, "rollback");
+            return new CommandResult.NoLeader();
+        }
+        isCommitting = true;
+        JdbcStatements.executeUpdate(connection, "commit");
+        publishRules(change.rules());
+        return holdsLease()
+                ? new CommandResult.Committed()
+                : new CommandResult.OutcomeUnknown("leadership ended while it was under way");
+    }
+
+    /**
+     * Writes the table row that a command changes, and reads it back to verify that MySQL stored it exactly. Returns
+     * the resulting rules, or a refusal.
+     */
+    private Rules.ApplyResult writeRuleRow(Connection connection, RuleCommand command, RuleTable table)
+            throws SQLException {
+        String key = rowKey(command);
+        Rule found;
+        try {
+            found = table.lockAndReadRule(connection, key);
+        } catch (SQLException e) {
+            if (table == RuleTable.EXEMPTIONS && BackendErrors.isSchemaOrPrivilegeError(e)) {
+                return refusedChange(describeMissingExemptionsTable(e));
+            }
+            throw e;
+        }
+        boolean isSame = found != null && found.key().equals(key);
+        Rule after = applyToRow(isSame ? found : null, command);
+        Rules.ApplyResult change = after == null ? rules.apply(command) : rules.withRule(after);
+        if (change.refusal() != null) {
+            return change;
+        }
+        if (after == null) {
+            if (isSame) {
+                table.markRemoved(connection, key);
+            }
+            return change;
+        }
+        if (found != null && !isSame && found.isActiveAt(moments.now().epochMillis())) {
+            return refusedChange("the collation of the backend's table takes '" + key + "' and '" + found.key()
+                    + "' for the same name; `freno schema` prints tables that do not");
+        }
+        table.upsertRule(connection, after);
+        Rule stored = table.lockAndReadRule(connection, key);
+        if (!RuleTable.withoutOriginDetails(after).equals(stored)) {
+            return refusedChange(
+                    "the backend's table keeps " + stored + " for " + RuleTable.withoutOriginDetails(after));
+        }
+        return rules.withRule(origins.writeOrigin(connection, table, after));
+    }
+
+    /**
+     * Applies a command to the rule that is stored in one table row, if any. Returns the rule to store, or null if the
+     * command removes the rule.
+     */
+    static @Nullable Rule applyToRow(@Nullable Rule before, RuleCommand command) {
+        Rules row = before == null ? Rules.NONE : Rules.of(List.of(before));
+        return row.apply(command).rules().allRules().stream()
+                .findFirst()
+                .map(RuleTable::roundToSeconds)
+                .orElse(null);
+    }
+
+    private Rules.ApplyResult refusedChange(String why) {
+        return new Rules.ApplyResult(rules, why);
+    }
+}

@@ -1,0 +1,334 @@
+package dev.freno.server.group.raft;
+
+import dev.freno.core.time.Moment;
+import dev.freno.core.time.TimeSource;
+import dev.freno.server.group.LeaderLease;
+import dev.freno.server.group.raft.disk.LeaderLogEntry;
+import dev.freno.server.group.raft.members.ForcedLeadershipMonitor;
+import dev.freno.server.group.raft.ratis.ConfiguredMembers;
+import dev.freno.server.group.raft.ratis.QuorumTracker;
+import dev.freno.server.group.raft.ratis.RaftNode;
+import dev.freno.server.group.raft.ratis.RaftPeerClient;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tracks whether this node is the raft leader, and transfers leadership between nodes. When a leader dies:
+ *
+ * <ol>
+ *   <li>The followers receive no heartbeat for 250 to 500 ms, and one starts an election. A majority votes only for a
+ *       node whose log has all committed entries, so every acknowledged throttle survives. Ratis does this.
+ *   <li>{@link #recordElection}: the winner records the time, and Ratis applies the rest of its log to the rules.
+ *   <li>{@link #onLeaderReady}: the winner does not act as leader yet. The old leader may be alive but frozen or
+ *       partitioned, so its lease must expire first.
+ *   <li>{@link #renewLease} sends heartbeats every 50 ms, and {@link #majorityConfirmed} extends the lease when a majority has
+ *       replied. From the first such majority on, this node acts as leader.
+ *   <li>The stores are notified and probe all hosts again. Their {@code FreshReadings} make checks wait for the
+ *       results.
+ * </ol>
+ *
+ * <p>A leader that stops gracefully writes a {@code Released} entry to the log, so that its successor need not wait.
+ *
+ * <p>Thread-safe. Ratis calls this class on its own threads and under its locks, so only {@link #handOverBeforeStop} blocks.
+ */
+final class RaftLeadership implements QuorumTracker.Listener {
+    private static final Duration HAND_OVER_LIMIT = Duration.ofSeconds(2);
+
+    /**
+     * The duration of the leader lease in a single-node group. It can be longer than usual because no other node can
+     * become leader, but it still expires if the process freezes.
+     */
+    private static final Duration SINGLE_NODE_LEASE = Duration.ofSeconds(3);
+
+    private static final Duration RECENT_REPLY_WINDOW = Duration.ofSeconds(1);
+    private static final Duration NOTE_LIMIT = Duration.ofMillis(500);
+    private static final Duration ELECTION_LIMIT = Duration.ofMillis(700);
+    private static final long POLL_NANOS = 2_000_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(RaftLeadership.class);
+
+    private final ConfiguredMembers members;
+    private final ForcedLeadershipMonitor forced;
+    private final LeaderLogEntry.Announced announcement;
+    private final RaftNode node;
+    private final Consumer<Duration> scheduleRenewal;
+    private final TimeSource moments;
+    private final Runnable onLeaseValid;
+    private final QuorumTracker quorum = new QuorumTracker(this);
+    private final LeaderLease lease = new LeaderLease();
+    private volatile long electedNanos = LeaderLease.DISTANT_PAST;
+
+    /**
+     * Creates the leadership state of a node that is not yet the leader.
+     *
+     * @param forced the {@code ForceLeadership} claim; while it is valid, this node refuses to hand over leadership
+     * @param scheduleRenewal schedules an extra call of {@link #renewLease} after the given delay
+     */
+    RaftLeadership(
+            ConfiguredMembers members,
+            ForcedLeadershipMonitor forced,
+            LeaderLogEntry.Announced announcement,
+            RaftNode node,
+            Consumer<Duration> scheduleRenewal,
+            TimeSource moments,
+            Runnable onLeaseValid) {
+        this.members = members;
+        this.forced = forced;
+        this.announcement = announcement;
+        this.node = node;
+        this.scheduleRenewal = scheduleRenewal;
+        this.moments = moments;
+        this.onLeaseValid = onLeaseValid;
+    }
+
+    QuorumTracker quorum() {
+        return quorum;
+    }
+
+    /** Returns whether this node holds a valid leader lease right now. */
+    boolean hasValidLease() {
+        return lease.isValidAt(moments.now().nanos());
+    }
+
+    /** Returns whether this node has given up leadership permanently, because it is stopping or has failed. */
+    boolean hasResignedPermanently() {
+        return lease.hasEndedPermanently();
+    }
+
+    /** Returns whether this node acts as leader because of {@code ForceLeadership}. */
+    boolean isForced() {
+        return forced.isActive();
+    }
+
+    /**
+     * Returns whether {@code ForceLeadership} is configured and still applies. It stops applying once this node has
+     * seen a leader or a majority of its group.
+     */
+    boolean mayBeForced() {
+        return !forced.hasEnded();
+    }
+
+    void endPermanently() {
+        lease.endPermanently();
+    }
+
+    /** Records the time at which this node won a raft election. */
+    void recordElection() {
+        electedNanos = moments.now().nanos();
+    }
+
+    /**
+     * Starts the lease once Ratis has made this node the leader and applied all previously committed entries.
+     *
+     * @param released whether the previous leader released its lease, so that there is no need to wait for its expiry
+     */
+    void onLeaderReady(boolean released) {
+        // Reset the recorded election time, so that a later term cannot reuse it. If Ratis did not report the election,
+        // use the current time, which only makes this node wait longer.
+        long now = moments.now().nanos();
+        long elected = electedNanos == LeaderLease.DISTANT_PAST ? now : electedNanos;
+        electedNanos = LeaderLease.DISTANT_PAST;
+        if (released || (members.isSingleNode() && !quorum.hasFollowers())) {
+            lease.begin(LeaderLease.DISTANT_PAST);
+        } else {
+            long from = elected + QuorumTracker.NEW_LEADER_WAIT.toNanos();
+            lease.begin(from);
+            scheduleRenewal.accept(Duration.ofNanos(from - now));
+        }
+        scheduleRenewal.accept(Duration.ZERO);
+        if (lease.hasEndedPermanently()) { // This node was elected while stopping.
+            RaftPeerClient.THREADS.newThread(this::handOverBeforeStop).start();
+        }
+    }
+
+    /**
+     * Returns whether this node is the elected raft leader and is not handing leadership over. The result may be true
+     * before the leader lease is valid.
+     */
+    boolean isElectedLeader() {
+        return node.isLeaderReady() && lease.acceptsRenewals();
+    }
+
+    /** Requests a lease renewal from the followers. A single-node group renews its lease directly. */
+    void renewLease(Moment now) {
+        int epoch = lease.epoch(); // Read the epoch first, so that shortening the lease voids this renewal.
+        boolean sole = node.isOnlyMember();
+        if (!isElectedLeader()) {
+            return;
+        }
+        if (sole) {
+            // A new node that is already receiving log entries may become a voter at any time. Once there is such a
+            // node, use the short lease of a multi-node group.
+            Duration leaseDuration = quorum.hasFollowers() ? QuorumTracker.LEASE : SINGLE_NODE_LEASE;
+            lease.extendUntil(epoch, now.nanos() + leaseDuration.toNanos());
+        } else {
+            quorum.requestLeaseRenewal(now.nanos());
+        }
+    }
+
+    @Override
+    public void majorityConfirmed(long sinceNanos) {
+        boolean led = hasValidLease();
+        lease.extendUntil(lease.epoch(), sinceNanos + QuorumTracker.LEASE.toNanos());
+        if (!led && hasValidLease()) {
+            onLeaseValid.run();
+        }
+    }
+
+    /** Shortens the long lease of a single-node group, because the new follower may become a voter. */
+    @Override
+    public void followerJoined() {
+        lease.shortenTo(moments.now().nanos() + QuorumTracker.LEASE.toNanos());
+        scheduleRenewal.accept(Duration.ZERO);
+    }
+
+    /** Ends the lease when Ratis reports that this node is no longer the leader. */
+    void onLeadershipLost() {
+        lease.end();
+        scheduleRenewal.accept(Duration.ZERO);
+    }
+
+    /**
+     * Gives up leadership permanently because this node is stopping, and transfers it to a follower if there is one.
+     * Blocks until another node is the leader, for at most two seconds.
+     */
+    void handOverBeforeStop() {
+        if (forced.isActive()) {
+            return;
+        }
+        lease.endPermanently();
+        scheduleRenewal.accept(Duration.ZERO);
+        List<RaftPeerId> successors = quorum.responsiveFollowers(RECENT_REPLY_WINDOW);
+        if (node.isLeaderReady() && !successors.isEmpty()) {
+            boolean led = handOverTo(successors);
+            LOG.info("{} gave leadership away; now {} leads", members.ownName(), led ? node.leaderName() : "nobody");
+        }
+    }
+
+    /**
+     * Starts a leadership transfer in the background. This node resumes as leader if no follower takes over.
+     *
+     * @param target the name of the new leader, or an empty string for any follower
+     * @return {@code ok}, or the reason why no transfer was started
+     */
+    String transferLeadership(String target) {
+        if (forced.isActive()) {
+            return "leadership of this node is forced";
+        }
+        if (members.ownName().equals(target)) {
+            return target + " leads already";
+        }
+        List<RaftPeerId> successors = quorum.responsiveFollowers(RECENT_REPLY_WINDOW).stream()
+                .filter(follower -> target.isEmpty() || follower.toString().equals(target))
+                .toList();
+        if (successors.isEmpty()) {
+            return target.isEmpty() ? "no other member answers" : target + " is not a member that answers";
+        }
+        if (!lease.acceptsRenewals()) {
+            return members.ownName() + " is giving leadership away already";
+        }
+        RaftPeerClient.THREADS.newThread(() -> transferLeadership(successors)).start();
+        return "ok";
+    }
+
+    private void transferLeadership(List<RaftPeerId> successors) {
+        if (!lease.suspend()) {
+            return;
+        }
+        scheduleRenewal.accept(Duration.ZERO);
+        if (handOverTo(successors)) {
+            LOG.info("{} gave leadership to {}, as was asked for", members.ownName(), node.leaderName());
+            return;
+        }
+        // No follower became leader. Before leading again, announce this node in the raft log, which revokes the entry
+        // that released its lease. Ratis rejects writes while a transfer is in progress, so retry.
+        while (node.isLeaderReady() && !Thread.currentThread().isInterrupted()) {
+            if (commitLeaderEntry(announcement)) {
+                LOG.warn("none of {} took over leadership; {} goes on", successors, members.ownName());
+                lease.resume();
+                return;
+            }
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+    }
+
+    /**
+     * Asks the followers, in the background, to take over leadership; this node stays leader if none does. The lease is
+     * not released in the raft log, so the successor waits until it has expired.
+     */
+    void resignInBackground() {
+        RaftPeerClient.THREADS
+                .newThread(() -> {
+                    for (RaftPeerId successor : quorum.responsiveFollowers(RECENT_REPLY_WINDOW)) {
+                        if (isElectedLeader()) {
+                            var _ = awaitSuccess(
+                                    () -> node.transferLeadership(successor, ELECTION_LIMIT),
+                                    ELECTION_LIMIT.plusMillis(50));
+                        }
+                    }
+                })
+                .start();
+    }
+
+    /** Transfers leadership, and returns whether another node is now the leader. The lease must already have ended. */
+    private boolean handOverTo(List<RaftPeerId> successors) {
+        long deadline = moments.now().nanos() + HAND_OVER_LIMIT.toNanos();
+        // Record in the raft log that the lease is released, so that the next leader need not wait for it to expire.
+        boolean isReleaseCommitted = commitLeaderEntry(new LeaderLogEntry.Released(members.ownName()));
+        LOG.debug(
+                "{} to be succeeded by one of {}, release in the log: {}",
+                members.ownName(),
+                successors,
+                isReleaseCommitted);
+
+        // Ask each follower to start an election, beginning with the one that has the longest log.
+        for (RaftPeerId successor : successors) {
+            long left = deadline - moments.now().nanos();
+            if (isAnotherNodeLeader() || left <= 0 || !node.isLeaderReady()) {
+                break;
+            }
+            Duration limit = Duration.ofNanos(Math.clamp(left, 1_000_000, ELECTION_LIMIT.toNanos()));
+            if (!awaitSuccess(() -> node.transferLeadership(successor, limit), limit.plusMillis(50))) {
+                LOG.info("{} did not take over leadership from {} in time", successor, members.ownName());
+            }
+        }
+
+        // If this node has stepped down, wait for the first message from the new leader.
+        while (!isAnotherNodeLeader() && !node.isLeaderReady() && moments.now().nanos() < deadline) {
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+        return isAnotherNodeLeader();
+    }
+
+    private boolean isAnotherNodeLeader() {
+        String leader = node.leaderName();
+        return leader != null && !leader.equals(members.ownName());
+    }
+
+    private boolean commitLeaderEntry(LeaderLogEntry note) {
+        return awaitSuccess(() -> node.appendEntry(LeaderLogEntry.encode(note)), NOTE_LIMIT);
+    }
+
+    private static boolean awaitSuccess(Supplier<CompletableFuture<RaftClientReply>> request, Duration limit) {
+        try {
+            return request.get().get(limit.toMillis(), TimeUnit.MILLISECONDS).isSuccess();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        } catch (TimeoutException | ExecutionException | RuntimeException e) {
+            LOG.debug("no success", e);
+            return false;
+        }
+    }
+}

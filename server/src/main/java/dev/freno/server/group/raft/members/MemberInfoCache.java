@@ -1,0 +1,187 @@
+package dev.freno.server.group.raft.members;
+
+import dev.freno.core.store.InstanceKey;
+import dev.freno.core.time.TimeSource;
+import dev.freno.server.group.GroupReport;
+import dev.freno.server.group.MemberStatus;
+import dev.freno.server.group.PeerInfo;
+import dev.freno.server.group.raft.disk.RuleCommandCodec;
+import dev.freno.server.group.raft.ratis.ConfiguredMembers;
+import dev.freno.server.group.raft.ratis.QuorumTracker;
+import dev.freno.server.group.raft.ratis.RaftNode;
+import dev.freno.server.group.raft.ratis.RaftPeerClient;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Caches information about the raft members. Each member is queried over its raft port for its HTTP address, supported
+ * log format and version: every second until it responds, and then periodically to detect changes.
+ *
+ * <p>Thread-safe, except that {@link #pollMembers()} must be called from one thread. Only
+ * {@link #findGroupWithoutThisNode} blocks.
+ */
+public final class MemberInfoCache {
+    /**
+     * Once in this many polling rounds, all raft members are queried again, including those whose details are cached.
+     */
+    private static final int FULL_REFRESH_ROUNDS = 10;
+
+    private static final Logger LOG = LoggerFactory.getLogger(MemberInfoCache.class);
+
+    private final ConfiguredMembers configured;
+    private final @Nullable InstanceKey ownHttp;
+    private final RaftNode node;
+    private final QuorumTracker quorum;
+    private final RaftPeerClient peerClient;
+    private final TimeSource moments;
+    private final Map<InstanceKey, InstanceKey> http = new ConcurrentHashMap<>();
+
+    /** The highest log format version that each member can read; 0 if the member is too old to support the query. */
+    private final Map<InstanceKey, Integer> formats = new ConcurrentHashMap<>();
+
+    private final Map<InstanceKey, PeerInfo> about = new ConcurrentHashMap<>();
+    private final Set<InstanceKey> pendingQueries = ConcurrentHashMap.newKeySet();
+    private int round;
+
+    public MemberInfoCache(
+            ConfiguredMembers configured,
+            @Nullable InstanceKey ownHttp,
+            RaftNode node,
+            QuorumTracker quorum,
+            RaftPeerClient peerClient,
+            TimeSource moments) {
+        this.configured = configured;
+        this.ownHttp = ownHttp;
+        this.node = node;
+        this.quorum = quorum;
+        this.peerClient = peerClient;
+        this.moments = moments;
+    }
+
+    /**
+     * Starts one round of background queries to the members. Does nothing during an election, so as not to delay it.
+     */
+    public void pollMembers() {
+        if (node.leaderName() == null) {
+            return;
+        }
+        boolean all = ++round % FULL_REFRESH_ROUNDS == 0;
+        Collection<InstanceKey> members = members();
+        http.keySet().retainAll(members);
+        formats.keySet().retainAll(members);
+        about.keySet().retainAll(members);
+        for (InstanceKey member : members) {
+            // Keep polling a member that runs an older freno, because it may be upgraded at any time.
+            boolean isKnown = http.containsKey(member) && formats.getOrDefault(member, 0) >= RuleCommandCodec.VERSION;
+            if (!member.equals(configured.self()) && (all || !isKnown) && pendingQueries.add(member)) {
+                RaftPeerClient.THREADS.newThread(() -> pollMembers(member)).start();
+            }
+        }
+    }
+
+    private void pollMembers(InstanceKey member) {
+        try {
+            InstanceKey httpAddress = peerClient.queryHttpAddress(member);
+            if (httpAddress != null) {
+                http.put(member, httpAddress);
+            }
+            String versions = peerClient.queryLocalState(member, RaftPeerClient.FORMAT);
+            boolean isUnderstood = versions.matches("[0-9]{1,9} .*");
+            long askedMillis = moments.now().epochMillis();
+            String answer = peerClient.queryLocalState(member, RaftPeerClient.ABOUT);
+            about.put(
+                    member,
+                    PeerInfo.parseReply(answer, askedMillis, moments.now().epochMillis()));
+            formats.put(member, isUnderstood ? Integer.parseInt(versions.substring(0, versions.indexOf(' '))) : 0);
+        } catch (IOException | RuntimeException e) { // Failed gRPC calls throw unchecked exceptions.
+            LOG.debug("{} does not say what it reads", member, e);
+        } finally {
+            pendingQueries.remove(member);
+        }
+    }
+
+    /**
+     * Returns the reason why a command that exempts an app must not be written to the raft log now, or null if it may.
+     * A member that runs an older freno would stop when it reads such an entry. A member that is down counts with the
+     * log format that it last reported; if it never reported one, it is ignored.
+     */
+    public @Nullable String findReasonToRefuseExemptions() {
+        Map<String, QuorumTracker.FollowerProgress> followers = quorum.progress();
+        for (InstanceKey member : members()) {
+            Integer formatVersion = formats.get(member);
+            QuorumTracker.FollowerProgress follower = followers.get(member.toString());
+            if (formatVersion != null && formatVersion < RuleCommandCodec.VERSION) {
+                return member + " runs an older freno, which does not know exemptions and would stop: upgrade it first";
+            }
+            if (formatVersion == null && follower != null && follower.isReachable()) {
+                return member + " has not said yet whether it knows exemptions: try again in a second";
+            }
+        }
+        return null;
+    }
+
+    /** Returns the sorted members of the current raft membership, or of the configuration until this node has one. */
+    private Collection<InstanceKey> members() {
+        try {
+            Set<InstanceKey> currentMembers = node.members();
+            return currentMembers.isEmpty() ? configured.all() : currentMembers;
+        } catch (UncheckedIOException closed) {
+            return configured.all();
+        }
+    }
+
+    /**
+     * Returns the members of a running group that excludes this node, or null if there is no such group. An excluded
+     * node otherwise only sees that there is no leader. Blocks while querying the other nodes.
+     */
+    public @Nullable Set<InstanceKey> findGroupWithoutThisNode() {
+        GroupReport.Leader leader =
+                node.leaderName() == null ? JoinLoop.findConfirmedLeader(configured, peerClient) : null;
+        return leader == null
+                        || !leader.state().settled()
+                        || leader.state().members().contains(configured.self())
+                ? null
+                : leader.state().members();
+    }
+
+    /** Returns the freno version and clock offset that each other member last reported. */
+    public Map<InstanceKey, PeerInfo> peerInfo() {
+        return Map.copyOf(about);
+    }
+
+    /**
+     * Returns the status of all members, sorted by address.
+     *
+     * @param leader the name of the leader, or null if there is none
+     */
+    public List<MemberStatus> listMemberStatus(@Nullable String leader) {
+        Map<String, QuorumTracker.FollowerProgress> followers = quorum.progress();
+        return members().stream()
+                .map(address -> {
+                    String name = address.toString();
+                    boolean self = address.equals(configured.self());
+                    boolean leads = name.equals(leader);
+                    QuorumTracker.FollowerProgress follower = followers.get(name);
+                    // The leader is reachable, because Ratis names a leader only while its heartbeats arrive.
+                    Boolean isReachable = (self || leads) ? Boolean.TRUE : null;
+                    return new MemberStatus(
+                            name,
+                            self ? ownHttp : http.get(address),
+                            self,
+                            leads,
+                            follower == null ? isReachable : Boolean.valueOf(follower.isReachable()),
+                            follower == null ? null : follower.entriesBehind(),
+                            follower == null ? null : follower.sinceAnswer(),
+                            self ? PeerInfo.ofLocalNode(false) : about.getOrDefault(address, PeerInfo.UNKNOWN));
+                })
+                .toList();
+    }
+}

@@ -1,0 +1,250 @@
+package dev.freno.server.group.raft.ratis;
+
+import dev.freno.server.group.LeaderLease;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LogAppender;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Determines the latest time at which a majority still followed this leader, as the basis of the leader lease. A voter
+ * that accepts a message in this node's term had not voted in a later term when the message was created, so any
+ * successor is elected after that time. Each renewal request triggers heartbeats, and a reply counts for the latest
+ * request that preceded its message.
+ *
+ * <p>A Ratis read cannot serve as this proof: if nothing was committed since the previous read, version 3.3.0 answers
+ * without contacting the followers.
+ *
+ * <p>Thread-safe.
+ */
+public final class QuorumTracker {
+    /** The duration of the leader lease, counted from before the confirming heartbeats were sent. */
+    public static final Duration LEASE = Duration.ofMillis(250);
+
+    /**
+     * How long a newly elected node waits before acting as leader: one lease, plus 10 % for clock drift. Its voters may
+     * have followed the previous leader until the election. The wait does not rely on followers withholding their
+     * votes, which Ratis does not do for a candidate with a higher term.
+     */
+    public static final Duration NEW_LEADER_WAIT = LEASE.plus(LEASE.dividedBy(10));
+
+    /**
+     * The time without a reply after which a follower counts as unreachable: several times the slowest normal reply.
+     */
+    public static final Duration UNREACHABLE_AFTER = Duration.ofSeconds(2);
+
+    private final Listener events;
+    private final Map<RaftPeerId, Follower> followers = new HashMap<>();
+    private long lastRenewalRequestNanos = LeaderLease.DISTANT_PAST;
+
+    /**
+     * Receives new followers and lease confirmations. Called on Ratis threads under Ratis locks, so it must not block.
+     */
+    public interface Listener {
+        /** Called when this leader starts replicating to a node, which may become a voter. */
+        void followerJoined();
+
+        /**
+         * Called when a majority of the raft members has confirmed this leader. The confirmation proves that no other
+         * leader had been elected by {@code sinceNanos}.
+         */
+        void majorityConfirmed(long sinceNanos);
+    }
+
+    /**
+     * The replication progress of one raft follower.
+     *
+     * @param sinceAnswer the time since the follower's last reply
+     * @param entriesBehind the number of committed entries that the follower lacks; null until it reports its position
+     */
+    public record FollowerProgress(
+            Duration sinceAnswer, @Nullable Long entriesBehind) {
+        public boolean isReachable() {
+            return sinceAnswer.compareTo(UNREACHABLE_AFTER) <= 0;
+        }
+    }
+
+    /** The leader's record of one follower during one raft term. */
+    private static final class Follower {
+        private final LogAppender appender;
+        private final long term;
+
+        /**
+         * The times of recent lease renewal requests, keyed by the Ratis call id of the first message sent to this
+         * follower after each request. A reply's call id thus shows which renewal it confirms.
+         */
+        private final NavigableMap<Long, Long> renewalRequests = new TreeMap<>();
+
+        private long confirmedNanos = LeaderLease.DISTANT_PAST;
+        private boolean reportedUnreachable;
+
+        Follower(LogAppender appender, long term) {
+            this.appender = appender;
+            this.term = term;
+        }
+
+        FollowerProgress progress() {
+            FollowerInfo follower = appender.getFollower();
+            long committed = appender.getServer().getRaftLog().getLastCommittedIndex();
+            long matchIndex = follower.getMatchIndex();
+            return new FollowerProgress(
+                    Duration.ofMillis(follower.getLastRpcResponseTime().elapsedTimeMs()),
+                    matchIndex < 0 ? null : Math.max(0, committed - matchIndex));
+        }
+    }
+
+    public QuorumTracker(Listener events) {
+        this.events = events;
+    }
+
+    /** Registers a follower for which Ratis has just created a log appender. */
+    void registerFollower(LogAppender appender) {
+        long term = appender.getServer().getInfo().getCurrentTerm();
+        synchronized (this) {
+            Follower follower = new Follower(appender, term);
+            Follower before = followers.put(appender.getFollowerId(), follower);
+            follower.reportedUnreachable = before != null && before.term == term && before.reportedUnreachable;
+        }
+        events.followerJoined();
+    }
+
+    /** Returns whether this node replicates its log to any other node, including one that is not yet a voter. */
+    public synchronized boolean hasFollowers() {
+        return !activeFollowers().isEmpty();
+    }
+
+    private Collection<Follower> activeFollowers() {
+        followers.values().removeIf(follower -> !follower.appender.isRunning());
+        return followers.values();
+    }
+
+    /** Returns the followers that replied within the given time, starting with the one that has the longest log. */
+    public synchronized List<RaftPeerId> responsiveFollowers(Duration within) {
+        return activeFollowers().stream()
+                .map(follower -> follower.appender.getFollower())
+                .filter(follower -> follower.getLastRpcResponseTime().elapsedTimeMs() < within.toMillis())
+                .sorted(Comparator.comparingLong(FollowerInfo::getMatchIndex).reversed())
+                .map(FollowerInfo::getId)
+                .toList();
+    }
+
+    /** Returns whether more than half of the members have log entries on disk that this leader has not flushed. */
+    public synchronized boolean isMajorityAheadOfLeader() {
+        List<LogAppender> ahead = activeFollowers().stream()
+                .map(follower -> follower.appender)
+                .filter(appender -> appender.getFollower().getMatchIndex()
+                        > appender.getServer().getRaftLog().getFlushIndex())
+                .toList();
+        return !ahead.isEmpty()
+                && ahead.size()
+                        > ahead.getFirst()
+                                        .getServer()
+                                        .getRaftConf()
+                                        .getCurrentPeers()
+                                        .size()
+                                / 2;
+    }
+
+    /** Returns the replication progress of each follower, by follower name. */
+    public synchronized Map<String, FollowerProgress> progress() {
+        return activeFollowers().stream()
+                .collect(Collectors.toMap(
+                        follower -> follower.appender.getFollowerId().toString(), Follower::progress));
+    }
+
+    /** Returns the followers that became unreachable (false) or reachable (true) since the previous call, by name. */
+    public synchronized Map<String, Boolean> takeReachabilityChanges() {
+        Map<String, Boolean> changes = new TreeMap<>();
+        for (Follower follower : activeFollowers()) {
+            boolean answers = follower.progress().isReachable();
+            if (answers == follower.reportedUnreachable) {
+                follower.reportedUnreachable = !answers;
+                changes.put(follower.appender.getFollowerId().toString(), answers);
+            }
+        }
+        return changes;
+    }
+
+    /**
+     * Resets the reported reachability, so that the next {@link #takeReachabilityChanges} lists every unreachable
+     * follower again.
+     */
+    public synchronized void resetReportedReachability() {
+        followers.values().forEach(follower -> follower.reportedUnreachable = false);
+    }
+
+    /** Sends heartbeats to all followers to renew the leader lease. Does not wait for the replies. */
+    public void requestLeaseRenewal(long nowNanos) {
+        List<LogAppender> appenders;
+        synchronized (this) {
+            lastRenewalRequestNanos = nowNanos;
+            for (Follower follower : activeFollowers()) {
+                follower.renewalRequests.values().removeIf(old -> nowNanos - old > LEASE.toNanos());
+                follower.renewalRequests.put(follower.appender.getCallId(), nowNanos);
+            }
+            appenders = activeFollowers().stream()
+                    .map(follower -> follower.appender)
+                    .toList();
+        }
+        appenders.forEach(LogAppender::triggerHeartbeat);
+    }
+
+    /** Records a follower's AppendEntries reply, and reports up to which time a majority has confirmed this leader. */
+    void onReply(LogAppender appender, AppendEntriesReplyProto answer) {
+        long since;
+        synchronized (this) {
+            Follower follower = followers.get(appender.getFollowerId());
+            if (follower == null || !follower.appender.equals(appender)) {
+                return; // The reply belongs to an earlier term.
+            }
+            var request =
+                    follower.renewalRequests.floorEntry(answer.getServerReply().getCallId());
+            if (request == null
+                    || request.getValue() <= follower.confirmedNanos
+                    || answer.getResult() != AppendResult.SUCCESS
+                    || answer.getTerm() > follower.term) {
+                return;
+            }
+            follower.confirmedNanos = request.getValue();
+
+            // During a membership change, the lease needs a majority of both the old and the new members.
+            RaftConfiguration members = appender.getServer().getRaftConf();
+            RaftPeerId self = appender.getServer().getId();
+            since = majorityConfirmationTime(members.getCurrentPeers(), self);
+            if (!members.getPreviousPeers().isEmpty()) {
+                since = Math.min(since, majorityConfirmationTime(members.getPreviousPeers(), self));
+            }
+        }
+        if (since != LeaderLease.DISTANT_PAST) {
+            events.majorityConfirmed(since);
+        }
+    }
+
+    /** Returns the latest time at which more than half of the given voters still followed this leader. */
+    private long majorityConfirmationTime(Collection<RaftPeer> voters, RaftPeerId self) {
+        long[] instants = voters.stream()
+                .mapToLong(voter -> {
+                    Follower follower = followers.get(voter.getId());
+                    boolean isSelf = voter.getId().equals(self);
+                    return isSelf
+                            ? lastRenewalRequestNanos
+                            : follower == null ? LeaderLease.DISTANT_PAST : follower.confirmedNanos;
+                })
+                .sorted()
+                .toArray();
+        return instants[(instants.length - 1) / 2];
+    }
+}

@@ -1,0 +1,162 @@
+package dev.freno.server.http.check;
+
+import dev.freno.core.check.CheckRequest;
+import dev.freno.core.check.Verdict;
+import dev.freno.core.time.Moment;
+import dev.freno.server.config.AccessLevel;
+import dev.freno.server.http.nodes.LeaderForwarder;
+import dev.freno.server.http.nodes.LeaderForwarder.Result;
+import dev.freno.server.http.nodes.NodeProtocol;
+import dev.freno.server.http.nodes.RequestContext;
+import dev.freno.server.http.wire.HttpAnswer;
+import dev.freno.server.http.wire.NodeComponents;
+import dev.freno.server.http.wire.RequestRejectedException;
+import dev.freno.server.http.wire.RequestTarget;
+import dev.freno.server.stores.check.Checker;
+import dev.freno.server.stores.check.WaitingChecks;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.vertx.core.Future;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.internal.http.HttpServerRequestInternal;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/**
+ * Answers a check that arrives through Vert.x. Unlike {@link FastCheckHandler}, which is a shortcut for simple checks,
+ * this class can hold a check until the app may write ({@code ?wait=5s}) and can forward it to the leader.
+ *
+ * <p>Confined to one event loop.
+ */
+public final class CheckHandler {
+    private static final Future<HttpAnswer> CLIENT_GONE = Future.succeededFuture(HttpAnswer.CLIENT_GONE);
+
+    private final NodeComponents node;
+    private final Checker checker;
+    private final WaitingChecks waitingChecks;
+    private final LeaderForwarder forwarder;
+    private final CheckLatencySampler timer;
+
+    /**
+     * Creates the check handler of one event loop. All event loops share {@code waitingChecks} and {@code forwarder}.
+     */
+    public CheckHandler(NodeComponents node, WaitingChecks waitingChecks, LeaderForwarder forwarder) {
+        this.node = node;
+        this.checker = node.checker();
+        this.waitingChecks = waitingChecks;
+        this.forwarder = forwarder;
+        this.timer = new CheckLatencySampler(node.counters().checkLatency(), checker::now);
+    }
+
+    /**
+     * Answers a check at once, or within a bounded time if the client is willing to wait until the app may write.
+     *
+     * @param wait how long the client is willing to wait for the check to be allowed
+     * @return fails with {@link RequestRejectedException} if the request is too long to be forwarded to the leader, and otherwise only
+     *     because of a bug
+     */
+    public Future<HttpAnswer> answerCheck(CheckRequest request, Duration wait, RequestContext context) {
+        CheckRequest check = checker.resolveFallbackStore(request);
+        long untilNanos = checker.now().nanos() + wait.toNanos();
+        if (wait.isZero()) {
+            long startNanos = timer.startSample();
+            return answerCheck(check, checker.newFixedRandom(), untilNanos, false, context)
+                    .onSuccess(done -> timer.finishSample(startNanos));
+        }
+        context.client().suspendIdleTimeout();
+        return answerCheck(check, checker.newFixedRandom(), untilNanos, false, context)
+                .onComplete(done -> context.client().resumeIdleTimeout());
+    }
+
+    /**
+     * Decides a check locally, and forwards it to the leader if this node is not the leader.
+     *
+     * @param draw the check's random number for throttle ratios, which stays the same if the check is decided again
+     * @param untilNanos when the client stops waiting for permission; the time of arrival if the client does not wait
+     * @param wasForwarded whether forwarding of this check has already been attempted
+     */
+    private Future<HttpAnswer> answerCheck(
+            CheckRequest check, RandomGenerator draw, long untilNanos, boolean wasForwarded, RequestContext context) {
+        HttpServerRequest request = context.request();
+        ContextInternal loop = ((HttpServerRequestInternal) request).context();
+
+        Consumer<Runnable> onWait = end -> loop.execute(() -> {
+            if (context.isClosedOrAnswered()) {
+                end.run();
+            } else {
+                request.response().closeHandler(gone -> end.run());
+                NodeProtocol.sendEarlyHints(request);
+            }
+        });
+        CompletionStage<Verdict> decided =
+                waitingChecks.answerCheck(check, draw, context.sender().client(), untilNanos, onWait);
+        return Future.fromCompletionStage(decided, loop).compose(verdict -> {
+            if (context.isClosedOrAnswered()) {
+                return CLIENT_GONE;
+            }
+            long nowNanos = checker.now().nanos();
+            Duration remainingWait = Duration.ofNanos(Math.max(0, untilNanos - nowNanos));
+            // A check is forwarded a second time only if this node gained and lost leadership in the meantime, and only
+            // if at least half of the time allowed for finding a leader remains.
+            boolean isLate = nowNanos >= untilNanos + LeaderForwarder.LEADER_SEARCH_TIMEOUT.toNanos() / 2;
+            if (!(verdict instanceof Verdict.NoLeader) || !forwarder.mayForward(request) || (wasForwarded && isLate)) {
+                return Future.succeededFuture(recordAndRespond(check, verdict, context));
+            }
+            return forwarder
+                    .forward(AccessLevel.ASK, RequestTarget.pathAndQuery(request.uri()), remainingWait, context)
+                    .compose(result -> context.isClosedOrAnswered()
+                            ? CLIENT_GONE
+                            : switch (result) {
+                                case Result.Answered answered -> Future.succeededFuture(answered.answer());
+                                case Result.BecameLeader _ -> answerCheck(check, draw, untilNanos, true, context);
+                                case Result.NoLeader _, Result.Busy _, Result.OutcomeUnknown _ ->
+                                    Future.succeededFuture(recordAndRespond(check, verdict, context));
+                            });
+        });
+    }
+
+    /**
+     * Counts a check in the metrics, records its app for {@code /recent-apps}, and builds the HTTP response.
+     * {@link FastCheckHandler} has its own version of these steps.
+     */
+    private HttpAnswer recordAndRespond(CheckRequest check, Verdict verdict, RequestContext context) {
+        HttpServerRequest request = context.request();
+        boolean isHead = HttpMethod.HEAD.equals(request.method());
+        boolean wantsLoad = CheckUrlParser.hasLoadParameter(request.uri());
+        Moment now = checker.now();
+        node.counters().checkCounters().count(check, verdict);
+        if (!check.app().isEmpty()) {
+            String origin = context.client().forwardedForOrAddress(request.getHeader(NodeProtocol.FORWARDED_FOR));
+            node.counters().recentApps().recordCheck(check.app(), origin, now);
+        }
+        if (!isHead || wantsLoad) {
+            checker.recordLoadRequest(check, now);
+        }
+        boolean isLeader = !(verdict instanceof Verdict.NoLeader);
+        if (!isLeader) {
+            forwarder.putLeaderHeader(request);
+        }
+        NodeProtocol.putLeadershipHeader(request, isLeader, node.group());
+
+        Map<CharSequence, String> headers = new LinkedHashMap<>();
+        int retryAfter = checker.retryAfterSeconds(check, verdict, now);
+        if (retryAfter > 0) {
+            headers.put(HttpHeaderNames.RETRY_AFTER, Integer.toString(retryAfter));
+        }
+        if (wantsLoad && verdict instanceof Verdict.ByMetrics measured && measured.hasLoad()) {
+            headers.put(NodeProtocol.LOAD, Double.toString(measured.load()));
+        } else if (wantsLoad && verdict instanceof Verdict.Exempt) {
+            // An app that is exempt from throttling need not slow down, so the load header reports 0, as the JSON body
+            // does.
+            headers.put(NodeProtocol.LOAD, "0.0");
+        }
+        int status = VerdictFormatter.httpStatus(verdict).code();
+        return new HttpAnswer(
+                status, HttpAnswer.JSON, isHead ? null : VerdictFormatter.jsonBody(status, verdict, check), headers);
+    }
+}

@@ -1,0 +1,240 @@
+package dev.freno.server.http.check;
+
+import dev.freno.core.check.CheckReason;
+import dev.freno.core.check.CheckRequest;
+import dev.freno.core.check.MetricFinding;
+import dev.freno.core.check.Verdict;
+import dev.freno.core.reading.FailureKind;
+import dev.freno.core.rules.Exemption;
+import dev.freno.core.store.StoreKey;
+import dev.freno.server.events.EventText;
+import dev.freno.server.net.JsonWriter;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.vertx.core.buffer.Buffer;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts the verdict of a check into an HTTP status, a message and a JSON body. Statuses and messages are part of the
+ * HTTP contract, and the messages name no host and no account.
+ */
+public final class VerdictFormatter {
+    /** If the predicted peak of a growing lag exceeds this multiple of the threshold, the message omits the number. */
+    private static final int MAX_SHOWN_PEAK_FACTOR = 100;
+
+    private static final long NANOS_PER_MILLI = 1_000_000;
+
+    private final JsonWriter json = JsonWriter.startObject();
+
+    /**
+     * The stores whose required stores are already listed in the JSON body. If many stores require the same store, its
+     * dependencies are listed only once.
+     */
+    private final Set<StoreKey> expandedStores = new HashSet<>();
+
+    private VerdictFormatter() {}
+
+    /** Returns the HTTP status for a verdict, which is 200 only if the check is allowed. */
+    public static HttpResponseStatus httpStatus(Verdict verdict) {
+        return switch (verdict.reason()) {
+            case OK, EXEMPT -> HttpResponseStatus.OK;
+            case NO_SUCH_STORE -> verdict.allows() ? HttpResponseStatus.OK : HttpResponseStatus.NOT_FOUND;
+            case NOT_COLLECTED_YET, NO_LEADER -> HttpResponseStatus.NOT_FOUND;
+            case NO_APP, APP_DENIED, LOW_PRIORITY -> HttpResponseStatus.EXPECTATION_FAILED;
+            case THRESHOLD_EXCEEDED, THRESHOLD_AHEAD, READ_ONLY, RECOVERING, SHARE_DOMAIN ->
+                HttpResponseStatus.TOO_MANY_REQUESTS;
+            case NO_HOSTS, PROBE_FAILED, STALE -> HttpResponseStatus.INTERNAL_SERVER_ERROR;
+        };
+    }
+
+    public static String messageFor(CheckReason reason) {
+        return switch (reason) {
+            case OK, EXEMPT -> "";
+            case THRESHOLD_EXCEEDED -> "Threshold exceeded";
+            case THRESHOLD_AHEAD -> "Threshold ahead";
+            case APP_DENIED, LOW_PRIORITY -> "App denied";
+            case NO_SUCH_STORE -> "No such metric";
+            case NOT_COLLECTED_YET -> "Metric not collected yet";
+            case STALE -> "Metric is stale";
+            case NO_HOSTS -> "No hosts found";
+            case PROBE_FAILED -> "Probe failed";
+            case READ_ONLY -> "The primary is read-only";
+            case RECOVERING -> "Recovery period not complete";
+            case SHARE_DOMAIN -> "Share domain unhealthy";
+            case NO_LEADER -> "No leader";
+            case NO_APP -> "no app indicated";
+        };
+    }
+
+    /**
+     * Returns the {@code Message} text of a check's response. For a failed probe, the text includes the kind of
+     * failure, and for a growing lag the predicted peak.
+     */
+    public static String messageFor(CheckReason reason, MetricFinding finding) {
+        FailureKind failure = finding.failure();
+        if (reason == CheckReason.PROBE_FAILED && failure != null) {
+            return "Probe failed: " + failure.description();
+        }
+        if (reason != CheckReason.THRESHOLD_AHEAD) {
+            return messageFor(reason);
+        }
+        // If the lag grows by almost a second per second, the predicted peak is huge and meaningless.
+        double predictedPeak = finding.predictedPeakLag();
+        return EventText.formatNumber(finding.value()) + " s and growing"
+                + (predictedPeak > MAX_SHOWN_PEAK_FACTOR * finding.threshold()
+                        ? " with the clock"
+                        : ", would reach " + EventText.formatNumber(predictedPeak) + " s");
+    }
+
+    /**
+     * Builds the JSON body of the response to a check: first the keys of the original freno in their original order,
+     * then the details of the verdict. Keys without a value are omitted.
+     */
+    static Buffer jsonBody(int status, Verdict verdict, CheckRequest check) {
+        VerdictFormatter body = new VerdictFormatter();
+        String store = check.storeType() + '/' + check.storeName();
+        Verdict.RequiredStoreVerdict blocker =
+                verdict instanceof Verdict.ByMetrics measured ? measured.blocker() : null;
+        String blocking = blocker == null ? store : blocker.store().toString();
+        body.putVerdict(status, verdict, store, status == 200 ? null : blocking);
+        return body.json.finish();
+    }
+
+    private void putVerdict(int status, Verdict verdict, String store, @Nullable String blocking) {
+        Verdict.ByMetrics found =
+                switch (verdict) {
+                    case Verdict.ByMetrics measured -> measured;
+                    case Verdict.Exempt exempt -> exempt.refusal();
+                    default -> null;
+                };
+        double threshold =
+                switch (verdict) {
+                    case Verdict.ByMetrics measured ->
+                        topLevelFinding(measured, status).threshold();
+                    case Verdict.Exempt exempt ->
+                        topLevelFinding(exempt.refusal(), status).threshold();
+                    case Verdict.AppDenied denied -> denied.threshold();
+                    case Verdict.LowPriorityDenied denied -> denied.threshold();
+                    case Verdict.UnknownStore unknown -> unknown.threshold();
+                    case Verdict.NoApp _, Verdict.NoLeader _ -> 0;
+                };
+        boolean namesStore = !(verdict instanceof Verdict.NoApp
+                || verdict instanceof Verdict.NoLeader
+                || (verdict instanceof Verdict.UnknownStore unknown && !unknown.typeKnown()));
+        json.put("StatusCode", status)
+                .put("Value", found == null ? 0 : topLevelFinding(found, status).value())
+                .put("Threshold", threshold)
+                .put("Message", message(verdict))
+                .putIfNotNull("MetricName", namesStore ? store : null);
+        if (!verdict.dependencies().isEmpty()) {
+            json.openArray("Dependencies");
+            for (Verdict.RequiredStoreVerdict other : verdict.dependencies()) {
+                Verdict shown =
+                        expandedStores.add(other.store()) ? other.verdict() : withoutDependencies(other.verdict());
+                json.openObject();
+                putVerdict(
+                        httpStatus(other.verdict()).code(), shown, other.store().toString(), null);
+                json.closeObject();
+            }
+            json.closeArray();
+        }
+        json.putIfNotNull("BlockingMetricName", namesStore ? blocking : null).put("Reason", verdict.reason());
+        if (found != null) {
+            // Report the deciding host and metric, unless the check was refused because of a required store or another
+            // freno group in the share domain. In that case, no host of this store is the cause.
+            if (status == HttpResponseStatus.OK.code()
+                    || found.reason() == found.decisive().reason()) {
+                putHostAndMetric(topLevelFinding(found, status));
+            }
+            if (found.findings().size() > 1) {
+                json.openArray("Metrics");
+                for (MetricFinding finding : found.findings()) {
+                    json.openObject()
+                            .put("Value", finding.value())
+                            .put("Threshold", finding.threshold())
+                            .put("Reason", finding.reason());
+                    putHostAndMetric(finding);
+                    json.closeObject();
+                }
+                json.closeArray();
+            }
+        }
+        switch (verdict) {
+            case Verdict.ByMetrics measured when measured.hasLoad() -> json.put("Load", measured.load());
+            case Verdict.Exempt(Exemption rule, Verdict.ByMetrics _) ->
+                // Report a load of 0, or an exempt client that paces itself by the load would still pause.
+                json.put("Load", 0)
+                        .put("Rule", rule.name())
+                        .putIfNotNull("RuleReason", rule.origin().reason())
+                        .putIfNotNull("RuleBy", rule.origin().who())
+                        .put("RuleUntil", Instant.ofEpochMilli(rule.expiry().epochMillis()));
+            case Verdict.AppDenied denied ->
+                json.put("Rule", denied.rule().name())
+                        .putIfNotNull("RuleReason", denied.rule().origin().reason());
+            default -> {}
+        }
+    }
+
+    /**
+     * Returns the metric result whose value and threshold appear at the top level of a check's JSON body: the lag if
+     * the app may write, and otherwise the metric that caused the refusal.
+     */
+    private static MetricFinding topLevelFinding(Verdict.ByMetrics verdict, int status) {
+        return status == HttpResponseStatus.OK.code() ? verdict.lag() : verdict.decisive();
+    }
+
+    /**
+     * Returns the {@code Message} text for a check's verdict. If the check was refused because of another store that
+     * the checked store requires, the text is that of the other store.
+     */
+    public static String message(Verdict verdict) {
+        if (!(verdict instanceof Verdict.ByMetrics measured)) {
+            return messageFor(verdict.reason());
+        }
+        Verdict.RequiredStoreVerdict blocker = measured.blocker();
+        return blocker == null ? messageFor(verdict.reason(), measured.decisive()) : message(blocker.verdict());
+    }
+
+    /**
+     * Returns a verdict without the details of the stores that its store requires. The verdict's reason is unchanged,
+     * even if one of those stores caused it.
+     */
+    private static Verdict withoutDependencies(Verdict verdict) {
+        return switch (verdict) {
+            case Verdict.ByMetrics all -> all.withoutDependencies();
+            case Verdict.Exempt(Exemption rule, Verdict.ByMetrics all) ->
+                new Verdict.Exempt(rule, all.withoutDependencies());
+            default -> verdict;
+        };
+    }
+
+    private void putHostAndMetric(MetricFinding finding) {
+        json.putIfNotNull("Host", finding.host()).put("Metric", finding.metric());
+        if (finding.ageNanos() != MetricFinding.NO_AGE) {
+            json.put("AgeMillis", ageMillis(finding));
+        }
+    }
+
+    /** Returns the age of a metric's measured value in milliseconds, or {@link MetricFinding#NO_AGE} if it has none. */
+    static long ageMillis(MetricFinding finding) {
+        long nanos = finding.ageNanos();
+        return nanos == MetricFinding.NO_AGE ? nanos : Math.max(0, nanos) / NANOS_PER_MILLI;
+    }
+
+    /**
+     * Returns the metric result that best explains a check's verdict to an operator. A failed probe is preferred to
+     * "not collected yet", because the failure is often the cause: a primary that refuses the login leaves its other
+     * metrics uncollected.
+     */
+    public static MetricFinding mostRelevantFinding(Verdict.ByMetrics verdict) {
+        MetricFinding decisive = verdict.decisive();
+        return decisive.reason() != CheckReason.NOT_COLLECTED_YET
+                ? decisive
+                : verdict.findings().stream()
+                        .filter(finding -> finding.reason() == CheckReason.PROBE_FAILED)
+                        .findFirst()
+                        .orElse(decisive);
+    }
+}

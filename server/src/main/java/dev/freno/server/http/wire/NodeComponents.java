@@ -1,0 +1,36 @@
+package dev.freno.server.http.wire;
+
+import dev.freno.core.store.StoreKey;
+import dev.freno.core.time.TimeSource;
+import dev.freno.server.access.AccessControl;
+import dev.freno.server.config.ConfigLoader.ConfigStatus;
+import dev.freno.server.config.NodeConfig;
+import dev.freno.server.counters.NodeCounters;
+import dev.freno.server.events.EventPublisher;
+import dev.freno.server.group.Group;
+import dev.freno.server.stores.check.Checker;
+import dev.freno.server.stores.check.StoreRegistry;
+import dev.freno.server.stores.report.StoreReport;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The components of a node that HTTP handlers need to answer requests.
+ *
+ * @param warnings supplies the node's current warnings for operators, as sentences without a final period
+ */
+public record NodeComponents(
+        NodeConfig config,
+        AccessControl access,
+        String hostName,
+        Checker checker,
+        StoreRegistry stores,
+        Group group,
+        NodeCounters counters,
+        Function<StoreKey, @Nullable StoreReport> reports,
+        EventPublisher events,
+        Supplier<ConfigStatus> configuration,
+        Supplier<List<String>> warnings,
+        TimeSource moments) {}

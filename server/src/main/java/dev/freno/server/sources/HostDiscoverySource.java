@@ -1,0 +1,29 @@
+package dev.freno.server.sources;
+
+import dev.freno.server.net.FetchException;
+import java.time.Duration;
+
+/** Discovers the current hosts of one store. Thread-safe; the inventory runs only one fetch at a time. */
+public interface HostDiscoverySource {
+    /** The timeout for fetching a host list, for the kinds of host discovery that have no configurable timeout. */
+    Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
+
+    /**
+     * Fetches the current host list, blocking the calling thread.
+     *
+     * @param deadline the time limit for the whole fetch, including reading response bodies
+     * @throws FetchException with a message for the operator
+     */
+    DiscoveredHosts fetchHosts(Duration deadline) throws FetchException;
+
+    /** Returns the timeout for each fetch of the host list. */
+    default Duration fetchTimeout() {
+        return DEFAULT_TIMEOUT;
+    }
+
+    /**
+     * Describes where the host list comes from, for logs and reports and without secrets, such as {@code ProxySQL
+     * hostgroup 10}.
+     */
+    String describe();
+}

@@ -1,0 +1,173 @@
+package dev.freno.server.sources;
+
+import dev.freno.core.store.InstanceKey;
+import dev.freno.core.store.StoreKey;
+import dev.freno.core.time.TimeSource;
+import dev.freno.server.events.EventPublisher;
+import dev.freno.server.net.BackgroundWorker;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the host lists of all stores up to date. Each list is fetched at startup, and then every 9 to 11 seconds; the
+ * jitter spreads the fetches over time. Slow host discovery for one store does not delay other stores.
+ *
+ * <p>Thread-safe. Fetches run on a pool of threads that may block. All other work, including calls to listeners, runs
+ * on one inventory thread, which never blocks.
+ */
+public final class HostInventory implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(HostInventory.class);
+    private static final Duration TICK = Duration.ofMillis(250);
+
+    /** The maximum number of concurrent host list fetches. Further fetches wait for the next tick. */
+    static final int MAX_FETCHES = 500;
+
+    private static final int IDLE_SECONDS = 15;
+
+    private final BackgroundWorker thread;
+    private final ExecutorService fetching;
+
+    /** The inventories of all watched stores. Accessed only on the inventory thread. */
+    private final Set<StoreHostInventory> stores = new LinkedHashSet<>();
+
+    private final StoreHostInventory.InventoryContext context;
+    private final TimeSource moments;
+
+    /** Creates an inventory without stores. No hosts are fetched before {@link #start}. */
+    public HostInventory(EventPublisher events, TimeSource moments, RandomGenerator random) {
+        this(events, moments, random, new BackgroundWorker("freno-inventory", moments), createFetchPool());
+    }
+
+    /**
+     * Creates an inventory that runs on the given threads, and shuts the threads down on {@link #close}.
+     *
+     * @param thread the inventory thread, which never blocks
+     * @param fetching runs the fetches, which may block
+     */
+    public HostInventory(
+            EventPublisher events,
+            TimeSource moments,
+            RandomGenerator random,
+            BackgroundWorker thread,
+            ExecutorService fetching) {
+        this.moments = moments;
+        this.thread = thread;
+        this.fetching = fetching;
+        this.context = new StoreHostInventory.InventoryContext(events, random, this::runOnInventoryThread, fetching);
+    }
+
+    /**
+     * Creates the fetch pool from platform threads, because two virtual threads that load gRPC's classes can block all
+     * virtual threads of the process.
+     */
+    private static ExecutorService createFetchPool() {
+        return new ThreadPoolExecutor(
+                0,
+                MAX_FETCHES,
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new SynchronousQueue<>(),
+                Thread.ofPlatform().daemon().name("freno-source-", 0).factory());
+    }
+
+    /**
+     * Starts refreshing the host list of a store, until {@link #unsubscribe} is called.
+     *
+     * @param before the store's inventory from before a reload changed its host discovery, or null
+     */
+    public StoreHostInventory watchStore(
+            StoreKey store,
+            HostDiscoverySource source,
+            HostProbeStatus probeStatus,
+            Consumer<List<InstanceKey>> listener,
+            @Nullable StoreHostInventory before) {
+        StoreHostInventory watched = new StoreHostInventory(store, source, context);
+        watched.addSubscriber(store, probeStatus, withFailureLogging(listener));
+        runOnInventoryThread(() -> {
+            stores.add(watched);
+            if (before != null) {
+                watched.inheritFrom(before);
+            }
+        });
+        return watched;
+    }
+
+    /** Subscribes another store to an existing host list until {@link #unsubscribe}, and refreshes the list at once. */
+    public void subscribe(
+            StoreHostInventory watched,
+            StoreKey store,
+            HostProbeStatus probeStatus,
+            Consumer<List<InstanceKey>> listener) {
+        runOnInventoryThread(() -> {
+            watched.addSubscriber(store, probeStatus, withFailureLogging(listener));
+            watched.refreshSoon();
+        });
+    }
+
+    /** Unsubscribes a store from a host list. Returns at once, so the store's listener may be called once more. */
+    public void unsubscribe(StoreHostInventory watched, HostProbeStatus probeStatus) {
+        runOnInventoryThread(() -> {
+            if (watched.removeSubscriber(probeStatus)) {
+                stores.remove(watched);
+            }
+        });
+    }
+
+    /** Fetches the host lists of all stores now, and periodically until {@link #close}. Call this method only once. */
+    public void start() {
+        thread.runPeriodically(() -> TICK, this::refreshDueStores);
+    }
+
+    /** Schedules an immediate fetch of all stores' host lists, for example when this node becomes the leader. */
+    public void refreshNow() {
+        runOnInventoryThread(() -> {
+            stores.forEach(StoreHostInventory::refreshSoon);
+            refreshDueStores();
+        });
+    }
+
+    /** Stops refreshing host lists, and discards the results of running fetches. Idempotent. */
+    @Override
+    public void close() {
+        thread.close(Duration.ZERO);
+        var _ = fetching.shutdownNow();
+    }
+
+    private void refreshDueStores() {
+        long now = moments.now().nanos();
+        // Start with the host list that was fetched longest ago, so that no store starves while hung fetches occupy
+        // most threads.
+        stores.stream()
+                .sorted(Comparator.comparingLong(StoreHostInventory::lastFetchStartedNanos))
+                .forEach(store -> runLoggingFailures(() -> store.refreshIfDue(now)));
+    }
+
+    private void runOnInventoryThread(Runnable task) {
+        thread.executeAfter(Duration.ZERO, task);
+    }
+
+    private static Consumer<List<InstanceKey>> withFailureLogging(Consumer<List<InstanceKey>> listener) {
+        return hosts -> runLoggingFailures(() -> listener.accept(hosts));
+    }
+
+    /** Logs any failure of the task, so that a bug or an OutOfMemoryError cannot stop the refresh of all stores. */
+    private static void runLoggingFailures(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException | Error e) {
+            LOG.error("inventory step failed", e);
+        }
+    }
+}

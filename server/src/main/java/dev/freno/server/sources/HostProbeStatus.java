@@ -1,0 +1,18 @@
+package dev.freno.server.sources;
+
+import dev.freno.core.store.InstanceKey;
+
+/** Gives host discovery the results of a store's own probes of its hosts. Thread-safe; never blocks. */
+@FunctionalInterface
+public interface HostProbeStatus {
+    /** Returns whether the host was reachable in its last probe. A refused login counts as reachable. */
+    boolean isReachable(InstanceKey host);
+
+    /**
+     * Returns whether a host replicates from a primary of the store, according to the replication source that the host
+     * reports.
+     */
+    default boolean replicatesFromPrimary(InstanceKey host) {
+        return true;
+    }
+}

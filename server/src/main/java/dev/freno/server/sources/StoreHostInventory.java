@@ -1,0 +1,347 @@
+package dev.freno.server.sources;
+
+import dev.freno.core.store.InstanceKey;
+import dev.freno.core.store.StoreKey;
+import dev.freno.server.events.Event;
+import dev.freno.server.events.EventPublisher;
+import dev.freno.server.net.FetchException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Holds the host list of one store, and schedules its refreshes. Confined to the inventory thread, which calls
+ * {@link #refreshIfDue}. Fetches run on other threads, one at a time, and hand their results back to the inventory thread.
+ *
+ * <p>While fetches fail, the store keeps its hosts until the list is {@link #MAX_AGE} old, and then has no hosts. Until
+ * the first success, the fetch is retried every second.
+ */
+public final class StoreHostInventory {
+    static final Duration REFRESH = Duration.ofSeconds(10);
+    static final Duration FIRST_RETRY = Duration.ofSeconds(1);
+
+    /** The shorter refresh interval while a host is unreachable, so that a failover is discovered quickly. */
+    static final Duration FAILOVER_REFRESH = Duration.ofSeconds(2);
+
+    private static final Duration REACHABILITY_INTERVAL = Duration.ofSeconds(1);
+
+    /** The time after which a host list that cannot be refreshed is discarded, because new hosts may be missing. */
+    static final Duration MAX_AGE = Duration.ofMinutes(60);
+
+    /** The minimum time between two events about failing host discovery whose error message keeps changing. */
+    static final Duration MIN_FAILURE_EVENT_INTERVAL = Duration.ofMinutes(1);
+
+    /** A discovered host list with more hosts than this is rejected as a failure of host discovery. */
+    static final int MAX_HOSTS = 10_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(StoreHostInventory.class);
+    private static final double JITTER = 0.1;
+
+    private final HostDiscoverySource source;
+    private final InventoryContext context;
+    private final boolean isStatic;
+
+    /** The store name used in events. A configuration reload may rename the store. */
+    private StoreKey store;
+    /** The stores that use this host list, with their listeners. During a reload, the old and new store both do. */
+    private final Map<HostProbeStatus, Consumer<List<InstanceKey>>> subscribers = new LinkedHashMap<>();
+    /** The probe results of the stores that used these hosts before a reload replaced the host discovery. */
+    private Set<HostProbeStatus> formerSubscribers = Set.of();
+
+    private final HostProbeStatus probeStatus = new CombinedProbeStatus();
+
+    private @Nullable StoreMembers members;
+    private @Nullable Long confirmedNanos;
+    private @Nullable String warning;
+    private @Nullable String failure;
+    /** The host list that events last reported to operators, or null before the first report. */
+    private @Nullable List<InstanceKey> reportedHosts;
+
+    /** The host list last passed to the listeners, or null before the first list. */
+    private @Nullable List<InstanceKey> deliveredHosts;
+
+    private Set<InstanceKey> reportedKeptHosts = Set.of();
+
+    private volatile DiscoveryStatus state;
+    /**
+     * The monotonic time at which {@link #refreshIfDue} was last called, which serves as the current time between two calls.
+     */
+    private long nowNanos;
+
+    private long reachabilityCheckedNanos;
+
+    private boolean isFetching;
+    private boolean isLate;
+    private long lastFetchStartedNanos = Long.MIN_VALUE / 2;
+    private long nextFetchNanos;
+    private @Nullable String reportedFailure;
+    private long reportedFailureNanos;
+
+    /**
+     * The event publisher, random generator and executors that the inventories of all stores share.
+     *
+     * @param inventoryThread runs tasks on the inventory thread
+     * @param fetching runs fetches, which may block, and rejects a task when all threads are busy
+     */
+    record InventoryContext(
+            EventPublisher events, RandomGenerator random, Executor inventoryThread, Executor fetching) {}
+
+    /** Creates the inventory of a store, without any listeners yet. */
+    StoreHostInventory(StoreKey store, HostDiscoverySource source, InventoryContext context) {
+        this.store = store;
+        this.source = source;
+        this.context = context;
+        this.isStatic = source instanceof HostDiscoveryFactory.StaticDiscovery;
+        this.state = new DiscoveryStatus(source.describe(), 0, null, null, null);
+    }
+
+    /** Returns the latest status of host discovery for this store. May be called from any thread. */
+    public DiscoveryStatus state() {
+        return state;
+    }
+
+    /**
+     * Subscribes a store to this host list.
+     *
+     * @param user provides the results of the store's probes
+     * @param listener receives the sorted, distinct hosts when they are first known and whenever they change. Called on
+     *     the inventory thread, and must not block
+     */
+    void addSubscriber(StoreKey name, HostProbeStatus user, Consumer<List<InstanceKey>> listener) {
+        store = name;
+        reportedFailure = null; // Report failing host discovery once more after a reload.
+        subscribers.put(user, listener);
+        if (deliveredHosts != null) {
+            listener.accept(deliveredHosts);
+        }
+    }
+
+    /** Unsubscribes a store from this host list, and returns whether no subscribers are left. */
+    boolean removeSubscriber(HostProbeStatus user) {
+        subscribers.remove(user);
+        return subscribers.isEmpty();
+    }
+
+    /**
+     * Inherits the hosts from the inventory that was used before a reload changed the store's host discovery. A host
+     * that the new discovery omits is then kept for up to {@link StoreMembers#MAX_MISSING} while it is reachable,
+     * unless the hosts are now a static list. Must be called before the first {@link #refreshIfDue}.
+     */
+    void inheritFrom(StoreHostInventory before) {
+        reportedHosts = before.reportedHosts;
+        reportedKeptHosts = before.reportedKeptHosts;
+        if (!isStatic) {
+            members = before.members;
+            nowNanos = before.nowNanos;
+            formerSubscribers = Set.copyOf(before.subscribers.keySet());
+        }
+    }
+
+    /** Returns the monotonic time at which the last fetch began, or a time far in the past before the first fetch. */
+    long lastFetchStartedNanos() {
+        return lastFetchStartedNanos;
+    }
+
+    /** Starts a fetch if one is due, and drops unlisted hosts that have become unreachable. */
+    void refreshIfDue(long now) {
+        if (members != null && now - nowNanos > REACHABILITY_INTERVAL.toNanos()) {
+            members = members.compensateForPause(now - nowNanos);
+        }
+        nowNanos = now;
+        if (isFetching
+                && !isLate
+                && nowNanos - lastFetchStartedNanos >= source.fetchTimeout().toNanos()) {
+            isLate = true;
+            recordFailure("no answer within " + source.fetchTimeout().toSeconds() + " s");
+        }
+        boolean hasUnconfirmedHosts =
+                members != null && !members.unconfirmedHosts().isEmpty();
+        boolean isEarlyRefreshDue = false;
+        if (members != null && !isStatic) {
+            if (nowNanos - reachabilityCheckedNanos >= REACHABILITY_INTERVAL.toNanos()) {
+                reachabilityCheckedNanos = nowNanos;
+                members = members.dropUnreachable(probeStatus, nowNanos);
+            }
+            isEarlyRefreshDue = nowNanos - lastFetchStartedNanos >= FAILOVER_REFRESH.toNanos()
+                    && members.isAnyRecentlyUnreachable(nowNanos);
+        }
+        if (!isFetching && (nowNanos >= nextFetchNanos || isEarlyRefreshDue)) {
+            startFetch(nowNanos);
+        }
+        if (hasUnconfirmedHosts || failure != null) {
+            updateState();
+        }
+    }
+
+    /** Makes the next periodic call of {@link #refreshIfDue} fetch the host list, unless a fetch is already running. */
+    void refreshSoon() {
+        nextFetchNanos = Long.MIN_VALUE;
+    }
+
+    private void startFetch(long now) {
+        long lastAskedNanos = lastFetchStartedNanos;
+        isFetching = true;
+        isLate = false;
+        lastFetchStartedNanos = now;
+        // A static list never blocks, and thousands of stores may have one, so do not use a pool thread.
+        Executor thread = isStatic ? Runnable::run : context.fetching();
+        Duration pause = confirmedNanos == null ? FIRST_RETRY : REFRESH;
+        try {
+            thread.execute(() -> context.inventoryThread().execute(runFetch(now)));
+            nextFetchNanos = now
+                    + (long) (pause.toNanos()
+                            * (1 - JITTER + 2 * JITTER * context.random().nextDouble()));
+        } catch (RejectedExecutionException | OutOfMemoryError noThread) {
+            // All threads for fetching host lists are busy. The next periodic tick tries again.
+            isFetching = false;
+            lastFetchStartedNanos = lastAskedNanos;
+        }
+    }
+
+    /** Runs the blocking fetch, and returns the task that applies its result on the inventory thread. */
+    private Runnable runFetch(long startedNanos) {
+        try {
+            DiscoveredHosts answer = source.fetchHosts(source.fetchTimeout());
+            return () -> onFetchSucceeded(answer, startedNanos);
+        } catch (FetchException e) {
+            return () -> onFetchFailed(String.valueOf(e.getMessage()));
+        } catch (RuntimeException | Error e) {
+            LOG.error("{} of {} failed", source.describe(), store, e);
+            return () -> onFetchFailed(e.toString());
+        }
+    }
+
+    private void onFetchSucceeded(DiscoveredHosts answer, long startedNanos) {
+        int found = answer.hosts().size() + answer.unconfirmed().size();
+        if (found > MAX_HOSTS) {
+            onFetchFailed(found + " hosts are more than the " + MAX_HOSTS + " that a store can have");
+            return;
+        }
+        isFetching = false;
+        if (failure != null) {
+            context.events().publish(new Event.HostDiscoveryRecovered(store, source.describe()));
+        }
+        if (confirmedNanos == null && members != null && !members.isAnyMemberListedIn(answer)) {
+            // After a reload, the new host discovery lists none of the store's previous hosts, so drop all of them.
+            members = null;
+        }
+        members = StoreMembers.afterDiscovery(members, answer, nowNanos);
+        // Date the host list from the start of the fetch, because later changes may be missing from the response.
+        confirmedNanos = startedNanos - answer.age().toNanos();
+        warning = answer.warning();
+        failure = null;
+        reportedFailure = null;
+        updateState();
+    }
+
+    private void onFetchFailed(String why) {
+        isFetching = false;
+        recordFailure(why);
+        updateState();
+    }
+
+    private void recordFailure(String why) {
+        failure = why;
+        boolean shouldReport = reportedFailure == null
+                || (!why.equals(reportedFailure)
+                        && nowNanos - reportedFailureNanos >= MIN_FAILURE_EVENT_INTERVAL.toNanos());
+        if (shouldReport) {
+            reportedFailure = why;
+            reportedFailureNanos = nowNanos;
+            context.events()
+                    .publish(new Event.HostDiscoveryFailed(
+                            store, source.describe(), why, reportedHosts == null ? 0 : reportedHosts.size()));
+        }
+    }
+
+    private void updateState() {
+        Long confirmed = confirmedNanos;
+        if (members == null || confirmed == null) {
+            state = new DiscoveryStatus(source.describe(), 0, null, null, failure);
+            return;
+        }
+        members = members.dropUnreachable(probeStatus, nowNanos);
+        boolean isExpired = failure != null && nowNanos - confirmed >= MAX_AGE.toNanos();
+        String why = isExpired ? failure + "; for an hour, so that its hosts prove nothing any more" : failure;
+        String warnings = Stream.of(warning, members.describeKeptHosts())
+                .filter(text -> text != null)
+                .collect(Collectors.joining("; "));
+        List<InstanceKey> hosts = List.copyOf(members.hosts());
+        state = new DiscoveryStatus(
+                source.describe(), hosts.size(), confirmed, warnings.isEmpty() ? null : warnings, why);
+        publishHosts(isExpired ? List.of() : hosts, isExpired ? Set.of() : members.unconfirmedHosts());
+    }
+
+    private void publishHosts(List<InstanceKey> hosts, Set<InstanceKey> kept) {
+        boolean shouldReport = !hosts.equals(reportedHosts);
+        if (shouldReport || !reportedKeptHosts.containsAll(kept)) {
+            List<InstanceKey> before = reportedHosts == null ? List.of() : reportedHosts;
+            String why = members == null || kept.isEmpty() ? "" : String.valueOf(members.describeKeptHosts());
+            context.events()
+                    .publish(new Event.HostsChanged(
+                            store, hosts.size(), subtract(hosts, before), subtract(before, hosts), why));
+        }
+        reportedKeptHosts = Set.copyOf(kept);
+        reportedHosts = hosts;
+        if (!hosts.equals(deliveredHosts)) {
+            deliveredHosts = hosts;
+            subscribers.values().forEach(listener -> listener.accept(hosts));
+        }
+    }
+
+    private static List<InstanceKey> subtract(List<InstanceKey> hosts, List<InstanceKey> others) {
+        Set<InstanceKey> excluded = Set.copyOf(others);
+        return hosts.stream().filter(host -> !excluded.contains(host)).toList();
+    }
+
+    /** Combines the probe results of all stores that use this host list, including the stores from before a reload. */
+    private final class CombinedProbeStatus implements HostProbeStatus {
+        private boolean anyStoreMatches(Predicate<HostProbeStatus> condition) {
+            return Stream.concat(subscribers.keySet().stream(), formerSubscribers.stream())
+                    .anyMatch(condition);
+        }
+
+        @Override
+        public boolean isReachable(InstanceKey host) {
+            return anyStoreMatches(user -> user.isReachable(host));
+        }
+
+        @Override
+        public boolean replicatesFromPrimary(InstanceKey host) {
+            return anyStoreMatches(user -> user.replicatesFromPrimary(host));
+        }
+    }
+
+    /**
+     * The status of host discovery for one store, for reports.
+     *
+     * @param hosts the number of hosts in the store, 0 before the first successful fetch
+     * @param confirmedAtNanos the monotonic time of the last successful fetch, or null before the first
+     * @param warning the source's warning, and the hosts that are kept although the source does not list them, or null
+     * @param failure the error of the latest fetch, without secrets, or null if no fetch has failed since the last
+     *     success
+     */
+    public record DiscoveryStatus(
+            String source,
+            int hosts,
+            @Nullable Long confirmedAtNanos,
+            @Nullable String warning,
+            @Nullable String failure) {
+        /** Returns whether the latest fetch of the host list failed. */
+        public boolean isFailing() {
+            return failure != null;
+        }
+    }
+}

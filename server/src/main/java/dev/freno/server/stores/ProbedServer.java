@@ -1,0 +1,459 @@
+package dev.freno.server.stores;
+
+import dev.freno.core.position.Position;
+import dev.freno.core.reading.FailureKind;
+import dev.freno.core.reading.Reading.Failure;
+import dev.freno.core.reading.ReadingExplanation;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.server.stores.probe.ProbeIntervals;
+import dev.freno.server.stores.probe.ProbeLoop;
+import dev.freno.server.stores.probe.ProbeRequest;
+import dev.freno.server.stores.probe.ProbeRequest.Subject;
+import dev.freno.server.stores.probe.ProbeSchedule;
+import dev.freno.server.stores.topology.ChannelHistory;
+import dev.freno.server.stores.topology.LocalWrites.ProbeContext;
+import dev.freno.server.stores.topology.ServerFacts;
+import dev.freno.server.stores.topology.ServerStatus;
+import dev.freno.server.stores.topology.ServerStatus.ServerId;
+import dev.freno.server.stores.topology.Topology.LagBaseline;
+import dev.freno.server.stores.topology.WriteHistory;
+import dev.freno.server.stores.topology.WritePosition;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One server that a store probes: the results of its probes, and when its next probe is due. Guarded by the store's
+ * lock.
+ */
+final class ProbedServer implements ServerFacts {
+    /**
+     * How often freno reconnects to an address that leads freno to a different server than it leads the replicas, as
+     * after a virtual IP address has moved.
+     */
+    private static final Duration RECONNECT_INTERVAL = Duration.ofSeconds(5);
+
+    /** If a probe runs this much later than planned, the server may have been promoted and demoted again unnoticed. */
+    private static final Duration LATE_PROBE_TOLERANCE = Duration.ofSeconds(1);
+
+    private static final long AT_ONCE = 0;
+    private static final long NEVER = Long.MAX_VALUE;
+
+    final InstanceKey key;
+    final ProbeLoop loop;
+    final ProbeSchedule schedule;
+
+    /**
+     * This server's offset within the probe interval, from 0 to 1, so that the probes of all servers do not start at
+     * once.
+     */
+    private final double phase;
+
+    private @Nullable ServerStatus state;
+
+    /** When the server's last replication status was read. */
+    private long statusReadNanos;
+
+    /** The server's replication status before the last configuration reload; null if it was not probed then. */
+    private @Nullable ServerStatus stateBeforeReload;
+
+    private @Nullable Boolean isReadOnly;
+    private @Nullable Boolean wasReadOnlyBeforeReload;
+    private WriteHistory history = WriteHistory.UNKNOWN;
+    private ChannelHistory channelHistory = ChannelHistory.NONE;
+
+    /** The server's GTID set, binlog coordinates or LSN in its last position probe; null if none was returned yet. */
+    private @Nullable Position lastWritePosition;
+
+    /** Why the last position probe returned no position, such as "has no binary log"; null if it returned one. */
+    private @Nullable ReadingExplanation missingPositionReason;
+
+    /** A position probe after this instant is late, and may have missed a change of the server's role. */
+    private long positionDeadlineNanos = NEVER;
+
+    private @Nullable Failure failure;
+    private boolean isStopped;
+
+    /**
+     * Whether an unrelated database server has appeared at this address while host discovery was down, for example
+     * because the IP address was reassigned. Such a server is not measured until host discovery works again.
+     */
+    private boolean isUnrelatedDatabase;
+
+    /**
+     * The probes to run at once, ahead of the scheduled ones, such as the fallback to {@code Seconds_Behind_Source}.
+     */
+    private final Deque<ProbeRequest> immediateProbes = new ArrayDeque<>();
+
+    private long nextStatusNanos = AT_ONCE;
+    private long nextPositionNanos = AT_ONCE;
+    private long nextReconnectNanos = AT_ONCE;
+
+    /**
+     * When all probes of the server must run again, for example for a waiting check; {@link #NEVER} if that has not
+     * been requested.
+     */
+    private long probeAllNanos = NEVER;
+
+    /**
+     * When the replica last returned an error or NULL instead of {@code Seconds_Behind_Source}, usually because its
+     * replication was not running.
+     */
+    private long lostReplicationNanos = Long.MIN_VALUE;
+
+    /** The primaries that this replica was compared with when its last probe was sent. */
+    private LagBaseline primariesAtProbe = LagBaseline.NONE;
+
+    /** The primaries against which this replica's current lag was measured. */
+    private LagBaseline primariesOfLag = LagBaseline.NONE;
+
+    /** The probe results of a server that are carried over to the new store when the configuration is reloaded. */
+    record RetainedState(
+            @Nullable ServerStatus state,
+            @Nullable Boolean isReadOnly,
+            boolean isUnrelatedDatabase,
+            WriteHistory history,
+            ChannelHistory channelHistory) {}
+
+    /**
+     * The role of the server at the time of a probe, which decides whether a write on it is an errant transaction.
+     *
+     * @param isReplica whether nothing suggests that the server has been promoted
+     * @param hasWritablePrimary whether the server's primaries answer and accept writes
+     */
+    record Role(boolean isReplica, boolean hasWritablePrimary) {}
+
+    ProbedServer(InstanceKey key, ProbeLoop loop, ProbeSchedule schedule, double phase) {
+        this.key = key;
+        this.loop = loop;
+        this.schedule = schedule;
+        this.phase = phase;
+    }
+
+    @Override
+    public InstanceKey address() {
+        return key;
+    }
+
+    @Override
+    public @Nullable ServerStatus status() {
+        return state;
+    }
+
+    @Override
+    public @Nullable Boolean isReadOnly() {
+        return isReadOnly;
+    }
+
+    @Override
+    public WriteHistory writeHistory() {
+        return history;
+    }
+
+    @Override
+    public ChannelHistory channelHistory() {
+        return channelHistory;
+    }
+
+    @Override
+    public @Nullable Failure connectionFailure() {
+        return failure;
+    }
+
+    @Override
+    public boolean refusesConnections() {
+        return isStopped;
+    }
+
+    @Override
+    public boolean logsWithoutGtids() {
+        Position applied = state == null ? null : state.applied();
+        return lastWritePosition != null && applied != null && lastWritePosition.getClass() != applied.getClass();
+    }
+
+    long statusReadNanos() {
+        return statusReadNanos;
+    }
+
+    @Nullable ReadingExplanation missingPositionReason() {
+        return missingPositionReason;
+    }
+
+    boolean isUnrelatedDatabase() {
+        return isUnrelatedDatabase;
+    }
+
+    /** Returns whether a replica has a running channel to this server. */
+    boolean isActiveSourceOf(ServerStatus replica) {
+        return hasUniqueServerId()
+                && replica.sources().stream()
+                        .anyMatch(source -> source.isReceiving() && source.id().equals(id()));
+    }
+
+    RetainedState retainedState() {
+        return state == null
+                ? new RetainedState(
+                        stateBeforeReload, wasReadOnlyBeforeReload, isUnrelatedDatabase, history, channelHistory)
+                : new RetainedState(state, isReadOnly, isUnrelatedDatabase, history, channelHistory);
+    }
+
+    // The methods below record the results of probes.
+
+    /** Inherits the probe results that were recorded for this address before a configuration reload. */
+    void inheritFrom(RetainedState before, boolean isDiscoveryDown) {
+        stateBeforeReload = before.state;
+        wasReadOnlyBeforeReload = before.isReadOnly;
+        isUnrelatedDatabase = isDiscoveryDown && before.isUnrelatedDatabase;
+        history = before.history.recordReload();
+        channelHistory = before.channelHistory;
+    }
+
+    /** Inherits the write history that the same server had at another address, unless the present history is newer. */
+    void inheritFrom(@Nullable WriteHistory atOtherAddress) {
+        if (atOtherAddress != null && atOtherAddress.lastWriteNanos() >= history.lastWriteNanos()) {
+            history = atOtherAddress.recordReconnect();
+        }
+    }
+
+    /**
+     * Records a new connection to the server's address. A different server may answer there now, so the replication
+     * status is probed first.
+     */
+    void recordConnection(boolean isMovedAddress, long nowNanos) {
+        history = failure == null ? history : history.recordReconnect();
+        failure = null;
+        isStopped = false;
+        immediateProbes.clear();
+        nextStatusNanos = AT_ONCE;
+        schedule.probeAt(AT_ONCE);
+        probeAllNanos = NEVER;
+        nextReconnectNanos = isMovedAddress ? nowNanos + RECONNECT_INTERVAL.toNanos() : nextReconnectNanos;
+    }
+
+    /**
+     * Records a failed or lost connection to the server. The last replication status and {@code read_only} are kept.
+     */
+    void recordConnectionFailure(Failure why, boolean refusesConnections) {
+        isReadOnly = state == null ? wasReadOnlyBeforeReload : isReadOnly;
+        ServerStatus last = state == null ? stateBeforeReload : state;
+        state = last == null ? null : last.retainedWhileUnreachable();
+        history = failure == null ? history.recordOutage(why.atNanos()) : history;
+        failure = why;
+        isStopped = refusesConnections;
+        schedule.restartWarmUp();
+    }
+
+    /**
+     * Records the replication status that a probe has returned.
+     *
+     * @param isDiscoveryDown whether host discovery is down, so that the address may have been reassigned unnoticed
+     * @param pauseNanos the time until the next probe of the replication status
+     * @return whether a different server now answers at this address
+     */
+    boolean recordStatus(ServerStatus latest, boolean isDiscoveryDown, long pauseNanos, long nowNanos) {
+        ServerStatus last = state == null ? stateBeforeReload : state;
+        nextStatusNanos = nowNanos + pauseNanos;
+        if (state != null
+                && state.view() == null
+                && latest.refusal() == FailureKind.QUERY
+                && hasSameOrUnknownId(latest)) {
+            // Keep the previous replication status. A server that is shutting down answers with errors, but its
+            // replication channels have not changed.
+            return false;
+        }
+        state = latest;
+        statusReadNanos = nowNanos;
+        boolean isAnotherServer = last != null && !last.id().isEmpty() && !last.isFromSameServerAs(latest);
+        if (last != null && isAnotherServer) {
+            forgetHistory();
+            isUnrelatedDatabase |= isDiscoveryDown && latest.isFromUnrelatedDatabase(last);
+        }
+        channelHistory = channelHistory.recordStatus(isAnotherServer ? null : last, latest, nowNanos);
+        return isAnotherServer;
+    }
+
+    private boolean hasSameOrUnknownId(ServerStatus latest) {
+        return latest.id().isEmpty() || latest.id().equals(id());
+    }
+
+    private void forgetHistory() {
+        history = WriteHistory.UNKNOWN;
+        channelHistory = ChannelHistory.NONE;
+        isReadOnly = null;
+        lastWritePosition = null;
+        missingPositionReason = null;
+    }
+
+    void recordUpstreamServerIds(Collection<ServerId> servers) {
+        history = history.recordUpstreamServerIds(servers);
+    }
+
+    /**
+     * Forgets all probe results of this address, because it is unreachable and its server now answers at another
+     * address.
+     */
+    void forgetMovedServer() {
+        state = null;
+        stateBeforeReload = null;
+        wasReadOnlyBeforeReload = null;
+        forgetHistory();
+    }
+
+    /**
+     * Records the applied position, such as the executed GTID set, that a replica has reported in its replication
+     * status.
+     */
+    void recordAppliedPosition(Position applied, Role role, long probedNanos) {
+        recordPosition(applied, role, null, probedNanos, nextStatusNanos);
+        if (history.localWrites().needsReadOnlyCheck()) {
+            nextPositionNanos = Math.min(nextPositionNanos, probedNanos);
+        }
+    }
+
+    /** Records the result of a position probe. A failed probe keeps the previous position and {@code read_only}. */
+    void recordLatestWrite(WritePosition written, Role role, long probedNanos, long nextNanos) {
+        nextPositionNanos = nextNanos;
+        if (written.error() != null) {
+            missingPositionReason = written.error().withPrefixAndSuffix("cannot be asked: ", "");
+            return;
+        }
+        Position position = written.position();
+        missingPositionReason = position == null ? ReadingExplanation.of("has no binary log") : null;
+        if (position != null) {
+            if (lastWritePosition != null
+                    && lastWritePosition.getClass() == position.getClass()
+                    && !position.contains(lastWritePosition)) {
+                history = history.recordBinlogReset();
+            }
+            lastWritePosition = position;
+            // Without GTIDs, the binary log of a replica also grows by replicated transactions, so its growth does not
+            // show a local write.
+            if (!logsWithoutGtids()) {
+                recordPosition(position, role, written.readOnly(), probedNanos, nextNanos);
+            }
+        }
+        isReadOnly = written.readOnly();
+    }
+
+    private void recordPosition(
+            Position position, Role role, @Nullable Boolean isReadOnlyNow, long probedNanos, long nextNanos) {
+        ProbeContext probe = new ProbeContext(
+                role.isReplica() && role.hasWritablePrimary() && hasConnectedChannel(),
+                role.hasWritablePrimary(),
+                isReadOnly,
+                isReadOnlyNow,
+                probedNanos > positionDeadlineNanos);
+        history = history.recordPosition(position, id(), probe, probedNanos);
+        positionDeadlineNanos = Math.max(nextNanos, nextStatusNanos) + LATE_PROBE_TOLERANCE.toNanos();
+    }
+
+    /**
+     * Forgets that {@code read_only} was off on a server whose position is no longer probed, because freno would not
+     * notice if {@code read_only} were turned on.
+     */
+    void forgetWritability() {
+        if (acceptsWrites()) {
+            isReadOnly = null;
+        }
+    }
+
+    /**
+     * Infers the position of this unreachable server from the position of one of its replicas, unless that replica has
+     * transactions of its own.
+     */
+    void inferPositionFrom(ServerStatus replica) {
+        Position knownPosition = history.position();
+        Position position = Objects.requireNonNull(replica.applied());
+        if (!position.hasTransactionsOf(replica.id()) && (knownPosition == null || position.contains(knownPosition))) {
+            history = history.recordInferredPosition(position);
+        }
+    }
+
+    void recordPrimariesAtProbe(LagBaseline baseline) {
+        primariesAtProbe = baseline;
+    }
+
+    boolean wasProbedAgainst(LagBaseline baseline) {
+        return primariesAtProbe.equals(baseline);
+    }
+
+    void recordPrimariesOfLag(LagBaseline baseline) {
+        primariesOfLag = baseline;
+    }
+
+    LagBaseline primariesOfLag() {
+        return primariesOfLag;
+    }
+
+    void recordLostReplication(long askedNanos) {
+        lostReplicationNanos = askedNanos;
+    }
+
+    long lostReplicationNanos() {
+        return lostReplicationNanos;
+    }
+
+    /**
+     * Accepts whichever server now answers at this address as a member of the store, because host discovery is working
+     * again.
+     */
+    void confirmMembership() {
+        if (isUnrelatedDatabase) {
+            isUnrelatedDatabase = false;
+            loop.retryNow();
+        }
+    }
+
+    // The methods below schedule the server's next probe.
+
+    /**
+     * Schedules all probes of the server for the given instant. A probe that is already running is repeated, because
+     * its result would be too old.
+     */
+    void probeAt(long atNanos) {
+        probeAllNanos = Math.min(probeAllNanos, atNanos);
+        loop.wakeAt(atNanos);
+    }
+
+    /**
+     * Schedules all probes of the server within the given time. Each server has its own offset within that time, so
+     * that the servers are not all probed at once.
+     */
+    void probeWithin(Duration time, long nowNanos) {
+        probeAt(nowNanos + (long) (phase * time.toNanos()));
+    }
+
+    void queueImmediateProbe(ProbeRequest request) {
+        immediateProbes.add(request);
+    }
+
+    void markProbeAnswered(ProbeRequest request) {
+        immediateProbes.remove(request);
+    }
+
+    /**
+     * Returns the server's next probe apart from the scheduled metrics: a queued immediate probe, or else the earliest
+     * of the replication status probe, the position probe and a reconnect.
+     */
+    ProbeRequest nextProbe(boolean needsStatus, boolean needsPosition, boolean isMovedAddress) {
+        if (probeAllNanos != NEVER) {
+            schedule.probeAt(probeAllNanos);
+            nextStatusNanos = Math.min(
+                    nextStatusNanos,
+                    Math.max(probeAllNanos, statusReadNanos + ProbeIntervals.REPLICATION_STATUS.toNanos()));
+            nextPositionNanos = Math.min(nextPositionNanos, probeAllNanos);
+            probeAllNanos = NEVER;
+        }
+        if (!immediateProbes.isEmpty()) {
+            return immediateProbes.element();
+        }
+        ProbeRequest next = needsStatus ? new ProbeRequest(Subject.REPLICATION, nextStatusNanos) : ProbeRequest.NONE;
+        if (needsPosition) {
+            next = next.earlierOf(new ProbeRequest(Subject.PRIMARY_POSITION, nextPositionNanos));
+        }
+        return isMovedAddress ? next.earlierOf(new ProbeRequest(Subject.CONNECT_AGAIN, nextReconnectNanos)) : next;
+    }
+}

@@ -1,0 +1,608 @@
+package dev.freno.server.stores;
+
+import dev.freno.core.reading.FailureKind;
+import dev.freno.core.reading.Reading.Failure;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.core.store.MetricSpec;
+import dev.freno.core.store.MetricSpec.ProbeTarget;
+import dev.freno.core.time.TimeSource;
+import dev.freno.server.config.StoreConfig;
+import dev.freno.server.stores.lag.LagByPosition;
+import dev.freno.server.stores.probe.ProbeLoop;
+import dev.freno.server.stores.probe.ProbeRequest;
+import dev.freno.server.stores.probe.ProbeRequest.Subject;
+import dev.freno.server.stores.probe.ProbeSchedule;
+import dev.freno.server.stores.probe.ProbeSchedule.ClientDemand;
+import dev.freno.server.stores.probe.ServerSettings;
+import dev.freno.server.stores.topology.ReplicationRoles;
+import dev.freno.server.stores.topology.ServerStatus;
+import dev.freno.server.stores.topology.ServerStatus.ServerId;
+import dev.freno.server.stores.topology.ServerStatus.SourceChannel;
+import dev.freno.server.stores.topology.StoreFacts;
+import dev.freno.server.stores.topology.Topology;
+import dev.freno.server.stores.topology.TopologyDiagnosis;
+import dev.freno.server.stores.topology.WriteHistory;
+import dev.freno.server.stores.topology.WritePosition;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The servers that a store probes, and their topology: the listed hosts, and the replication sources that these
+ * report. Guarded by the store's lock.
+ */
+final class ProbedServers {
+    /**
+     * In a store with more servers than this, freno pauses after each computation of the replication topology, for four
+     * times as long as the computation took and at most 200 ms. The computation blocks all probes of the store, which
+     * would starve if a thousand servers changed one after another.
+     */
+    private static final int LARGE_STORE_SERVERS = 100;
+
+    private static final int TOPOLOGY_PAUSE_FACTOR = 4;
+    private static final long MAX_TOPOLOGY_PAUSE_NANOS = Duration.ofMillis(200).toNanos();
+
+    /** The most replication sources that are probed although the store does not list them. */
+    private static final int MAX_UNLISTED = 16;
+
+    private static final double GOLDEN_RATIO = 0.618033988749895;
+
+    private final StoreConfig config;
+    private final ServerSettings settings;
+    private final ClientDemand demand;
+    private final TimeSource moments;
+    private final Function<InstanceKey, ProbeLoop> loopStarter;
+    private final boolean needsTopology;
+
+    private final Map<InstanceKey, ProbedServer> probedServers = new HashMap<>();
+    private final LagByPosition positions = new LagByPosition();
+
+    private Set<InstanceKey> hosts = Set.of();
+    /** The store's hosts, except those that match {@code IgnoreHosts}. */
+    private Set<InstanceKey> listed = Set.of();
+
+    /** The hosts and replication sources that an operator has skipped. */
+    private Set<InstanceKey> skipped = Set.of();
+
+    private Topology topology = Topology.NONE;
+    /** Whether a probe has found a change since the replication topology was last computed. */
+    private boolean isTopologyOutdated;
+
+    private long nextTopologyNanos = Long.MIN_VALUE;
+    /** When all servers were last scheduled for an immediate probe. */
+    private long lastProbeAllNanos = Long.MIN_VALUE / 2;
+
+    private double lastPhase;
+    /** Whether host discovery fails at present. */
+    private boolean isDiscoveryDown;
+    /** The state of each server from before a reload, kept until the probe loop for its address starts. */
+    private final Map<InstanceKey, ProbedServer.RetainedState> stateBeforeReload = new HashMap<>();
+
+    /** The write history of each server as of the last change of hosts, in case a server returns at a new address. */
+    private Map<ServerId, WriteHistory> histories = Map.of();
+
+    private boolean isClosed;
+
+    /**
+     * Creates an empty set of servers.
+     *
+     * @param loopStarter starts the probe loop of a server
+     * @param firstPhase from 0 to 1, so that a thousand stores do not probe their first servers at one instant
+     */
+    ProbedServers(
+            StoreConfig config,
+            ClientDemand demand,
+            TimeSource moments,
+            double firstPhase,
+            Function<InstanceKey, ProbeLoop> loopStarter) {
+        this.config = config;
+        this.settings = ServerSettings.of(config);
+        this.demand = demand;
+        this.moments = moments;
+        this.loopStarter = loopStarter;
+        this.lastPhase = firstPhase;
+        List<MetricSpec> metrics = config.databaseMetrics();
+        this.needsTopology = IntStream.range(0, metrics.size())
+                .anyMatch(metric -> metrics.get(metric).probeTarget() != ProbeTarget.ALL
+                        || ServerSettings.isLagByPosition(config, metric));
+    }
+
+    // The methods below are accessors.
+
+    Topology topology() {
+        return topology;
+    }
+
+    StoreFacts storeFacts() {
+        return new StoreFacts(probedServers, hosts, listed, skipped, settings.primary());
+    }
+
+    /** Returns the replication situation, such as a failover; null if no metric depends on the servers' roles. */
+    @Nullable TopologyDiagnosis diagnoseTopology() {
+        return needsTopology && !probedServers.isEmpty() ? topology.diagnose(storeFacts()) : null;
+    }
+
+    ReplicationRoles roles() {
+        return topology.roles();
+    }
+
+    /** Returns all hosts of the store, including those in {@code IgnoreHosts}. */
+    Set<InstanceKey> hosts() {
+        return hosts;
+    }
+
+    Set<InstanceKey> listedHosts() {
+        return listed;
+    }
+
+    Map<InstanceKey, ProbedServer> probedServers() {
+        return probedServers;
+    }
+
+    LagByPosition primaryPositions() {
+        return positions;
+    }
+
+    long lastProbeAllNanos() {
+        return lastProbeAllNanos;
+    }
+
+    /** Returns the server that a probe loop belongs to; null if the server has left the store. */
+    @Nullable ProbedServer findByLoop(ProbeLoop loop) {
+        ProbedServer existing = probedServers.get(loop.server());
+        return existing != null && existing.loop == loop ? existing : null;
+    }
+
+    /** Returns whether each listed server has answered or failed, and the topology is up to date. */
+    boolean hasProbedAllHosts() {
+        return !isTopologyOutdated
+                && listed.stream().map(probedServers::get).allMatch(probed -> probed != null && !probed.isUnprobed());
+    }
+
+    /**
+     * Returns whether freno is still waiting for a server's first probe result or, if the server may be a primary, for
+     * its {@code read_only} setting.
+     */
+    boolean isFirstProbePending(InstanceKey address) {
+        ProbedServer server = probedServers.get(address);
+        return server != null
+                && (server.isUnprobed()
+                        || (server.isConnected()
+                                && server.isReadOnly() == null
+                                && server.missingPositionReason() == null
+                                && topology.needsPositionProbe(address)));
+    }
+
+    /** Returns whether freno has a connection to a server. */
+    boolean isConnected(InstanceKey server) {
+        ProbedServer probed = probedServers.get(server);
+        return probed != null && probed.connectionFailure() == null;
+    }
+
+    /**
+     * Returns whether a server answered its last probe, even if it refused the login as an overloaded server does.
+     */
+    boolean isResponding(InstanceKey server) {
+        ProbedServer probed = probedServers.get(server);
+        return probed != null
+                && (probed.connectionFailure() == null
+                        || probed.connectionFailure().kind().isLoginRefused());
+    }
+
+    /**
+     * Returns whether a server is known to be a primary, and so has no replication lag. A reachable server counts only
+     * once its {@code read_only} has been probed, because it could be a demoted primary that is far behind the new one.
+     */
+    boolean isConfirmedPrimary(InstanceKey server) {
+        ProbedServer probed = probedServers.get(server);
+        boolean isRoleConfirmed = probed == null
+                || probed.connectionFailure() != null
+                || probed.isReadOnly() != null
+                || probed.missingPositionReason() != null;
+        return roles().isPrimaryWithoutLag(server) && isRoleConfirmed;
+    }
+
+    /**
+     * Returns whether a listed MySQL primary counts with a lag of 0, because an operator has skipped all of its
+     * replicas. Otherwise, skipping the only replica would leave the store without hosts, and jobs would still wait.
+     */
+    boolean isPrimaryWithAllReplicasSkipped(InstanceKey server, int metric) {
+        ProbedServer primary = skipped.isEmpty() ? null : probedServers.get(server);
+        return primary != null
+                && primary.isNonClusterMySql()
+                && ServerSettings.isLagByPosition(config, metric)
+                && (roles().isPrimaryWithoutLag(server)
+                        || (roles().primaries().isEmpty() && primary.sources().isEmpty() && primary.acceptsWrites()))
+                && !skipped.contains(server)
+                && !Collections.disjoint(skipped, listed)
+                && listed.stream().allMatch(host -> host.equals(server) || skipped.contains(host));
+    }
+
+    /** Returns whether a server replicates, directly or through relays, from a primary that the store lists. */
+    boolean replicatesFromListedPrimary(InstanceKey server) {
+        ProbedServer probed = probedServers.get(server);
+        ServerStatus state = probed == null ? null : probed.status();
+        return state != null
+                && !state.sources().isEmpty()
+                && !Collections.disjoint(roles().primariesOf().getOrDefault(server, Set.of()), listed);
+    }
+
+    // The methods below schedule probes.
+
+    /** Returns whether a server is probed for a metric, which depends on the server's replication role. */
+    boolean isProbedForMetric(InstanceKey server, int metric) {
+        return switch (config.databaseMetrics().get(metric).probeTarget()) {
+            case ALL -> listed.contains(server);
+            case REPLICAS ->
+                listed.contains(server)
+                        && (!roles().isPrimaryWithoutLag(server) || isPrimaryWithAllReplicasSkipped(server, metric));
+            case PRIMARY -> roles().isPrimary(server) || isOnlyServer(server);
+            case FOLLOWERS -> roles().isPrimary(server);
+            case ELSEWHERE -> false;
+        };
+    }
+
+    /**
+     * Returns whether this is the store's only server and has no source, so that it is the primary without replicas.
+     */
+    private boolean isOnlyServer(InstanceKey server) {
+        ProbedServer probed = probedServers.get(server);
+        ServerStatus state = probed == null ? null : probed.status();
+        return roles().primaries().isEmpty()
+                && listed.equals(Set.of(server))
+                && state != null
+                && state.refusal() == null
+                && state.sources().isEmpty()
+                && (state.timeline() == null || state.timeline().isPostgresPrimary());
+    }
+
+    /**
+     * Returns whether a lost connection to a server makes the metric fail. While no primary is known, that includes the
+     * metrics of replication slots and standbys on every listed server, because any of those servers may be the
+     * primary.
+     */
+    boolean outageFailsMetric(InstanceKey server, int metric) {
+        return isProbedForMetric(server, metric)
+                || (config.databaseMetrics().get(metric).probeTarget() == ProbeTarget.FOLLOWERS
+                        && roles().primaries().isEmpty()
+                        && listed.contains(server));
+    }
+
+    /**
+     * Returns whether a metric that is read from the primary has no value because the store's only server is not known
+     * to be a primary.
+     */
+    boolean isPrimaryMetricBlockedByUnknownRole(InstanceKey server, int metric) {
+        return config.databaseMetrics().get(metric).probeTarget() == ProbeTarget.PRIMARY
+                && roles().primaries().isEmpty()
+                && listed.equals(Set.of(server))
+                && !isOnlyServer(server);
+    }
+
+    /** Returns the server's probe with the earliest due time. On a tie, the replication status is probed first. */
+    ProbeRequest nextProbe(ProbedServer server) {
+        ProbeRequest next = server.nextProbe(
+                needsTopology,
+                topology.needsPositionProbe(server.key),
+                roles().movedAddresses().contains(server.key));
+        for (int metric = 0; metric < config.databaseMetrics().size(); metric++) {
+            if (isProbedForMetric(server.key, metric)) {
+                Subject subject = config.databaseMetrics().get(metric).probeTarget() == ProbeTarget.FOLLOWERS
+                        ? Subject.METRIC_OF_FOLLOWERS
+                        : ServerSettings.isLagByPosition(config, metric) ? Subject.REPLICATION : Subject.METRIC;
+                next = next.earlierOf(new ProbeRequest(subject, metric, server.schedule.dueNanos(metric)));
+            }
+        }
+        return next;
+    }
+
+    /**
+     * Returns the lag metrics to compute from a replica's new position: all that have no cached value, if at least one
+     * of them was due when the probe was sent; otherwise none.
+     */
+    List<Integer> dueLagMetrics(ProbedServer server, long askedNanos) {
+        List<Integer> lags = IntStream.range(0, config.databaseMetrics().size())
+                .filter(metric ->
+                        ServerSettings.isLagByPosition(config, metric) && isProbedForMetric(server.key, metric))
+                .filter(metric -> !server.schedule.isCached(metric, askedNanos))
+                .boxed()
+                .toList();
+        return lags.stream().anyMatch(metric -> askedNanos >= server.schedule.dueNanos(metric)) ? lags : List.of();
+    }
+
+    /** Probes all servers within the given time, spread evenly over it. Zero probes them all at once. */
+    void probeAllWithin(Duration time) {
+        long nowNanos = moments.now().nanos();
+        lastProbeAllNanos = time.compareTo(config.probe().interval()) <= 0 ? nowNanos : lastProbeAllNanos;
+        probedServers.values().forEach(server -> server.probeWithin(time, nowNanos));
+    }
+
+    /** Reconnects at once to all disconnected servers, including those that refused the login. */
+    void retryRefusedLogins() {
+        probedServers.values().forEach(server -> server.loop.retryNow());
+    }
+
+    // The methods below record the results of probes.
+
+    void recordConnection(ProbedServer server, long nowNanos) {
+        server.recordConnection(roles().movedAddresses().contains(server.key), nowNanos);
+        var _ = shouldRecomputeTopology(server); // the status probe that follows recomputes the topology
+    }
+
+    /**
+     * Records a failed or lost connection, and returns whether {@link #recomputeTopology} should be called now.
+     *
+     * @param mayBeDown whether the address has recently stopped responding at all, so that its machine may be down
+     * @param isStopped whether the connection was refused, which means that the database is not running
+     */
+    boolean recordConnectionFailure(ProbedServer server, Failure failure, boolean mayBeDown, boolean isStopped) {
+        server.recordConnectionFailure(
+                mayBeDown ? new Failure(FailureKind.TIMEOUT, failure.why(), failure.atNanos()) : failure, isStopped);
+        if (probedServers.values().stream()
+                .anyMatch(other -> other.connectionFailure() == null && other.isSameServerAs(server))) {
+            server.forgetMovedServer();
+            positions.forgetServer(server.key);
+        }
+        return shouldRecomputeTopology(server);
+    }
+
+    /** Marks the topology as outdated if the server's state has changed, and returns whether to recompute it now. */
+    private boolean shouldRecomputeTopology(ProbedServer server) {
+        isTopologyOutdated |= needsTopology && !topology.isStillValidAfterProbe(server, storeFacts());
+        return isTopologyOutdated && moments.now().nanos() >= nextTopologyNanos;
+    }
+
+    /** Records a server's replication status, and returns whether the topology should be recomputed now. */
+    boolean recordReplicationStatus(ProbedServer server, ServerStatus state, long pauseNanos, long nowNanos) {
+        boolean isNew = server.status() == null || !state.isFromSameServerAs(server.status());
+        if (server.recordStatus(state, isDiscoveryDown && listed.contains(server.key), pauseNanos, nowNanos)) {
+            // A different server now answers at this address, so forget the positions of the previous server.
+            positions.forgetServer(server.key);
+        }
+        if (isNew) {
+            server.inheritFrom(histories.get(state.serverIdentity()));
+            probedServers.values().stream()
+                    .filter(server::isSameServerAs)
+                    .map(ProbedServer::writeHistory)
+                    .forEach(server::inheritFrom);
+        }
+        if (state.applied() != null) {
+            server.recordAppliedPosition(state.applied(), roleOf(server), nowNanos);
+            probedServers.values().stream()
+                    .filter(other -> other.connectionFailure() != null && other.isActiveSourceOf(state))
+                    .forEach(source -> {
+                        source.inferPositionFrom(state);
+                        var _ = shouldRecomputeTopology(source);
+                    });
+        }
+        return shouldRecomputeTopology(server);
+    }
+
+    /** Records a primary's write position, and returns whether the topology should be recomputed now. */
+    boolean recordPrimaryPosition(ProbedServer server, WritePosition written, long askedNanos, long nextNanos) {
+        if (Boolean.TRUE.equals(server.isReadOnly()) && !written.readOnly() && written.error() == null) {
+            // The server has just become writable. While read-only, it may have been a lagging replica, so its earlier
+            // positions must not be used to measure lag.
+            positions.forgetPrimaries(server.key::equals);
+        }
+        if (written.position() != null) {
+            boolean wasAwaited = positions.isPositionPending(server.key, lastProbeAllNanos);
+            positions.recordPrimaryPosition(
+                    server.key, written.position(), askedNanos, askedNanos - written.unflushedNanos());
+
+            if (wasAwaited && !positions.isPositionPending(server.key, lastProbeAllNanos)) {
+                probeReplicasAgain(server.key);
+            }
+        }
+        server.recordLatestWrite(written, roleOf(server), askedNanos, nextNanos);
+        return shouldRecomputeTopology(server);
+    }
+
+    private ProbedServer.Role roleOf(ProbedServer server) {
+        Set<InstanceKey> primaries = roles().primariesOf().get(server.key);
+        boolean hasWritablePrimary = false;
+        for (InstanceKey address : primaries == null ? roles().primaries().keySet() : primaries) {
+            ProbedServer primary = probedServers.get(address);
+            if (primary != server) {
+                if (primary == null || !primary.acceptsWrites()) {
+                    return new ProbedServer.Role(false, false);
+                }
+                hasWritablePrimary = true;
+            }
+        }
+        return new ProbedServer.Role(!topology.mayHaveBeenPromoted(server.key), hasWritablePrimary);
+    }
+
+    /**
+     * Probes a primary's replicas again if they answered before the primary did, because their lag could not be
+     * computed without the primary's position.
+     */
+    private void probeReplicasAgain(InstanceKey primary) {
+        long nowNanos = moments.now().nanos();
+        for (ProbedServer server : probedServers.values()) {
+            if (server.connectionFailure() == null
+                    && server.statusReadNanos() >= lastProbeAllNanos
+                    && roles().primariesOf().getOrDefault(server.key, Set.of()).contains(primary)) {
+                IntStream.range(0, config.databaseMetrics().size())
+                        .filter(metric -> ServerSettings.isLagByPosition(config, metric))
+                        .forEach(metric -> server.schedule.probeAt(metric, nowNanos));
+                server.loop.wakeAt(nowNanos);
+            }
+        }
+    }
+
+    // The methods below maintain the topology and the set of probed servers.
+
+    /** Recomputes the replication topology from the latest probes. */
+    void recomputeTopology() {
+        long beganNanos = moments.now().nanos();
+        probedServers.forEach((address, server) -> {
+            if (server.status() != null) {
+                server.recordUpstreamServerIds(idsOfServerAndSource(address, server.status()));
+            }
+        });
+        adoptTopology(topology.recompute(storeFacts()));
+        isTopologyOutdated = false;
+        long nowNanos = moments.now().nanos();
+        nextTopologyNanos = probedServers.size() > LARGE_STORE_SERVERS
+                ? nowNanos + Math.min(TOPOLOGY_PAUSE_FACTOR * (nowNanos - beganNanos), MAX_TOPOLOGY_PAUSE_NANOS)
+                : nowNanos;
+    }
+
+    /**
+     * Returns the ids of a server and, if it has exactly one replication source, of that source. Each id is paired with
+     * a host name or address, because the same {@code server_id} can occur in unrelated clusters, but not twice on one
+     * machine or at one address.
+     */
+    private List<ServerId> idsOfServerAndSource(InstanceKey address, ServerStatus state) {
+        List<ServerId> origins =
+                new ArrayList<>(List.of(state.serverIdentity(), new ServerId(state.id(), address.toString())));
+        SourceChannel source = state.sources().size() == 1 ? state.sources().getFirst() : null;
+        if (source != null && source.isReceiving()) {
+            origins.add(new ServerId(source.id(), source.address().toString()));
+            ProbedServer probed = probedServers.get(source.address());
+            if (probed != null
+                    && probed.status() != null
+                    && probed.status().id().equals(source.id())) {
+                origins.add(probed.status().serverIdentity());
+            }
+        }
+        origins.removeIf(origin -> origin.id().isEmpty());
+        return origins;
+    }
+
+    /**
+     * Sets the servers that an operator has skipped, and returns whether the replication topology must be computed
+     * again.
+     */
+    boolean updateSkippedServers(Set<InstanceKey> latest) {
+        boolean hasChanged = !latest.equals(skipped);
+        skipped = latest;
+        updateProbeLoops();
+        return hasChanged && needsTopology;
+    }
+
+    private void adoptTopology(Topology found) {
+        Topology previous = topology;
+        ReplicationRoles before = roles();
+        topology = found;
+        ReplicationRoles latest = found.roles();
+        Predicate<InstanceKey> isNew = server -> latest.isPrimary(server)
+                ? !latest.isSamePrimary(server, before, server)
+                : !found.wasReplacedByPromotion(server) && !found.isWritableRelay(server);
+        positions.forgetPrimaries(isNew);
+        updateProbeLoops();
+        long nowNanos = moments.now().nanos();
+        // A primary without replicas is probed too rarely to measure lag, so probe it at once when replicas appear.
+        boolean hasFirstReplicas =
+                before.primariesOf().isEmpty() && !latest.primariesOf().isEmpty();
+        probedServers.forEach((key, server) -> {
+            if ((latest.isPrimary(key) && (hasFirstReplicas || !before.isPrimary(key)))
+                    || (found.isWritableRelay(key) && !previous.isWritableRelay(key))
+                    || (latest.movedAddresses().contains(key)
+                            && !before.movedAddresses().contains(key))) {
+                server.probeAt(nowNanos);
+            }
+            if (!found.needsPositionProbe(key)) {
+                server.forgetWritability();
+            }
+            server.loop.setHighPriority(latest.primariesOf().size() > LARGE_STORE_SERVERS && latest.isPrimary(key));
+        });
+    }
+
+    /** Inherits the topology and the state of the servers from before a reload. */
+    void inheritFrom(ProbedServers before) {
+        isDiscoveryDown = before.isDiscoveryDown;
+        topology = before.topology.carryOverReload();
+        positions.inheritFrom(before.positions);
+        before.probedServers.forEach((key, server) -> stateBeforeReload.put(key, server.retainedState()));
+    }
+
+    /**
+     * Records whether host discovery is failing. When host discovery works again, every server at a listed address is
+     * accepted as a member of the store, even if it looked like an unrelated database.
+     */
+    void setDiscoveryDown(boolean isDown) {
+        if (isDiscoveryDown && !isDown) {
+            probedServers.values().forEach(ProbedServer::confirmMembership);
+        }
+        isDiscoveryDown = isDown;
+    }
+
+    /** Replaces the listed servers. Removed servers are forgotten, and new ones are probed at once. */
+    void setHosts(Collection<InstanceKey> latest) {
+        hosts = Set.copyOf(latest);
+        listed = hosts.stream().filter(host -> !config.ignoresHost(host)).collect(Collectors.toUnmodifiableSet());
+        histories = probedServers.values().stream()
+                .filter(ProbedServer::hasUniqueServerId)
+                .collect(Collectors.toMap(
+                        server -> Objects.requireNonNull(server.status()).serverIdentity(),
+                        ProbedServer::writeHistory,
+                        (one, other) -> one));
+        updateProbeLoops();
+        if (needsTopology) {
+            recomputeTopology();
+        }
+    }
+
+    /**
+     * Starts and stops probe loops, so that exactly the listed servers and their sources are probed. If all of them are
+     * skipped, none is probed, because an open connection blocks {@code DROP DATABASE} on PostgreSQL.
+     */
+    private void updateProbeLoops() {
+        Set<InstanceKey> wanted = new HashSet<>();
+        if (!isClosed && !(skipped.containsAll(listed) && listed.containsAll(roles().upstreamServers()))) {
+            wanted.addAll(listed);
+            roles().upstreamServers().stream()
+                    .filter(server -> !listed.contains(server))
+                    .sorted()
+                    .limit(MAX_UNLISTED)
+                    .forEach(wanted::add);
+        }
+        probedServers.values().removeIf(existing -> {
+            boolean isGone = !wanted.contains(existing.key);
+            if (isGone) {
+                existing.loop.close();
+                positions.forgetServer(existing.key);
+            }
+            return isGone;
+        });
+        wanted.forEach(server -> probedServers.computeIfAbsent(server, this::startProbing));
+    }
+
+    private ProbedServer startProbing(InstanceKey key) {
+        // Offset each new server's probes by the golden ratio from those of the previous server, which spreads any
+        // number of servers evenly over the probe interval.
+        lastPhase = (lastPhase + GOLDEN_RATIO) % 1;
+        ProbedServer server = new ProbedServer(
+                key,
+                loopStarter.apply(key),
+                new ProbeSchedule(config.databaseMetrics(), config.probe(), demand),
+                lastPhase);
+        ProbedServer.RetainedState before = stateBeforeReload.remove(key);
+        if (before != null) {
+            server.inheritFrom(before, isDiscoveryDown);
+        }
+        return server;
+    }
+
+    /** Stops all probe loops permanently. Idempotent. */
+    void close() {
+        isClosed = true;
+        listed = Set.of();
+        topology = Topology.NONE;
+        updateProbeLoops();
+    }
+}

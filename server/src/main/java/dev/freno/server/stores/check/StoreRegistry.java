@@ -1,0 +1,185 @@
+package dev.freno.server.stores.check;
+
+import dev.freno.core.check.StoreState;
+import dev.freno.core.check.Verdict;
+import dev.freno.core.store.StoreKey;
+import dev.freno.core.store.StoreSpec;
+import dev.freno.core.time.Moment;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The index of the stores that this node serves. A lookup costs one volatile read and two hash lookups. Thread-safe;
+ * call {@link #all} once for a consistent view of several stores.
+ */
+public final class StoreRegistry {
+    private final Set<String> types;
+    private volatile Index index;
+    private volatile SharedHealth shared = (store, nowNanos) -> true;
+
+    /**
+     * The health of stores as reported by the leaders of other freno deployments in the same {@code ShareDomain}. Every
+     * check calls it, so it must be quick and thread-safe.
+     */
+    @FunctionalInterface
+    public interface SharedHealth {
+        boolean isHealthy(StoreKey store, long nowNanos);
+    }
+
+    private record Index(
+            Map<String, Map<String, LiveStore>> byType,
+            Map<String, String> fallbacks,
+            List<LiveStore> all,
+            List<StoreState> pendingStates) {
+        static Index of(Collection<LiveStore> stores, Collection<StoreSpec> pending) {
+            Map<String, Map<String, LiveStore>> byType = new HashMap<>();
+            stores.forEach(store -> byType.computeIfAbsent(store.key().type(), type -> new HashMap<>())
+                    .put(store.key().name(), store));
+            byType.replaceAll((type, named) -> Map.copyOf(named));
+            Map<String, String> fallbacks = new HashMap<>();
+            stores.stream()
+                    .filter(store -> store.state().spec().policy().fallback())
+                    .forEach(store ->
+                            fallbacks.put(store.key().type(), store.key().name()));
+            return new Index(
+                    Map.copyOf(byType),
+                    Map.copyOf(fallbacks),
+                    stores.stream().sorted(Comparator.comparing(LiveStore::key)).toList(),
+                    pending.stream().map(StoreState::notCollected).toList());
+        }
+    }
+
+    /**
+     * Creates an index of the given stores.
+     *
+     * @param types all store types that checks may name, including types without a configured store
+     */
+    public StoreRegistry(Set<String> types, Collection<LiveStore> stores) {
+        this.types = Stream.concat(
+                        types.stream(), stores.stream().map(store -> store.key().type()))
+                .collect(Collectors.toUnmodifiableSet());
+        this.index = Index.of(stores, List.of());
+    }
+
+    /** Replaces all stores atomically. */
+    public void replaceStores(Collection<LiveStore> stores) {
+        replaceStores(stores, List.of());
+    }
+
+    /**
+     * Replaces all stores at once.
+     *
+     * @param pending the stores that are configured, and will be served once their hosts have been probed
+     */
+    public void replaceStores(Collection<LiveStore> stores, Collection<StoreSpec> pending) {
+        index = Index.of(stores, pending);
+    }
+
+    /** Makes each store allow writes only while the other leaders of the share domain also report it as healthy. */
+    public void setSharedHealth(SharedHealth others) {
+        shared = others;
+    }
+
+    boolean isHealthyInShareDomain(StoreKey store, long nowNanos) {
+        return shared.isHealthy(store, nowNanos);
+    }
+
+    /**
+     * Returns which of a store and its required stores are reported as unhealthy by other leaders of the share domain.
+     */
+    public Set<StoreKey> unhealthyInShareDomain(LiveStore store, long nowNanos) {
+        return Stream.concat(Stream.of(store.key()), requiredStores(store).keySet().stream())
+                .filter(key -> !isHealthyInShareDomain(key, nowNanos))
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    public boolean hasStoreType(String type) {
+        return types.contains(type) || index.byType().containsKey(type);
+    }
+
+    /** Returns the store with this type and name; null if it is not served. */
+    public @Nullable LiveStore find(String type, String name) {
+        Map<String, LiveStore> named = index.byType().get(type);
+        return named == null ? null : named.get(name);
+    }
+
+    /** Returns the store with this key; null if it is not served. */
+    public @Nullable LiveStore find(StoreKey store) {
+        return find(store.type(), store.name());
+    }
+
+    /**
+     * Returns a store's latest state: an empty one if the store is configured but not served yet, and null if it is
+     * unknown.
+     */
+    @Nullable StoreState latestState(String type, String name) {
+        StoreState pendingStates = index.pendingStates().stream()
+                .filter(state -> state.spec().key().type().equals(type)
+                        && state.spec().key().name().equals(name))
+                .findFirst()
+                .orElse(null);
+        LiveStore served = find(type, name); // look up last, in case a reload has just started to serve it
+        return served == null ? pendingStates : served.state();
+    }
+
+    /**
+     * Returns the name of the fallback store, which answers checks for unconfigured stores of a type; null for none.
+     */
+    @Nullable String fallbackStoreName(String type) {
+        return index.fallbacks().get(type);
+    }
+
+    /** Returns all served stores, sorted by key. */
+    public List<LiveStore> all() {
+        return index.all();
+    }
+
+    /** Evaluates a store and its required stores as a check would, ignoring leadership and rules. */
+    public Verdict.ByMetrics evaluateStore(LiveStore store, Moment now) {
+        return Checker.evaluateStore(
+                store.state(), requiredStates(store), unhealthyInShareDomain(store, now.nanos()), now);
+    }
+
+    /** Returns since when a store, or any store that it requires, has refused writes. */
+    public RefusalPeriod refusalPeriod(LiveStore store) {
+        return requiredStores(store).values().stream()
+                .map(LiveStore::refusal)
+                .reduce(store.refusal(), RefusalPeriod::earliestOf);
+    }
+
+    /** Returns the latest states of the stores that a store requires. */
+    public Map<StoreKey, StoreState> requiredStates(LiveStore store) {
+        return requiredStores(store).entrySet().stream()
+                .collect(Collectors.toUnmodifiableMap(
+                        Map.Entry::getKey, other -> other.getValue().state()));
+    }
+
+    /**
+     * Returns the served stores that a store requires, directly or indirectly. One may be missing briefly after a
+     * reload.
+     */
+    public Map<StoreKey, LiveStore> requiredStores(LiveStore store) {
+        List<StoreKey> own = store.state().spec().policy().required();
+        if (own.isEmpty()) {
+            return Map.of();
+        }
+        Map<StoreKey, LiveStore> found = new HashMap<>();
+        Deque<StoreKey> next = new ArrayDeque<>(own);
+        while (!next.isEmpty()) {
+            LiveStore other = find(next.pop());
+            if (other != null && found.putIfAbsent(other.key(), other) == null) {
+                next.addAll(other.state().spec().policy().required());
+            }
+        }
+        return found;
+    }
+}

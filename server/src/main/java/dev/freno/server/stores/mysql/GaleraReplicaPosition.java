@@ -1,0 +1,36 @@
+package dev.freno.server.stores.mysql;
+
+import dev.freno.core.position.Position;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The position of a Galera node that also replicates from a server outside the cluster.
+ *
+ * @param clusterPosition the position that is compared with the other nodes
+ * @param externalPosition the position that is compared with the external source
+ */
+record GaleraReplicaPosition(GaleraPosition clusterPosition, Position externalPosition) implements Position {
+    @Override
+    public boolean contains(Position other) {
+        return other instanceof GaleraReplicaPosition replica
+                ? clusterPosition.contains(replica.clusterPosition)
+                        && externalPosition.contains(replica.externalPosition)
+                : clusterPosition.contains(other) || externalPosition.contains(other);
+    }
+
+    @Override
+    public boolean isComparableWith(Position primary) {
+        return clusterPosition.isComparableWith(primary) || externalPosition.isComparableWith(primary);
+    }
+
+    @Override
+    public boolean needsChangesBetween(Position from, Position to) {
+        return (clusterPosition.isComparableWith(to) ? clusterPosition : externalPosition)
+                .needsChangesBetween(from, to);
+    }
+
+    @Override
+    public @Nullable String describeGap(Position other) {
+        return externalPosition.describeGap(other);
+    }
+}

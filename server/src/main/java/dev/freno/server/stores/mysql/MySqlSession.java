@@ -1,0 +1,141 @@
+package dev.freno.server.stores.mysql;
+
+import dev.freno.core.reading.FailureKind;
+import dev.freno.core.reading.Reading;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.core.time.TimeSource;
+import dev.freno.server.net.MySqlConnection;
+import dev.freno.server.net.MySqlFailure;
+import dev.freno.server.net.ReconnectPolicy;
+import dev.freno.server.stores.probe.ServerException;
+import dev.freno.server.stores.probe.SqlSession;
+import dev.freno.server.stores.topology.ServerStatus;
+import dev.freno.server.stores.topology.WritePosition;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/** A session with a MySQL or MariaDB server. It runs the probes, and converts SQL errors into failures. */
+final class MySqlSession extends SqlSession {
+    /**
+     * For how long a connection that lacks privileges is kept before reconnecting. Global privileges apply only to
+     * connections opened after the {@code GRANT}. The time doubles with each such connection.
+     */
+    static final Duration DENIED_RECONNECT_DELAY = Duration.ofSeconds(5);
+
+    private static final Duration MAX_DENIED_RECONNECT_DELAY = Duration.ofMinutes(1);
+
+    private static final long NEVER = Long.MIN_VALUE;
+
+    private final MySqlConnection connection;
+    private final List<MetricQuery> queries;
+    private final ServerDialect dialect;
+    private final ReplicationReader replication;
+    private final MySqlMetricReader metrics;
+    private final TimeSource moments;
+    private final AtomicLong reconnectDelayNanos;
+    private long deniedSinceNanos = NEVER;
+
+    /**
+     * The state that a session shares with earlier connections and with the store's other servers.
+     *
+     * @param heartbeats this server's heartbeat readers
+     * @param reconnectDelayNanos for how long to keep this server's next connection if it lacks privileges
+     */
+    record SharedState(
+            Map<MetricQuery.HeartbeatQuery, HeartbeatLagReader> heartbeats,
+            PermanentGtidGaps gaps,
+            FilteredGtidDomains filteredDomains,
+            AtomicLong reconnectDelayNanos) {}
+
+    /**
+     * Creates the session for a new connection.
+     *
+     * @param isPrimaryConfigured whether {@code Primary} is configured, so that the replication status is optional
+     */
+    MySqlSession(
+            InstanceKey address,
+            MySqlConnection connection,
+            List<MetricQuery> queries,
+            SharedState shared,
+            boolean isPrimaryConfigured,
+            TimeSource moments) {
+        super(connection);
+        this.connection = connection;
+        this.queries = queries;
+        this.dialect = new ServerDialect(address, connection);
+        this.replication = new ReplicationReader(
+                address, connection, dialect, shared.gaps, shared.filteredDomains, isPrimaryConfigured, moments);
+        this.metrics = new MySqlMetricReader(connection, dialect, replication, shared.heartbeats);
+        this.moments = moments;
+        this.reconnectDelayNanos = shared.reconnectDelayNanos;
+    }
+
+    @Override
+    public @Nullable Reading readMetric(int metric, long askedNanos) throws ServerException {
+        Optional<Reading> answer = runMetricQuery(
+                () -> Optional.ofNullable(metrics.readMetric(queries.get(metric), askedNanos)),
+                failure -> Optional.of(failure.toFailedReading(askedNanos)));
+        return answer.orElse(null);
+    }
+
+    @Override
+    public ServerStatus readReplicationState() throws ServerException {
+        ServerStatus state = runQuery(
+                () -> dialect.runInEitherDialect(replication::readStatus),
+                failure -> failure.toRefusedStatus(dialect.serverId()));
+        return state.withMachine(dialect.hostAndPort());
+    }
+
+    @Override
+    public WritePosition readLatestWrite() throws ServerException {
+        return runQuery(
+                () -> dialect.runInEitherDialect(replication::readWritePosition),
+                failure -> WritePosition.failed(failure.reason()));
+    }
+
+    @Override
+    public AccountStatistics readAccountStatistics() throws ServerException {
+        return runQuery(
+                () -> dialect.runInEitherDialect(
+                        () -> AccountWritesReader.readStatistics(connection, dialect.isMariaDb())),
+                failure -> new StatisticsUnavailable(AccountWritesReader.adviceForFailure(failure)));
+    }
+
+    @Override
+    protected ServerException toServerException(SQLException error) {
+        MySqlFailure failure = MySqlFailure.of(error);
+        return new ServerException(failure.classifyError(), failure.why(), ReconnectPolicy.SOON);
+    }
+
+    @Override
+    protected boolean needsReconnect(ServerException failure) {
+        if (failure.kind() != FailureKind.AUTH) {
+            return false;
+        }
+        long now = moments.now().nanos();
+        if (deniedSinceNanos == NEVER) {
+            deniedSinceNanos = now;
+        }
+        long delayNanos = reconnectDelayNanos.get();
+        if (now - deniedSinceNanos < delayNanos) {
+            return false;
+        }
+        reconnectDelayNanos.set(Math.min(2 * delayNanos, MAX_DENIED_RECONNECT_DELAY.toNanos()));
+        return true;
+    }
+
+    /**
+     * Allows rejected queries again, and resets the delay before a connection without privileges is replaced, because
+     * an operator may have granted the missing privileges.
+     */
+    @Override
+    public void retryRejectedQueries() {
+        super.retryRejectedQueries();
+        reconnectDelayNanos.set(DENIED_RECONNECT_DELAY.toNanos());
+    }
+}

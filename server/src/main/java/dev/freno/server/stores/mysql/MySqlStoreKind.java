@@ -1,0 +1,110 @@
+package dev.freno.server.stores.mysql;
+
+import dev.freno.core.store.InstanceKey;
+import dev.freno.core.store.QuantityKind;
+import dev.freno.server.config.ConfigSection;
+import dev.freno.server.config.StoreKind;
+import dev.freno.server.config.StoreKind.DatabaseSettings;
+import dev.freno.server.config.TlsSettings;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the configuration of MySQL and MariaDB stores from {@code Stores.MySQL}. */
+public final class MySqlStoreKind implements StoreKind {
+    private static final int DEFAULT_PORT = 3306;
+
+    /**
+     * The lowest threshold, in seconds, for which lag is computed from positions. Even the newest probe result may be
+     * 0.01 s old, so with a lower threshold every check would be refused. Just above this limit, a healthy store is
+     * refused now and then, but never allowed wrongly.
+     */
+    static final double MIN_POSITION_THRESHOLD_SECONDS = 0.02;
+
+    @Override
+    public String type() {
+        return "mysql";
+    }
+
+    @Override
+    public String sectionName() {
+        return "MySQL";
+    }
+
+    @Override
+    public String sectionAlias() {
+        return "MariaDB";
+    }
+
+    /** As in the original freno, port 0 means the default port 3306. */
+    @Override
+    public int defaultPort(ConfigSection store) {
+        int port = store.readInt("Port");
+        return port == 0 ? DEFAULT_PORT : port;
+    }
+
+    @Override
+    public DatabaseSettings readSettings(ConfigSection store, Map<String, ConfigSection> metrics) {
+        List<MetricQuery> queries = new ArrayList<>();
+        metrics.forEach((name, metric) -> queries.add(readMetricQuery(metric, metric == store ? null : name)));
+        if (!metrics.containsValue(store) && queries.stream().allMatch(MetricQuery::measuresLoad)) {
+            store.reportWarning(
+                    "Metrics",
+                    "without a lag, writes are allowed however far replicas are behind: add \"lag\": {}. A cluster of one"
+                            + " server needs none, and can have its MetricQuery without Metrics");
+        }
+        return new MySqlSettings(
+                store.readString("User"),
+                store.readSecret("Password"),
+                store.readCollation("Collation"),
+                TlsSettings.read(store.inheritingSubsection("TLS")),
+                readConfiguredPrimary(store),
+                queries);
+    }
+
+    private @Nullable InstanceKey readConfiguredPrimary(ConfigSection store) {
+        return store.parseOptional("Primary", text -> InstanceKey.parse(text, defaultPort(store)));
+    }
+
+    /**
+     * Returns a metric's configured query. Without one, a metric named after a built-in load metric uses that query,
+     * and any other metric inherits the store's query, which is usually the lag.
+     */
+    private static MetricQuery readConfiguredQuery(ConfigSection metric, @Nullable String name) {
+        MetricQuery query =
+                metric.parseValue("MetricQuery", MetricQuery.BuiltInQuery.USUAL_LAG, text -> MetricQuery.parse(text));
+        if (name == null || metric.hasOwnValue("MetricQuery")) {
+            return query;
+        }
+        if (name.equals(MetricQuery.BuiltInQuery.LAG.text()) && query.measuresLoad()) {
+            metric.reportWarning(
+                    "ThrottleThreshold", "give lag one of its own, in seconds: the other one is for " + query.text());
+            return MetricQuery.BuiltInQuery.USUAL_LAG;
+        }
+        return MetricQuery.BuiltInQuery.tryParse(name)
+                .filter(MetricQuery::measuresLoad)
+                .orElse(query);
+    }
+
+    /** @param name the metric's name; null if the store has no {@code Metrics} section */
+    private static MetricQuery readMetricQuery(ConfigSection metric, @Nullable String name) {
+        MetricQuery query = readConfiguredQuery(metric, name);
+        if (query == MetricQuery.BuiltInQuery.USUAL_LAG
+                && metric.readNumber("ThrottleThreshold", DEFAULT_LAG_SECONDS) < MIN_POSITION_THRESHOLD_SECONDS) {
+            return MetricQuery.BuiltInQuery.COARSE_LAG;
+        }
+        if (!metric.readBoolean("MetricIsAge")) {
+            return query;
+        }
+        return switch (query) {
+            case MetricQuery.SelectQuery select -> new MetricQuery.SelectQuery(select.text(), true);
+            case MetricQuery.HeartbeatQuery heartbeat -> heartbeat;
+            case MetricQuery.BuiltInQuery _, MetricQuery.ShowQuery _ -> {
+                String why = query.valueKind() == QuantityKind.AGE ? "which is an age in any case" : "which may jump";
+                metric.reportWarning("MetricIsAge", "has no effect on '" + query.text() + "', " + why);
+                yield query;
+            }
+        };
+    }
+}

@@ -1,0 +1,172 @@
+package dev.freno.server.stores.postgresql;
+
+import dev.freno.core.reading.FailureKind;
+import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.Reading.Failure;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.core.time.TimeSource;
+import dev.freno.server.net.QueryResult;
+import dev.freno.server.net.SqlConnection;
+import dev.freno.server.stores.postgresql.PostgresQuery.BuiltInMetric;
+import dev.freno.server.stores.probe.BusySessions;
+import dev.freno.server.stores.probe.QueryResultReader;
+import dev.freno.server.stores.probe.ServerException;
+import dev.freno.server.stores.probe.SqlSession;
+import dev.freno.server.stores.topology.ServerStatus;
+import dev.freno.server.stores.topology.WritePosition;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+
+/**
+ * A session with a PostgreSQL server. Each probe reads the server's role again, because a connection survives a
+ * promotion.
+ */
+final class PostgresSession extends SqlSession {
+    /**
+     * Reads a standby's own estimate of its lag: the time since its last replayed commit, or since the last message
+     * from the primary whose WAL end it has replayed. A message with equal send and receipt times is ignored, because a
+     * starting WAL receiver sets both itself.
+     */
+    private static final String SELF_REPORTED_LAG = """
+            select extract(epoch from clock_timestamp() - greatest(pg_last_xact_replay_timestamp(),
+              (select last_msg_send_time from pg_stat_wal_receiver
+                where latest_end_lsn <= pg_last_wal_replay_lsn() and last_msg_send_time <> last_msg_receipt_time)))::float8
+            where pg_is_in_recovery()
+            """;
+
+    /** Counts the busy sessions. Returns no row, instead of a wrong 0, if the account may not see other sessions. */
+    private static final String BUSY = """
+            select count(*) from pg_stat_activity
+            where state = 'active' and backend_type = 'client backend' and pid <> pg_backend_pid()
+              and coalesce(wait_event_type, '') not in ('Client', 'Lock')
+            having pg_has_role('pg_read_all_stats', 'usage')
+            """;
+
+    private final SqlConnection connection;
+    private final List<PostgresQuery> queries;
+    private final Function<String, WalConsumers> consumersOfCluster;
+    private final WalStatusReader walStatus;
+    private final RoleWritesReader roles = new RoleWritesReader();
+    private final BusySessions busy = new BusySessions();
+
+    /**
+     * @param consumersOfCluster returns the state of the slots and standbys of the cluster with a given system identifier.
+     *     That state is kept across connections
+     */
+    PostgresSession(
+            SqlConnection connection,
+            List<PostgresQuery> queries,
+            Function<String, WalConsumers> consumersOfCluster,
+            TimeSource moments) {
+        super(connection);
+        this.connection = connection;
+        this.queries = queries;
+        this.consumersOfCluster = consumersOfCluster;
+        this.walStatus = new WalStatusReader(connection, moments);
+    }
+
+    @Override
+    public Reading readMetric(int metric, long askedNanos) throws ServerException {
+        return runMetricQuery(
+                () -> switch (queries.get(metric)) {
+                    case PostgresQuery.CustomSelect select -> queryNumber(select.text(), askedNanos);
+                    case BuiltInMetric.LAG ->
+                        queryNumber(walStatus.isAurora() ? AuroraStatusReader.LAG : SELF_REPORTED_LAG, askedNanos);
+                    // Aurora's shared storage applies the WAL, so readers have no replay backlog.
+                    case BuiltInMetric.UNREPLAYED ->
+                        queryNumber(walStatus.isAurora() ? "select 0" : SELF_REPORTED_LAG, askedNanos);
+                    case PostgresQuery.StandbysOfOnlyHost _ ->
+                        throw new IllegalArgumentException("not a metric of a server");
+                    case BuiltInMetric.BUSY -> toBusySessionsReading(connection.query(BUSY), askedNanos);
+                    case BuiltInMetric.SLOTS,
+                            BuiltInMetric.ARCHIVER,
+                            BuiltInMetric.SNAPSHOT,
+                            BuiltInMetric.STANDBYS,
+                            BuiltInMetric.STANDBYS_UNTIL_SKIPPED ->
+                        throw new IllegalArgumentException("it is told of each follower");
+                },
+                failure -> failure.toFailedReading(askedNanos));
+    }
+
+    private Reading queryNumber(String sql, long askedNanos) throws SQLException {
+        return QueryResultReader.readSingleNumber(connection.query(sql), askedNanos);
+    }
+
+    private Reading toBusySessionsReading(QueryResult answer, long askedNanos) {
+        return answer.rowCount() == 0
+                ? new Failure(
+                        FailureKind.AUTH,
+                        "the account may not see what other sessions do: grant pg_monitor to it",
+                        askedNanos)
+                : busy.addSample(answer, askedNanos);
+    }
+
+    @Override
+    public Map<InstanceKey, ConsumerReading> readConsumerMetrics(int metric, long askedNanos) throws ServerException {
+        if (!(queries.get(metric) instanceof BuiltInMetric named)) {
+            return Map.of(); // the store lists only a standby, so its siblings are not measured
+        }
+        if (walStatus.isAurora() && (named == BuiltInMetric.ARCHIVER || named.isStandbyLag())) {
+            // On Aurora, the storage layer handles WAL archiving and replication, so there is nothing to measure.
+            return Map.of();
+        }
+        WalConsumers followers = consumersOfCluster.apply(walStatus.systemIdentifier());
+        return runMetricQuery(
+                () -> switch (named) {
+                    case SLOTS -> followers.readSlots(connection, askedNanos);
+                    case ARCHIVER -> followers.readArchiveBacklog(connection, askedNanos);
+                    case SNAPSHOT -> followers.readOldestSnapshot(connection, askedNanos);
+                    case STANDBYS ->
+                        followers
+                                .standbyLagReader()
+                                .queryLags(connection, askedNanos, StandbyLagReader.DisconnectPolicy.HOLDS_FOR_A_WHILE);
+                    case STANDBYS_UNTIL_SKIPPED ->
+                        followers
+                                .standbyLagReader()
+                                .queryLags(
+                                        connection, askedNanos, StandbyLagReader.DisconnectPolicy.HOLDS_UNTIL_SKIPPED);
+                    case LAG, UNREPLAYED, BUSY -> throw new IllegalArgumentException(named + " is one of servers");
+                },
+                failure -> Map.of(
+                        new InstanceKey(named.configName(), InstanceKey.NO_PORT),
+                        new ConsumerReading(failure.toFailedReading(askedNanos), false)));
+    }
+
+    @Override
+    public ServerStatus readReplicationState() throws ServerException {
+        return runQuery(walStatus::readStatus, failure -> failure.toRefusedStatus(walStatus.serverId()));
+    }
+
+    /**
+     * Reads the primary's WAL position. A server that has become a standby is reported as read-only, without a
+     * position.
+     */
+    @Override
+    public WritePosition readLatestWrite() throws ServerException {
+        return runQuery(
+                () -> Objects.requireNonNullElse(walStatus.readStatus().written(), new WritePosition(null, true)),
+                failure -> WritePosition.failed(failure.reason()));
+    }
+
+    @Override
+    public AccountStatistics readAccountStatistics() throws ServerException {
+        return runQuery(() -> roles.readStatistics(connection), failure -> new StatisticsUnavailable(failure.detail()));
+    }
+
+    @Override
+    protected ServerException toServerException(SQLException error) {
+        return PostgresLogin.toServerException(error);
+    }
+
+    /**
+     * Always false: privileges take effect without a reconnect, and the driver itself closes a connection that times
+     * out.
+     */
+    @Override
+    protected boolean needsReconnect(ServerException failure) {
+        return false;
+    }
+}

@@ -1,0 +1,153 @@
+package dev.freno.server.stores.postgresql;
+
+import dev.freno.core.store.InstanceKey;
+import dev.freno.core.store.MetricSpec;
+import dev.freno.server.config.ConfigSection;
+import dev.freno.server.config.HostDiscoverySettings;
+import dev.freno.server.config.StoreKind;
+import dev.freno.server.config.TlsSettings;
+import dev.freno.server.stores.postgresql.PostgresQuery.BuiltInMetric;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the configuration of PostgreSQL stores from {@code Stores.PostgreSQL}. Every store has the default
+ * {@link BuiltInMetric built-in} metrics, so configuring an extra metric does not remove their protection.
+ */
+public final class PostgresStoreKind implements StoreKind {
+    private static final int DEFAULT_PORT = 5432;
+
+    /**
+     * Returns the host name under which checks report a standby from {@code pg_stat_replication}.
+     *
+     * @param address the standby's client address; null for a Unix socket
+     */
+    public static String standbyHostName(String application, @Nullable String address) {
+        return StandbyLagReader.standbyName(application, address).host();
+    }
+
+    @Override
+    public String type() {
+        return "postgresql";
+    }
+
+    @Override
+    public String sectionName() {
+        return "PostgreSQL";
+    }
+
+    @Override
+    public String sectionAlias() {
+        return "Postgres";
+    }
+
+    @Override
+    public int defaultPort(ConfigSection store) {
+        int port = store.hasOwnOrInheritedValue("Port") ? store.readInt("Port") : 0;
+        return port == 0 ? DEFAULT_PORT : port;
+    }
+
+    @Override
+    public Map<String, ConfigSection> metricSections(ConfigSection store, Map<String, ConfigSection> named) {
+        Map<String, ConfigSection> metrics = new LinkedHashMap<>();
+        for (BuiltInMetric builtIn : BuiltInMetric.DEFAULT_METRICS) {
+            ConfigSection own = named.get(builtIn.configName());
+            metrics.put(
+                    builtIn.configName(),
+                    own == null ? store.implicitSubsection("Metrics", builtIn.configName()) : own);
+        }
+        metrics.putAll(named);
+        if (findOnlyHost(store) != null && needsStandbysMetric(metrics)) {
+            metrics.put(
+                    BuiltInMetric.STANDBYS.configName(),
+                    store.implicitSubsection("Metrics", BuiltInMetric.STANDBYS.configName()));
+        }
+        return metrics;
+    }
+
+    /** Returns the store's host if its static host list has exactly one entry; otherwise null. */
+    private @Nullable InstanceKey findOnlyHost(ConfigSection store) {
+        return HostDiscoverySettings.read(store, defaultPort(store)) instanceof HostDiscoverySettings.StaticList fixed
+                        && fixed.hosts().size() == 1
+                ? fixed.hosts().getFirst()
+                : null;
+    }
+
+    /**
+     * Returns whether a store with one host needs the {@code standbys} metric added: it uses the built-in lag metric,
+     * and no metric measures its unlisted standbys. Returns false if both {@code slots} and {@code archiver} are set to
+     * {@code Watch}, which is how the manual configures a primary that freno cannot log in to.
+     */
+    private static boolean needsStandbysMetric(Map<String, ConfigSection> metrics) {
+        Map<String, PostgresQuery> queries = new LinkedHashMap<>();
+        metrics.forEach((name, metric) -> queries.put(name, readMetricQuery(name, metric)));
+        boolean needsPrimary = Stream.of(BuiltInMetric.SLOTS, BuiltInMetric.ARCHIVER)
+                .anyMatch(builtIn -> !Objects.requireNonNull(metrics.get(builtIn.configName()))
+                        .readBoolean("Watch"));
+        return needsPrimary
+                && queries.get(BuiltInMetric.LAG.configName()) == BuiltInMetric.LAG
+                && !Objects.requireNonNull(metrics.get(BuiltInMetric.LAG.configName()))
+                        .readBoolean("Watch")
+                && !queries.containsKey(BuiltInMetric.STANDBYS.configName())
+                && queries.values().stream()
+                        .noneMatch(query -> query instanceof BuiltInMetric builtInQuery && builtInQuery.isStandbyLag());
+    }
+
+    /**
+     * Returns a metric's query, and recognises the {@code standbys} metric that is added to a store with a single host.
+     */
+    private PostgresQuery readMetricQuery(ConfigSection store, String name, ConfigSection metric) {
+        boolean isAdded = name.equals(BuiltInMetric.STANDBYS.configName())
+                && !store.namedSubsections("Metrics", store, null).containsKey(name);
+        InstanceKey host = isAdded ? findOnlyHost(store) : null;
+        return host == null ? readMetricQuery(name, metric) : new PostgresQuery.StandbysOfOnlyHost(host);
+    }
+
+    @Override
+    public DatabaseSettings readSettings(ConfigSection store, Map<String, ConfigSection> metrics) {
+        List<PostgresQuery> queries = new ArrayList<>();
+        metrics.forEach((name, metric) -> queries.add(readMetricQuery(store, name, metric)));
+        for (String source : List.of("ProxySQLSettings", "VitessSettings")) {
+            if (store.hasOwnValue(source)
+                    && !store.subsection(source).keyNames().isEmpty()) {
+                store.reportWarning(
+                        source, "lists only MySQL servers, so a PostgreSQL cluster refuses all writes with it");
+            }
+        }
+        ConfigSection first = metrics.values().iterator().next();
+        boolean isLag = queries.getFirst() == BuiltInMetric.LAG && first.hasOwnOrInheritedValue("ThrottleThreshold");
+        double lag = isLag ? first.readNumber("ThrottleThreshold") : BuiltInMetric.LAG.threshold;
+        return new PostgresSettings(
+                store.readString("User"),
+                store.readSecret("Password"),
+                store.readString("Database"),
+                TlsSettings.read(store.inheritingSubsection("TLS")),
+                store.readInt("SlotMegabytes") * 1e6,
+                lag,
+                queries);
+    }
+
+    /** Returns a metric's query. A {@code MetricQuery} at the store's level applies only to the first metric. */
+    private static PostgresQuery readMetricQuery(String name, ConfigSection metric) {
+        boolean isFirst = name.equals(BuiltInMetric.LAG.configName()) || name.equals(MetricSpec.DEFAULT_NAME);
+        boolean isAge = metric.readBoolean("MetricIsAge");
+        if (isFirst || metric.hasOwnValue("MetricQuery")) {
+            return metric.parseValue(
+                    "MetricQuery",
+                    BuiltInMetric.LAG,
+                    text -> text.isEmpty() ? BuiltInMetric.LAG : PostgresQuery.parse(text, isAge));
+        }
+        for (BuiltInMetric named : BuiltInMetric.values()) {
+            if (name.equals(named.configName())) {
+                return named;
+            }
+        }
+        metric.reportError("MetricQuery", "required for " + name + ", which is not a built-in metric");
+        return BuiltInMetric.LAG;
+    }
+}

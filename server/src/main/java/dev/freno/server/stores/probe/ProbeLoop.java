@@ -1,0 +1,367 @@
+package dev.freno.server.stores.probe;
+
+import dev.freno.core.reading.FailureKind;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.core.time.TimeSource;
+import dev.freno.server.net.LimitedDatabaseSocket;
+import dev.freno.server.net.LoginQueue;
+import dev.freno.server.net.ReconnectPolicy;
+import dev.freno.server.stores.probe.ProbeRequest.Subject;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The probe loop of one server: connects, runs the probe that the store requests, hands over the result, and sleeps
+ * until the next probe is due. The loop itself only decides when to connect.
+ *
+ * <p>Runs on its own thread. {@link #wakeAt}, {@link #retryNow} and {@link #close} may be called from any thread.
+ */
+public final class ProbeLoop implements Runnable {
+    /** How often DNS is checked for whether the server's host name still resolves to the connected address. */
+    private static final Duration DNS_RECHECK_INTERVAL = Duration.ofSeconds(20);
+
+    /**
+     * The longest wait for a login to a frozen server before freno opens a new connection. Each attempt waits as long
+     * as the outage has lasted so far. That way only a few connections pile up on the frozen server, and the waiting
+     * attempt succeeds as soon as the server resumes.
+     */
+    private static final long MAX_LOGIN_WAIT_NANOS = Duration.ofMinutes(10).toNanos();
+
+    private static final long NEVER = Long.MAX_VALUE;
+    private static final long AT_ONCE = 0;
+    private static final Logger LOG = LoggerFactory.getLogger(ProbeLoop.class);
+
+    private final InstanceKey server;
+    private final ProbeListener store;
+    private final ServerSettings.Connector connector;
+    private final ProbeThreads threads;
+    private final TimeSource moments;
+    private final Backoff backoff;
+    private final AtomicLong wakeAtNanos = new AtomicLong(NEVER);
+    private volatile boolean isOpen = true;
+    private volatile boolean isRetryRequested;
+    private volatile boolean isHighPriority;
+    private volatile @Nullable Thread thread;
+
+    private @Nullable ServerSession session;
+    /**
+     * The previous database session, if it broke. The server may still be running that session's query, which is then
+     * killed on reconnect.
+     */
+    private @Nullable ServerSession brokenSession;
+    /** When the present or last connection was opened. */
+    private long connectedNanos;
+    /** Whether every due probe has been answered at least once on the present connection. */
+    private boolean hasCompletedRound;
+    /** Since when every login has timed out; {@link #NEVER} if the last login did not time out. */
+    private long loginTimeoutsSinceNanos = NEVER;
+    /** When the next connection attempt is due. */
+    private volatile long connectNanos = AT_ONCE;
+    /** This server's slot in the node-wide rate limit for connection attempts; {@link #NEVER} if none is reserved. */
+    private long connectSlotNanos = NEVER;
+    /** Whether the last connection failed, and no later one has completed a round of probes. */
+    private boolean hasFailed;
+    /**
+     * Whether the server refused the login or hung on a query. A request for an immediate probe must then not shorten
+     * the wait before the next connection attempt.
+     */
+    private boolean isRefused;
+
+    /** The class and location of the last unexpected exception. A bug that recurs in each probe is logged only once. */
+    private String lastBug = "";
+
+    /** When the next DNS lookup of the server's host name is due. */
+    private long nextDnsLookupNanos;
+
+    private @Nullable CompletableFuture<List<InetAddress>> addresses;
+
+    public ProbeLoop(
+            InstanceKey server,
+            ProbeListener store,
+            ServerSettings.Connector connector,
+            ProbeThreads threads,
+            TimeSource moments,
+            Backoff backoff) {
+        this.server = server;
+        this.store = store;
+        this.connector = connector;
+        this.threads = threads;
+        this.moments = moments;
+        this.backoff = backoff;
+    }
+
+    public InstanceKey server() {
+        return server;
+    }
+
+    @Override
+    public void run() {
+        thread = Thread.currentThread();
+        while (isOpen) {
+            boolean isUrgent = isHighPriority;
+            if (threads.shouldSwitchThreadKind(isUrgent)) {
+                threads.start(Thread.currentThread().getName(), isUrgent, this);
+                return;
+            }
+            long planned = runStep();
+            long wait = dueNanos(planned) - now();
+            boolean waits = wait > 0;
+            while (wait > 0) {
+                LockSupport.parkNanos(this, wait);
+                wait = dueNanos(planned) - now();
+            }
+            if (waits && isOpen && !isRetryRequested) {
+                threads.recordWakeUpDelay(-wait);
+            }
+        }
+        disconnect();
+    }
+
+    /**
+     * Returns when the probe loop's next step is due: at the planned instant, or sooner if another thread has requested
+     * that.
+     */
+    public long dueNanos(long plannedNanos) {
+        return isOpen && !isRetryRequested ? Math.min(plannedNanos, wakeAtNanos.get()) : 0;
+    }
+
+    /** Connects if necessary, runs one probe if one is due, and returns the instant of the next step. */
+    public long runStep() {
+        long requestedNanos = wakeAtNanos.getAndSet(NEVER);
+        connectNanos = isRefused ? connectNanos : Math.min(connectNanos, requestedNanos);
+        if (isRetryRequested) {
+            isRetryRequested = false;
+            connectNanos = AT_ONCE;
+            if (session != null) {
+                session.retryRejectedQueries();
+            }
+        }
+        long beganNanos = now();
+        if (session == null) {
+            if (beganNanos < connectNanos) {
+                return connectNanos;
+            }
+            connectSlotNanos = connectSlotNanos == NEVER ? threads.reserveConnectSlot(hasFailed) : connectSlotNanos;
+            if (beganNanos < connectSlotNanos) {
+                return connectSlotNanos;
+            }
+            connectSlotNanos = NEVER;
+        }
+        try {
+            ServerSession connected = session;
+            if (connected == null) {
+                connected = connect(beganNanos);
+            } else if (hasDnsAddressChanged(connected)) {
+                disconnect();
+                return AT_ONCE;
+            }
+            ProbeRequest request = store.nextProbe(this);
+            if (request.atNanos() > connectedNanos) {
+                hasCompletedRound = true;
+                hasFailed = false;
+                isRefused = false;
+                backoff.reset();
+            }
+            long askedNanos = now();
+            if (askedNanos < request.atNanos()) {
+                return request.atNanos();
+            }
+            if (request.subject() == Subject.CONNECT_AGAIN) {
+                disconnect();
+                return AT_ONCE;
+            }
+            return store.acceptProbeResult(
+                    this, request, ProbeResult.runProbe(request, connected, askedNanos), askedNanos);
+        } catch (ServerException lost) {
+            if (hasCompletedRound && (lost.kind() == FailureKind.QUERY || lost.kind() == FailureKind.AUTH)) {
+                // Servers close connections for many reasons, and newly granted privileges need a new connection. So
+                // reconnect, and report a failure only if the new connection breaks, too.
+                abandonSession();
+                return AT_ONCE;
+            }
+            return handleLostConnection(lost, beganNanos);
+        } catch (RuntimeException | Error bug) {
+            StackTraceElement[] trace = bug.getStackTrace();
+            String bugLocation = bug.getClass().getName() + (trace.length == 0 ? "" : " " + trace[0]);
+            if (!bugLocation.equals(lastBug)) {
+                lastBug = bugLocation;
+                LOG.error("asking {} failed", server, bug);
+            }
+            return handleLostConnection(
+                    new ServerException(FailureKind.QUERY, "unexpected: " + bug, ReconnectPolicy.SOON), beganNanos);
+        }
+    }
+
+    private ServerSession connect(long beganNanos) throws ServerException {
+        hasCompletedRound = false;
+        long loginWaitNanos = loginTimeoutsSinceNanos == NEVER
+                ? 0
+                : Math.min(beganNanos - loginTimeoutsSinceNanos, MAX_LOGIN_WAIT_NANOS);
+        try {
+            ServerSession newSession = ScopedValue.where(LoginQueue.CURRENT, threads.loginQueue(hasFailed))
+                    .where(
+                            LimitedDatabaseSocket.KEEP_WAITING_FOR_LOGIN,
+                            () -> keepsWaitingForLogin(beganNanos + loginWaitNanos))
+                    .call(() -> connector.reconnect(brokenSession, server));
+            loginTimeoutsSinceNanos = NEVER;
+            brokenSession = null;
+            session = newSession;
+            connectedNanos = now();
+            nextDnsLookupNanos = connectedNanos + DNS_RECHECK_INTERVAL.toNanos();
+            store.onConnected(this);
+            return newSession;
+        } catch (ServerException lost) {
+            loginTimeoutsSinceNanos =
+                    lost.kind() != FailureKind.TIMEOUT ? NEVER : Math.min(loginTimeoutsSinceNanos, beganNanos);
+            throw lost;
+        }
+    }
+
+    /**
+     * Returns whether to keep waiting for a login that hangs. Each time the wait is extended, the store is notified of
+     * a timeout.
+     */
+    private boolean keepsWaitingForLogin(long untilNanos) {
+        long nowNanos = now();
+        boolean waits = isOpen && !isRetryRequested && nowNanos < untilNanos;
+        if (waits) {
+            store.onConnectionFailed(
+                    this,
+                    new ServerException(FailureKind.TIMEOUT, "no answer in time", ReconnectPolicy.SOON),
+                    nowNanos);
+        }
+        return waits;
+    }
+
+    /** Handles a failed or lost connection, and returns the instant of the next connection attempt. */
+    private long handleLostConnection(ServerException lost, long beganNanos) {
+        // A server that accepts the login but hangs on a query must not get the next query at once.
+        ReconnectPolicy retry =
+                session != null && lost.kind() == FailureKind.TIMEOUT ? ReconnectPolicy.SLOWLY : lost.retryPolicy();
+        abandonSession();
+        connectNanos = backoff.nextRetryNanos(retry, beganNanos, now());
+        hasFailed = true;
+        isRefused = retry != ReconnectPolicy.SOON;
+        store.onConnectionFailed(this, lost, beganNanos);
+        return connectNanos;
+    }
+
+    private void abandonSession() {
+        brokenSession = session == null ? brokenSession : session;
+        disconnect();
+    }
+
+    private void disconnect() {
+        ServerSession former = session;
+        session = null;
+        if (former != null) {
+            former.close();
+        }
+    }
+
+    /** Returns whether the server's host name no longer resolves to the connected address, as after a DNS failover. */
+    private boolean hasDnsAddressChanged(ServerSession connected) {
+        InetAddress present = connected.address();
+        if (present == null || now() < nextDnsLookupNanos) {
+            return false;
+        }
+        CompletableFuture<List<InetAddress>> lookup = addresses;
+        if (lookup == null) {
+            addresses = threads.resolveHostName(server.host());
+            return false;
+        }
+        if (!lookup.isDone()) {
+            return false;
+        }
+        addresses = null;
+        nextDnsLookupNanos = now() + DNS_RECHECK_INTERVAL.toNanos();
+        List<InetAddress> found = lookup.join();
+        boolean hasMoved = !found.isEmpty() && !found.contains(present);
+        if (hasMoved) {
+            LOG.info("{} is another server now: its name stands for {} in place of {}", server, found, present);
+        }
+        return hasMoved;
+    }
+
+    /** Returns when the next connection attempt is due while there is no connection. Thread-safe. */
+    public long nextLoginNanos() {
+        return connectNanos;
+    }
+
+    /**
+     * Wakes the probe loop at the given instant to run the probes that are due, and to reconnect unless the login was
+     * refused. Thread-safe.
+     */
+    public void wakeAt(long atNanos) {
+        wakeAtNanos.accumulateAndGet(atNanos, Math::min);
+        LockSupport.unpark(thread);
+    }
+
+    /**
+     * Marks the server as the primary of many replicas, whose probe thread must not queue behind theirs. Thread-safe.
+     */
+    public void setHighPriority(boolean latest) {
+        isHighPriority = latest;
+    }
+
+    /** Retries a refused login or query at once, because an operator may have fixed the cause. Thread-safe. */
+    public void retryNow() {
+        isRetryRequested = true;
+        LockSupport.unpark(thread);
+    }
+
+    public boolean isOpen() {
+        return isOpen;
+    }
+
+    /** Asks the loop to end. A running probe first finishes or reaches its deadline. Thread-safe. */
+    public void close() {
+        isOpen = false;
+        LockSupport.unpark(thread);
+    }
+
+    private long now() {
+        return moments.now().nanos();
+    }
+
+    /**
+     * Exponential backoff with jitter for connection attempts, kept separately for each kind of {@link ReconnectPolicy}. The wait
+     * counts from the start of the failed attempt, so an attempt that timed out is followed by the next one almost at
+     * once. Not thread-safe.
+     */
+    public static final class Backoff {
+        private final RandomGenerator random;
+        private final Map<ReconnectPolicy, Long> stepNanos = new EnumMap<>(ReconnectPolicy.class);
+
+        public Backoff(RandomGenerator random) {
+            this.random = random;
+        }
+
+        /** Returns the instant of the next connection attempt, given the start and the end of the failed one. */
+        long nextRetryNanos(ReconnectPolicy retry, long beganNanos, long nowNanos) {
+            long step = stepNanos.getOrDefault(retry, retry.initialDelayNanos());
+            stepNanos.put(retry, Math.min(2 * step, retry.maxDelayNanos()));
+            return Math.max(
+                    beganNanos + withJitter(step), nowNanos + withJitter(ReconnectPolicy.SOON.initialDelayNanos()));
+        }
+
+        /** Resets the backoff after a success, so that the next failure starts with the shortest wait. */
+        void reset() {
+            stepNanos.clear();
+        }
+
+        private long withJitter(long nanos) {
+            return nanos / 2 + random.nextLong(nanos / 2 + 1);
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package dev.freno.server.stores.probe;
+
+import dev.freno.core.reading.Reading;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.server.stores.probe.ServerSession.ConsumerReading;
+import dev.freno.server.stores.topology.ServerStatus;
+import dev.freno.server.stores.topology.WritePosition;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The result of a {@link ProbeRequest}. */
+public sealed interface ProbeResult {
+    record Replication(ServerStatus state) implements ProbeResult {}
+
+    record PrimaryPosition(WritePosition written) implements ProbeResult {}
+
+    /**
+     * The result of probing a metric.
+     *
+     * @param reading null if one probe gives no reading, such as the first of the two samples that a rate needs
+     */
+    record Metric(@Nullable Reading reading) implements ProbeResult {}
+
+    record ConsumerMetrics(Map<InstanceKey, ConsumerReading> followers) implements ProbeResult {}
+
+    /** Runs a probe on a session, and blocks until the server has answered. */
+    static ProbeResult runProbe(ProbeRequest request, ServerSession session, long askedNanos) throws ServerException {
+        return switch (request.subject()) {
+            case REPLICATION -> new Replication(session.readReplicationState());
+            case PRIMARY_POSITION -> new PrimaryPosition(session.readLatestWrite());
+            case METRIC -> new Metric(session.readMetric(request.metric(), askedNanos));
+            case METRIC_OF_FOLLOWERS -> new ConsumerMetrics(session.readConsumerMetrics(request.metric(), askedNanos));
+            case CONNECT_AGAIN -> throw new IllegalArgumentException("nothing to ask: " + request);
+        };
+    }
+}

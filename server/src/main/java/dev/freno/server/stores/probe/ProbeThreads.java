@@ -1,0 +1,212 @@
+package dev.freno.server.stores.probe;
+
+import dev.freno.core.store.InstanceKey;
+import dev.freno.core.time.TimeSource;
+import dev.freno.server.net.LoginQueue;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Starts one probe thread for each server, and holds the rate limits that these threads share. Thread-safe.
+ *
+ * <p>A probe is cheaper on a platform thread, but under CPU pressure hundreds of such threads starve the JIT compiler,
+ * the threads that answer checks, and lock holders. So beyond 200 servers, virtual threads are used. The primary of
+ * many replicas keeps a platform thread: queued behind its replicas, it would be probed too late to prove that their
+ * lag is low.
+ */
+public class ProbeThreads implements AutoCloseable {
+    static final int MAX_PLATFORM = 200;
+
+    /**
+     * The shortest time between two connection attempts of the node. A login costs more CPU than a probe, so a thousand
+     * logins at once would delay the probes of connected servers.
+     */
+    private static final long CONNECT_NANOS = Duration.ofNanos(500_000).toNanos();
+
+    /**
+     * The shortest time between two retries of failed connections, which have their own queue. Without this limit, a
+     * thousand dead servers took half a core.
+     */
+    private static final long RETRY_NANOS = Duration.ofMillis(2).toNanos();
+
+    /** The CPU time to budget for one probe when thousands of servers are probed. */
+    private static final long PROBE_CPU_NANOS = 150_000;
+
+    /** With fewer servers than this, probes are not the cause of CPU pressure, and are not slowed down for it. */
+    private static final int MIN_SERVERS_FOR_SLOWDOWN = 100;
+
+    /**
+     * Under CPU pressure, the probe interval is at least this multiple of the average wake-up delay of probe threads.
+     */
+    private static final int WAKE_UP_DELAY_FACTOR = 8;
+
+    private static final int WAKE_UP_DELAY_SAMPLES = 64;
+
+    /** The longest probe interval that CPU pressure can cause. It still allows proving a lag below one second. */
+    private static final long LONGEST_NANOS = Duration.ofMillis(400).toNanos();
+
+    /**
+     * For how long an unresponsive server is presumed to be down. Its replicas report no lag until they time out, by
+     * default after a minute ({@code replica_net_timeout}, {@code wal_receiver_timeout}). After that, a firewall
+     * between freno and the server is the likelier cause.
+     */
+    private static final long PRESUMED_DOWN_NANOS = Duration.ofSeconds(65).toNanos();
+
+    private static final int NAME_THREADS = 4;
+    private static final int MAX_SILENCES = 10_000;
+
+    private final TimeSource moments;
+    private final AtomicInteger running = new AtomicInteger();
+    private final AtomicLong connectNanos = new AtomicLong();
+    private final AtomicLong retryNanos = new AtomicLong();
+    private final LoginQueue logins = new LoginQueue();
+    private final LoginQueue retries = new LoginQueue();
+    private final Map<InstanceKey, UnresponsivePeriod> unresponsiveServers = new ConcurrentHashMap<>();
+    /** The moving average of how late probe threads wake up. */
+    private volatile long wakeUpDelayNanos;
+
+    private final ExecutorService dnsExecutor = Executors.newFixedThreadPool(
+            NAME_THREADS, Thread.ofPlatform().daemon().name("freno-names-", 0).factory());
+
+    private record UnresponsivePeriod(long sinceNanos, long lastNanos) {}
+
+    public ProbeThreads(TimeSource moments) {
+        this.moments = moments;
+    }
+
+    /**
+     * Returns whether the current probe loop should be restarted on the other kind of thread, platform or virtual.
+     *
+     * @param isHighPriority whether many replicas depend on the loop's probes, so that it needs a platform thread
+     */
+    boolean shouldSwitchThreadKind(boolean isHighPriority) {
+        return Thread.currentThread().isVirtual() ? isHighPriority : !isHighPriority && running.get() > MAX_PLATFORM;
+    }
+
+    public void start(String name, Runnable task) {
+        start(name, false, task);
+    }
+
+    /**
+     * Runs a task on a new thread.
+     *
+     * @param isHighPriority whether the task needs a platform thread even if the limit of those is reached
+     */
+    public void start(String name, boolean isHighPriority, Runnable task) {
+        boolean hasRoom = running.incrementAndGet() <= MAX_PLATFORM;
+        Thread.Builder thread = hasRoom || isHighPriority ? Thread.ofPlatform().daemon() : Thread.ofVirtual();
+        thread.name(name).start(() -> {
+            try {
+                task.run();
+            } finally {
+                running.decrementAndGet();
+            }
+        });
+    }
+
+    /**
+     * Returns the shortest allowed interval between two probes of a server. It grows with the number of servers and
+     * with CPU pressure, so that probes cannot use up all CPU.
+     */
+    long minProbeIntervalNanos() {
+        int servers = running.get();
+        long cpuPressureNanos = servers < MIN_SERVERS_FOR_SLOWDOWN
+                ? 0
+                : Math.min(WAKE_UP_DELAY_FACTOR * wakeUpDelayNanos, LONGEST_NANOS);
+        return Math.max(servers * PROBE_CPU_NANOS, cpuPressureNanos);
+    }
+
+    /**
+     * Records by how much a probe thread woke up late. This delay measures CPU pressure, and lengthens the probe
+     * intervals.
+     */
+    void recordWakeUpDelay(long byNanos) {
+        // This update of the average is not atomic. Losing one is harmless, because concurrent threads measure about
+        // the same delay.
+        long before = wakeUpDelayNanos;
+        wakeUpDelayNanos = before + (Math.min(byNanos, LONGEST_NANOS) - before) / WAKE_UP_DELAY_SAMPLES;
+    }
+
+    /**
+     * Reserves the next slot in the rate limit for connection attempts, and returns its instant.
+     *
+     * @param isRetry whether the server's last attempt failed
+     */
+    long reserveConnectSlot(boolean isRetry) {
+        long now = moments.now().nanos();
+        long step = isRetry ? RETRY_NANOS : CONNECT_NANOS;
+        return (isRetry ? retryNanos : connectNanos).accumulateAndGet(now, (last, at) -> Math.max(last + step, at));
+    }
+
+    /**
+     * Returns the queue in which a probe loop waits for its turn to log in, once its TCP connection is open.
+     *
+     * @param isRetry whether the last attempt failed; retries queue separately, so that hanging servers delay no others
+     */
+    LoginQueue loginQueue(boolean isRetry) {
+        return isRetry ? retries : logins;
+    }
+
+    /**
+     * Records that a server did not respond to a connection attempt at all, and returns since when it has been
+     * unresponsive. Reloads do not reset that time.
+     *
+     * @param nanos the instant of the failed attempt
+     */
+    long recordNoResponse(InstanceKey server, long nanos) {
+        if (unresponsiveServers.size() >= MAX_SILENCES) {
+            unresponsiveServers.clear();
+        }
+        return unresponsiveServers.merge(
+                        server,
+                        new UnresponsivePeriod(nanos, nanos),
+                        (before, now) -> nanos - before.lastNanos > PRESUMED_DOWN_NANOS
+                                ? now
+                                : new UnresponsivePeriod(before.sinceNanos, nanos))
+                .sinceNanos;
+    }
+
+    /**
+     * Returns whether a server has been unresponsive for so short a time that it may be down although its replicas
+     * still report a working connection to it.
+     *
+     * @param beganNanos the instant of the failed attempt
+     */
+    public boolean mayBeDown(InstanceKey server, long beganNanos, long nowNanos) {
+        return nowNanos - recordNoResponse(server, beganNanos) < PRESUMED_DOWN_NANOS;
+    }
+
+    /** Records that a server has responded, even if only by refusing the connection. */
+    public void recordResponse(InstanceKey server) {
+        unresponsiveServers.remove(server);
+    }
+
+    /** Resolves a host name in the background, so that a slow DNS server does not delay probes. */
+    protected CompletableFuture<List<InetAddress>> resolveHostName(String name) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return List.of(InetAddress.getAllByName(name));
+                    } catch (UnknownHostException unknown) {
+                        // Return no addresses, which keeps the current connection: a DNS failure is no reason to
+                        // reconnect.
+                        return List.of();
+                    }
+                },
+                dnsExecutor);
+    }
+
+    @Override
+    public void close() {
+        var _ = dnsExecutor.shutdownNow();
+    }
+}

@@ -1,0 +1,147 @@
+package dev.freno.server.stores.report;
+
+import dev.freno.core.check.CheckReason;
+import dev.freno.core.check.MetricFinding;
+import dev.freno.core.check.StoreState;
+import dev.freno.core.check.Verdict;
+import dev.freno.core.reading.Reading;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.core.store.MetricSpec;
+import dev.freno.core.time.Moment;
+import dev.freno.server.config.StoreConfig;
+import dev.freno.server.events.EventPublisher;
+import dev.freno.server.stores.check.Checker;
+import dev.freno.server.stores.check.LiveStore;
+import dev.freno.server.stores.report.HostFailureTracker.HostMetric;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks a store's host failures and refusals for reports and events, and notifies the store's listener. It never
+ * affects checks. Guarded by the store's lock.
+ */
+public final class StoreHealthTracker {
+    private final StoreConfig config;
+    private final LiveStore live;
+    private final StoreListener listener;
+    private HostFailureTracker hosts;
+    private RefusalTracker refusals;
+
+    /** Whether this store answers checks. During a reload, only the serving store publishes events. */
+    private boolean isServed = true;
+
+    private @Nullable StoreState lastState;
+    private boolean wasAwaited;
+    /**
+     * When the store's last observed state will start to refuse checks merely because its readings have become too old.
+     */
+    private long expiresAtNanos = Long.MAX_VALUE;
+
+    public StoreHealthTracker(StoreConfig config, LiveStore live, StoreListener listener, EventPublisher events) {
+        this.config = config;
+        this.live = live;
+        this.listener = listener;
+        this.hosts = new HostFailureTracker(events);
+        this.refusals = new RefusalTracker(events);
+    }
+
+    /** Suppresses the events of a store that a reload has created, until it replaces the old store. */
+    public void suppressEvents() {
+        isServed = false;
+    }
+
+    /** Takes over the failure and refusal tracking of the store from before a reload. Requires both stores' locks. */
+    public void inheritFrom(StoreHealthTracker before) {
+        hosts = before.hosts;
+        refusals = before.refusals;
+        before.isServed = false;
+        isServed = true;
+        lastState = null;
+        if (!live.key().equals(before.live.key())) {
+            refusals.republishRefusal();
+        }
+    }
+
+    public void leadershipChanged() {
+        refusals.republishRefusal();
+        lastState = null;
+    }
+
+    public void resetForDormancy() {
+        refusals.resetForDormancy();
+        live.setRefusal(refusals.refusalPeriod());
+    }
+
+    /** Passes the store's new set of hosts to the listener, and forgets the failures of removed hosts. */
+    public void setHosts(Set<InstanceKey> latest) {
+        if (isServed) {
+            hosts.retainHosts(
+                    latest,
+                    config.spec().metrics().stream().map(MetricSpec::name).collect(Collectors.toSet()));
+        }
+        listener.hostsChanged(latest);
+    }
+
+    public void recordReading(InstanceKey host, int metric, Reading reading) {
+        if (isServed) {
+            String name = config.spec().metrics().get(metric).name();
+            hosts.recordReading(live.key(), new HostMetric(host, name), reading);
+        }
+        listener.onReading(host, metric, reading);
+    }
+
+    /**
+     * Evaluates the store as a check would, and records the result. Cheap if the state has not changed.
+     *
+     * @param isLeader whether this node is the leader, which alone publishes the start of a refusal
+     */
+    public void trackRefusals(boolean isLeader, Moment now) {
+        StoreState state = live.state();
+        // While the store is dormant, or a new leader still has old readings, checks wait for new readings instead of
+        // being refused. So record no refusal during that time.
+        boolean isAwaited =
+                live.isDormant() || (isLeader && live.freshReadings().mayBeStaleFromSlowProbing());
+        boolean isUnchanged = state.equals(lastState) && isAwaited == wasAwaited && now.nanos() < expiresAtNanos;
+        if (!isServed || (isUnchanged && now.nanos() < refusals.nextEventNanos())) {
+            return;
+        }
+        lastState = state;
+        wasAwaited = isAwaited;
+        long unprovenNanos = state.mayExceedThresholdAtNanos();
+        expiresAtNanos = now.nanos() < unprovenNanos ? unprovenNanos : Long.MAX_VALUE;
+        Verdict.ByMetrics verdict = evaluateStore(now);
+        if (!isAwaited) {
+            refusals.recordFinding(config.spec(), verdict.decisive(), isLeader, now.nanos());
+            live.setRefusal(refusals.refusalPeriod());
+        }
+        listener.onFindings(withoutStaleFindings(verdict.findings()));
+    }
+
+    /**
+     * Evaluates the store as a check would. Readings that are old only because a follower probes slowly cause no
+     * refusal.
+     */
+    private Verdict.ByMetrics evaluateStore(Moment now) {
+        StoreState state = live.state();
+        long provenNanos = state.mayExceedThresholdAtNanos() - 1;
+        boolean isTooOld = live.freshReadings().mayBeStaleFromSlowProbing() && now.nanos() > provenNanos;
+        return Checker.evaluateStore(state, isTooOld ? new Moment(provenNanos, now.epochMillis()) : now);
+    }
+
+    /** Returns no findings for a dormant store with stale readings, since staleness is expected there. */
+    private List<MetricFinding> withoutStaleFindings(List<MetricFinding> findings) {
+        return live.isDormant() && findings.stream().anyMatch(finding -> finding.reason() == CheckReason.STALE)
+                ? List.of()
+                : findings;
+    }
+
+    /** Returns, for each metric, the failing hosts and the start of each failure. */
+    public List<Map<InstanceKey, Long>> failingSinceNanos() {
+        return config.spec().metrics().stream()
+                .map(metric -> hosts.failingSinceNanos(metric.name()))
+                .toList();
+    }
+}

@@ -1,0 +1,57 @@
+package dev.freno.server.stores.topology;
+
+import dev.freno.core.position.Position;
+import dev.freno.core.store.InstanceKey;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The last change of a store's primary. It is remembered so that {@code freno explain} can report a failover, because
+ * freno stops probing an old primary that the store does not list.
+ *
+ * @param current the last server that was the store's only writable primary; null if there has been none
+ * @param previous the primary before that; null if freno has seen no other
+ */
+record LastPromotion(
+        @Nullable PrimarySnapshot current, @Nullable PrimarySnapshot previous) {
+    static final LastPromotion NONE = new LastPromotion(null, null);
+
+    /**
+     * The address, id and position of the current or a former primary.
+     *
+     * @param position the primary's position when the topology was last computed; null if it has reported none
+     */
+    record PrimarySnapshot(
+            InstanceKey address, String id, @Nullable Position position) {
+        static PrimarySnapshot of(ServerFacts server) {
+            return new PrimarySnapshot(
+                    server.address(), server.id(), server.writeHistory().position());
+        }
+    }
+
+    /** Updates the current and the previous primary from the newly computed replication roles. */
+    LastPromotion update(StoreFacts store, ReplicationRoles roles) {
+        PrimarySnapshot last = current;
+        ServerFacts lastFacts = last == null ? null : store.serverAt(last.address());
+        if (last != null
+                && lastFacts != null
+                && lastFacts.id().equals(last.id())
+                && lastFacts.writeHistory().position() != null) {
+            last = PrimarySnapshot.of(lastFacts);
+        }
+        List<InstanceKey> writable = roles.primaries().keySet().stream()
+                .filter(primary -> roles.isPrimaryWithoutLag(primary) && store.acceptsWrites(primary))
+                .sorted()
+                .toList();
+        boolean isOneServer =
+                writable.stream().map(roles.primaries()::get).distinct().count() == 1;
+        ServerFacts primary = isOneServer ? store.serverAt(writable.getFirst()) : null;
+        if (primary == null || (last != null && primary.id().equals(last.id()))) {
+            return new LastPromotion(last, previous);
+        }
+        // If the last known primary is still a primary, as when the store lists two shards, no failover has happened.
+        boolean isReplaced = last != null
+                && (!roles.isPrimaryWithoutLag(last.address()) || last.address().equals(primary.address()));
+        return new LastPromotion(PrimarySnapshot.of(primary), isReplaced ? last : null);
+    }
+}

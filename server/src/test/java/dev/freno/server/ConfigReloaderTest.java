@@ -1,0 +1,241 @@
+package dev.freno.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.core.store.StoreKey;
+import dev.freno.core.time.Moment;
+import dev.freno.server.config.AccessLevel;
+import dev.freno.server.config.AccessSettings;
+import dev.freno.server.config.ConfigLoader;
+import dev.freno.server.config.ConfigLoader.ConfigResult;
+import dev.freno.server.config.ConfigLoader.ConfigSources;
+import dev.freno.server.config.ConfigLoader.ConfigStatus;
+import dev.freno.server.config.ConfigLoader.FlagOverrides;
+import dev.freno.server.config.NodeConfig;
+import dev.freno.server.config.StoreConfig;
+import dev.freno.server.counters.EnumCounter;
+import dev.freno.server.counters.NodeCounters.ReloadResult;
+import dev.freno.server.events.Event;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** When a configuration is read anew, and what is said of it. */
+class ConfigReloaderTest {
+    private static final Event.ConfigurationReloaded CHANGES =
+            new Event.ConfigurationReloaded(List.of(), List.of(new StoreKey("mysql", "a")), List.of(), 0);
+
+    private final CapturedLog log = new CapturedLog(ConfigReloader.class);
+    private final List<List<StoreConfig>> applied = new ArrayList<>();
+    private final List<Event> events = new ArrayList<>();
+
+    @TempDir
+    Path directory;
+
+    private Path file;
+    private final AtomicLong clock = new AtomicLong(1_000);
+    private AccessSettings access = AccessSettings.DEFAULT;
+    private ConfigReloader reload;
+
+    @BeforeEach
+    void start() throws IOException {
+        file = directory.resolve("freno.conf.json");
+        Path first = Files.createDirectory(directory.resolve("first"));
+        Files.writeString(first.resolve("freno.conf.json"), config("", 1));
+        Files.createSymbolicLink(directory.resolve("data"), first);
+        Files.createSymbolicLink(file, directory.resolve("data/freno.conf.json"));
+        reload = new ConfigReloader(
+                ((ConfigResult.Loaded) read()).config(),
+                new ConfigReloader.WatchedFiles(List.of(file), this::read),
+                this::replace,
+                events::add,
+                new EnumCounter<>(ReloadResult.class),
+                () -> new Moment(0, clock.incrementAndGet()));
+        pollFiles();
+    }
+
+    @AfterEach
+    void close() {
+        reload.close();
+        log.close();
+    }
+
+    private ConfigResult read() {
+        return ConfigLoader.load(ConfigSources.singleFile(file), FlagOverrides.NONE, Map.of(), Features.PLUGINS);
+    }
+
+    private Event.ConfigurationReloaded replace(NodeConfig latest) {
+        applied.add(latest.stores());
+        access = latest.access();
+        return CHANGES;
+    }
+
+    private static String config(String keys, int threshold) {
+        return """
+            {"RaftDataDir": "/d"%s, "Stores": {"MySQL": {"ThrottleThreshold": %d, "Clusters": {
+               "a": {"StaticHostsSettings": {"Hosts": ["h"]}}}}}}
+            """.formatted(keys, threshold);
+    }
+
+    /** Twice: a file that has just changed may still be written. */
+    private void pollFiles() {
+        reload.pollFiles();
+        reload.pollFiles();
+    }
+
+    @Test
+    void look_whenNothingHasChanged_readsOnceAndSaysNothing() {
+        pollFiles();
+        assertThat(applied).isEmpty();
+        assertThat(events).isEmpty();
+        assertThat(log.lines()).isEmpty();
+    }
+
+    /** A misspelled section removed the running stores, so that /check-if-exists answered 200. */
+    @Test
+    void look_whenAnIgnoredSectionReplacesAServedStore_keepsTheStore() throws IOException {
+        Files.writeString(file, config("", 1).replace("MySQL", "Percona"));
+        pollFiles();
+        assertThat(applied).isEmpty();
+        assertThat(reload.status().errors()).singleElement().asString().contains("Stores.Percona", "ignored");
+    }
+
+    /** A file that was moved away to be edited took all stores and logins with it. */
+    @Test
+    void look_whileTheFileIsGone_keepsWhatWasRead() throws IOException {
+        Path away = Files.move(file, directory.resolve("away"));
+        pollFiles();
+        pollFiles();
+        assertThat(applied).isEmpty();
+        assertThat(reload.status().errors()).singleElement().asString().contains("no such file, but it was there");
+        Files.move(away, file);
+        pollFiles();
+        assertThat(reload.status().errors()).isEmpty();
+    }
+
+    /** So does Kubernetes with a ConfigMap: the link that is swapped is a directory's. */
+    @Test
+    void look_whenALinkOnTheWayLeadsElsewhere_appliesWhatIsThere() throws IOException {
+        Path second = Files.createDirectory(directory.resolve("second"));
+        Files.writeString(second.resolve("freno.conf.json"), config("", 2));
+        Path link = Files.createSymbolicLink(directory.resolve("data.new"), second);
+        Files.move(link, directory.resolve("data"), StandardCopyOption.ATOMIC_MOVE);
+        reload.pollFiles();
+        assertThat(applied).isEmpty();
+        pollFiles();
+        assertThat(applied).hasSize(1);
+        assertThat(applied.getFirst().getFirst().spec().metrics().getFirst().threshold())
+                .isEqualTo(2);
+        assertThat(events).containsExactly(CHANGES);
+    }
+
+    @Tag("all-features")
+    @Test
+    void look_whenTheFileHasErrors_saysEachOnceAndChangesNothing() throws IOException {
+        Files.writeString(file, config(", \"ListenPort\": 99999, \"MemcachePath\": \"a b\"", 1));
+        pollFiles();
+        pollFiles();
+        assertThat(applied).isEmpty();
+        assertThat(events).containsExactly(new Event.ConfigurationRefused(2));
+        assertThat(log.lines()).hasSize(2);
+        assertThat(log.lines().getFirst()).contains("ListenPort", "99999");
+        assertThat(log.lines().getLast()).contains("MemcachePath");
+        Files.writeString(file, config("", 1));
+        pollFiles();
+        assertThat(applied).hasSize(1);
+    }
+
+    /** Four of five places looked fine while the node had refused its file. */
+    @Tag("all-features")
+    @Test
+    void status_whileTheFileIsRefused_saysSinceWhenAndWhy() throws IOException {
+        assertThat(reload.status().readConfigFiles()).containsExactly(file);
+        assertThat(reload.status().readMillis()).isPositive();
+        assertThat(reload.status().sinceMillis()).isNull();
+
+        Files.writeString(file, config(", \"MemcachePath\": \"${NOWHERE}\"", 2));
+        pollFiles();
+        ConfigStatus refused = reload.status();
+        assertThat(refused.sinceMillis()).isEqualTo(refused.readMillis());
+        assertThat(refused.errors()).singleElement().asString().contains("${NOWHERE} is not set", "needs a restart");
+        assertThat(log.lines()).singleElement().asString().contains("needs a restart");
+
+        Files.writeString(file, config(", \"ListenPort\": 99999", 2));
+        pollFiles();
+        assertThat(reload.status().sinceMillis()).isEqualTo(refused.sinceMillis());
+        assertThat(reload.status().readMillis()).isGreaterThan(refused.readMillis());
+        assertThat(reload.status().errors()).singleElement().asString().contains("ListenPort");
+
+        Files.writeString(file, config("", 1));
+        pollFiles();
+        assertThat(reload.status().sinceMillis()).isNull();
+        assertThat(reload.status().errors()).isEmpty();
+    }
+
+    @Test
+    void look_whenTheAccessFileHasChanged_appliesItUnlessItIsBroken() throws IOException {
+        Path identities = Files.writeString(directory.resolve("access.json"), "{}");
+        Files.writeString(file, config(", \"Anonymous\": \"ask\", \"AccessFile\": \"" + identities + "\"", 1));
+        pollFiles();
+        assertThat(access.anonymous()).isEqualTo(AccessLevel.ASK);
+        Files.writeString(identities, "{\"client_certificates\": {\"ops\": \"operate\"}}");
+        pollFiles();
+        assertThat(access.certificates()).containsOnlyKeys("ops");
+        Files.writeString(identities, "{\"client_certificates\": {}, \"tokens\": {\"job\": \"short\"}}");
+        pollFiles();
+        assertThat(access.certificates()).containsOnlyKeys("ops");
+        assertThat(events).last().isEqualTo(new Event.ConfigurationRefused(1));
+        assertThat(log.lines().getLast()).contains("access.json:1: tokens.job", "SHA-256");
+        assertThat(log.lines()).noneMatch(line -> line.contains("when the node is started again"));
+    }
+
+    /** "The node has refused its configuration at" named the time at which a key began to wait for a restart, perhaps days before. */
+    @Test
+    void status_ofARefusalWhileAKeyWaitsForARestart_saysWhenTheFileWasRefused() throws IOException {
+        Files.writeString(file, config(", \"ListenPort\": 1234", 2));
+        pollFiles();
+        long waits = Objects.requireNonNull(reload.status().sinceMillis());
+        Files.writeString(file, "{,");
+        pollFiles();
+        assertThat(reload.status().errors()).isNotEmpty();
+        assertThat(reload.status().sinceMillis()).isGreaterThan(waits);
+    }
+
+    /** A file that is named before it is there was not read until the configuration itself changed again. */
+    @Test
+    void look_whenANamedFileComesLater_appliesAll() throws IOException {
+        Files.writeString(file, config(", \"AccessFile\": \"" + directory.resolve("access.json") + "\"", 2));
+        pollFiles();
+        pollFiles();
+        assertThat(events).containsExactly(new Event.ConfigurationRefused(1));
+        Files.writeString(directory.resolve("access.json"), "{\"client_certificates\": {\"ops\": \"operate\"}}");
+        pollFiles();
+        assertThat(access.certificates()).containsOnlyKeys("ops");
+        assertThat(applied).hasSize(1);
+    }
+
+    @Tag("all-features")
+    @Test
+    void look_whenOtherKeysHaveChanged_namesThem() throws IOException {
+        Files.writeString(
+                file, config(", \"ListenPort\": 1234, \"RaftBind\": \"127.0.0.1:1\", \"MemcacheServers\": [\"m\"]", 3));
+        pollFiles();
+        assertThat(applied).hasSize(1);
+        assertThat(reload.status().keysNeedingRestart()).contains("ListenPort", "MemcacheServers");
+        assertThat(reload.status().sinceMillis()).isNotNull();
+        assertThat(log.lines())
+                .contains("WARN these keys take effect only when the node is started again: ListenPort, RaftBind,"
+                        + " MemcacheServers");
+    }
+}

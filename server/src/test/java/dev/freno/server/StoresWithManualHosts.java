@@ -1,0 +1,125 @@
+package dev.freno.server;
+
+import dev.freno.core.check.MetricFinding;
+import dev.freno.core.reading.HostReading;
+import dev.freno.core.reading.Reading;
+import dev.freno.core.rules.Expiry;
+import dev.freno.core.rules.RuleOrigin;
+import dev.freno.core.rules.Rules;
+import dev.freno.core.rules.SkippedHost;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.core.time.TimeSource;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.server.FrenoServer.SystemTimeSource;
+import dev.freno.server.config.StoreConfig;
+import dev.freno.server.counters.HostCheckMeters;
+import dev.freno.server.net.HostNameResolver;
+import dev.freno.server.net.HttpFetcher;
+import dev.freno.server.stores.RunningStore;
+import dev.freno.server.stores.RunningStores;
+import dev.freno.server.stores.check.Checker;
+import dev.freno.server.stores.check.LiveStore;
+import dev.freno.server.stores.probe.ProbeObserver;
+import dev.freno.server.stores.probe.ProbeThreads;
+import dev.freno.server.stores.report.StoreListener;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Stores at work as in a node, configured as any other, but for their hosts: those come and go as the test says. */
+public final class StoresWithManualHosts implements AutoCloseable {
+    public static final TimeSource MOMENTS = new SystemTimeSource();
+
+    private final Vertx vertx = Vertx.vertx(new VertxOptions()
+            .setPreferNativeTransport(true)
+            .setAddressResolverOptions(HostNameResolver.resolverOptions(null)));
+    private final ProbeThreads threads = new ProbeThreads(MOMENTS);
+    private final ScheduledExecutorService time = RunningStores.newTimerThread();
+    private final HttpFetcher fetcher = new HttpFetcher(vertx);
+    private final Map<String, StoreUnderTest> stores = new HashMap<>();
+
+    private record StoreUnderTest(LiveStore live, RunningStore served) {}
+
+    StoresWithManualHosts(MariaDbCluster lab, String... clusters) {
+        var shared = new RunningStore.Services(
+                threads,
+                ProbeObserver.NONE,
+                new HostCheckMeters(),
+                fetcher,
+                time,
+                MOMENTS,
+                new Random(),
+                Duration.ofSeconds(1),
+                store -> StoreListener.combine(List.of()),
+                event -> {});
+        for (StoreConfig config : LocalNode.storeConfigs(lab, clusters)) {
+            LiveStore live = new LiveStore(config.spec());
+            RunningStore served = new RunningStore(config, live, shared);
+            var _ = time.scheduleWithFixedDelay(() -> served.runTimers(MOMENTS.now()), 20, 20, TimeUnit.MILLISECONDS);
+            stores.put(live.key().name(), new StoreUnderTest(live, served));
+        }
+    }
+
+    private StoreUnderTest store(String name) {
+        StoreUnderTest found = stores.get(name);
+        if (found == null) {
+            throw new IllegalArgumentException("no store " + name);
+        }
+        return found;
+    }
+
+    void setHosts(String store, InstanceKey... hosts) {
+        store(store).served().hostsChanged(List.of(hosts));
+    }
+
+    /** Returns when it has an effect, as a command does. */
+    void skipHosts(String store, InstanceKey... hosts) {
+        List<SkippedHost> skipped = Stream.of(hosts)
+                .map(host -> new SkippedHost(host.toString(), Expiry.NEVER, RuleOrigin.ofTime(0)))
+                .toList();
+        store(store).served().rulesChanged(Rules.of(skipped));
+    }
+
+    /** What a check finds now. */
+    MetricFinding currentFinding(String store) {
+        return Checker.evaluateStore(store(store).live().state(), MOMENTS.now())
+                .findings()
+                .getFirst();
+    }
+
+    /** What is known of a host, null if it is none of the store's. */
+    @Nullable HostReading findHostReading(String store, InstanceKey host) {
+        synchronized (store(store).served()) {
+            return store(store).live().hostReadings(0).stream()
+                    .filter(known -> known.host().equals(host))
+                    .findFirst()
+                    .orElse(null);
+        }
+    }
+
+    /** Whether the host was read from this instant on, and its value is above the threshold. */
+    boolean exceedsThreshold(String store, InstanceKey host, double threshold, long fromNanos) {
+        HostReading known = findHostReading(store, host);
+        return known != null
+                && known.reading() instanceof Reading.Value value
+                && value.atNanos() >= fromNanos
+                && value.value() > threshold;
+    }
+
+    @Override
+    public void close() {
+        time.shutdownNow();
+        stores.values().forEach(store -> store.served().stop());
+        threads.close();
+        fetcher.close();
+        vertx.close().toCompletionStage().toCompletableFuture().join();
+    }
+}

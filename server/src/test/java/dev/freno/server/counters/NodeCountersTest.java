@@ -1,0 +1,134 @@
+package dev.freno.server.counters;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.core.reading.Reading;
+import dev.freno.core.rules.RuleCommand;
+import dev.freno.core.rules.Rules;
+import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.core.store.MetricSpec;
+import dev.freno.core.store.StoreKey;
+import dev.freno.core.store.StoreSpec;
+import dev.freno.core.time.Moment;
+import dev.freno.server.group.CommandResult;
+import dev.freno.server.group.Group;
+import dev.freno.server.group.GroupStatus;
+import dev.freno.server.group.MemberStatus;
+import dev.freno.server.stores.check.Checker;
+import dev.freno.server.stores.check.LiveStore;
+import dev.freno.server.stores.check.StoreRegistry;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** What a node finds out about itself as time passes. */
+class NodeCountersTest {
+    private static final InstanceKey HOST = new InstanceKey("db1", 3306);
+
+    private final Follower group = new Follower();
+    private final StoreRegistry stores = new StoreRegistry(Set.of("mysql"), List.of(healthy("a"), healthy("b")));
+    private Moment now = at(0);
+    private final NodeCounters counters =
+            new NodeCounters(stores, new Checker(stores, group, () -> now, () -> 0), group, () -> now);
+
+    @AfterEach
+    void close() {
+        counters.close();
+    }
+
+    /** Follows, so that the stores' own readings decide. */
+    private static final class Follower implements Group {
+        private @Nullable String leader = "other";
+
+        @Override
+        public boolean isLeading() {
+            return false;
+        }
+
+        @Override
+        public Rules rules() {
+            return Rules.NONE;
+        }
+
+        @Override
+        public CompletionStage<CommandResult> submit(RuleCommand command) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public GroupStatus status() {
+            return new GroupStatus("this", "Follower", leader, null, false, true, false, null);
+        }
+
+        @Override
+        public List<MemberStatus> members() {
+            return List.of();
+        }
+
+        @Override
+        public void handOverLeadership() {}
+
+        @Override
+        public void close() {}
+    }
+
+    private static Moment at(long seconds) {
+        return new Moment(0, 0).plusNanos(Duration.ofSeconds(seconds).toNanos());
+    }
+
+    private static LiveStore healthy(String name) {
+        MetricSpec metric = new MetricSpec("default", 1, Duration.ofHours(1).toNanos());
+        LiveStore live = new LiveStore(new StoreSpec(new StoreKey("mysql", name), List.of(metric), IgnoreRules.NONE));
+        live.setHosts(List.of(HOST), at(0));
+        live.recordReading(HOST, 0, new Reading.Value(0.5, 0), at(0));
+        return live;
+    }
+
+    /** For how long each store has not been found healthy, by its name. */
+    private Map<String, Long> secondsSinceHealthy() {
+        Map<String, Long> seconds = new TreeMap<>();
+        counters.healthMonitor()
+                .lastHealthyTimes()
+                .forEach((store, last) -> seconds.put(store.name(), HealthMonitor.secondsSince(last, now)));
+        return seconds;
+    }
+
+    @Test
+    void health_afterATick_isThatOfEachStore() {
+        now = at(10);
+        counters.healthMonitor().checkAllStores(now);
+        now = at(13);
+
+        assertThat(secondsSinceHealthy()).isEqualTo(Map.of("a", 3L, "b", 3L));
+    }
+
+    @Test
+    void health_ofAStoreThatTookThePlaceOfAnother_goesOn() {
+        now = at(10);
+        stores.replaceStores(List.of(healthy("a"), healthy("c")));
+        counters.onStoresChanged();
+
+        assertThat(secondsSinceHealthy()).isEqualTo(Map.of("a", 10L, "c", 0L));
+    }
+
+    @Test
+    void lookForLeader_whileThereIsNone_addsTheTimeSinceTheLastLook() {
+        assertThat(withoutLeaderAfterALookAt(1)).hasSeconds(0);
+        group.leader = null;
+        assertThat(withoutLeaderAfterALookAt(3)).hasSeconds(2);
+        group.leader = "other";
+        assertThat(withoutLeaderAfterALookAt(9)).hasSeconds(2);
+    }
+
+    private Duration withoutLeaderAfterALookAt(long seconds) {
+        counters.sampleLeaderlessTime(at(seconds));
+        return counters.timeWithoutLeader();
+    }
+}

@@ -1,0 +1,56 @@
+package dev.freno.server.features.history;
+
+import static dev.freno.lab.Eventually.eventually;
+import static dev.freno.server.LocalNode.clusterJson;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.SharedTestCluster;
+import dev.freno.server.LocalGroup;
+import dev.freno.server.LocalNode;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+
+/** Nodes that tell what was, and what would have been. */
+class HistoryRecorderIT {
+    private static final String STORE = "/history/stores/mysql/behind?from=-5m";
+
+    private final MariaDbCluster lab = SharedTestCluster.reset();
+    private final String host = lab.replica(0).address();
+
+    @Test
+    void history_ofANodeThatFollows_isTheLeadersAndNamesWhoIsMissingLater() {
+        String metric = "\"MetricQuery\": \"select 7.6\"";
+        try (LocalGroup group =
+                LocalGroup.start(3, () -> LocalNode.prepare(lab, clusterJson("behind", metric, host)))) {
+            group.awaitLeader().awaitStatus("/check/archiver/mysql/behind", 429);
+            LocalNode follower = group.nodesOtherThan(group.awaitLeader()).getFirst();
+
+            // a check is known at once, a host once its second has passed
+            eventually(LocalNode.SOON, () -> {
+                JsonNode store = follower.get(STORE).body();
+                assertThat(store.at("/Held").toString()).contains("\"App\":\"archiver\"", host);
+                assertThat(store.at("/Summary").asString()).startsWith("behind refused writes");
+                assertThat(store.at("/Hosts/0/Name").asString()).isEqualTo(host);
+                assertThat(store.at("/Hosts/0/Values").toString()).contains("7.6");
+                JsonNode app =
+                        follower.get("/history/apps/archiver?store=behind").body();
+                assertThat(app.at("/Stores/0/Reasons").toString()).contains("\"THRESHOLD_EXCEEDED\":");
+                JsonNode trial =
+                        follower.get("/what-if/mysql/behind?threshold=20").body();
+                assertThat(trial.at("/Apps").toString()).contains("\"App\":\"archiver\"");
+            });
+            assertThat(follower.text(STORE + "&format=csv"))
+                    .startsWith("Time,default,default threshold,default load,default host,");
+
+            LocalNode leader = group.awaitLeader(); // which may be another one by now
+            LocalNode left = group.nodesOtherThan(leader).getFirst();
+            group.stop(leader);
+            eventually(
+                    LocalNode.SOON,
+                    () -> assertThat(
+                                    left.get(STORE).body().at("/Missing/0/Node").asString())
+                            .startsWith("127.0.0.1:"));
+        }
+    }
+}

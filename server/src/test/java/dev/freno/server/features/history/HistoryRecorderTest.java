@@ -1,0 +1,172 @@
+package dev.freno.server.features.history;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.core.check.CheckReason;
+import dev.freno.core.time.Moment;
+import dev.freno.core.time.TimeSource;
+import dev.freno.server.net.BackgroundWorker;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class HistoryRecorderTest {
+    @TempDir
+    Path directory;
+
+    /** What the history is for: one call says who was held between 07:00 and 07:25, why, and for which host. */
+    @Test
+    void story_acrossAChangeOfLeader_saysWhoWasHeldAndByWhichHost() {
+        try (SimulatedHistoryNode first = new SimulatedHistoryNode(directory.resolve("a"), "06:50:00");
+                SimulatedHistoryNode second = new SimulatedHistoryNode(directory.resolve("b"), "06:50:00")) {
+            troubles(first, second);
+
+            HistoryMerger.MergedHistory merged = HistoryMerger.merge(
+                    List.of(
+                            first.historyAsNode("a", "07:00:00", "07:25:00"),
+                            second.historyAsNode("b", "07:00:00", "07:25:00")),
+                    Map.of(),
+                    SimulatedHistoryNode.parseMillis("07:25:00"));
+
+            assertAnswer(merged);
+            assertThat(merged.missing()).isEmpty();
+        }
+    }
+
+    /** The same an hour and a half later, when it is known by ten seconds only, from the files of two processes that were killed. */
+    @Test
+    void story_afterARestart_isThereAgain() {
+        SimulatedHistoryNode first = new SimulatedHistoryNode(directory.resolve("a"), "06:50:00");
+        SimulatedHistoryNode second = new SimulatedHistoryNode(directory.resolve("b"), "06:50:00");
+        troubles(first, second);
+        first.kill();
+        second.kill();
+
+        try (SimulatedHistoryNode firstAgain = new SimulatedHistoryNode(directory.resolve("a"), "08:20:00");
+                SimulatedHistoryNode secondAgain = new SimulatedHistoryNode(directory.resolve("b"), "08:20:00")) {
+            firstAgain.runUntil("08:30:10", () -> {});
+            secondAgain.runUntil("08:30:10", () -> {});
+
+            assertThat(firstAgain.storedFileNames())
+                    .noneMatch(file -> file.startsWith("seconds-1767337")); // those before 08:00
+            assertAnswer(HistoryMerger.merge(
+                    List.of(
+                            firstAgain.historyAsNode("a", "07:00:00", "07:25:00"),
+                            secondAgain.historyAsNode("b", "07:00:00", "07:25:00")),
+                    Map.of(),
+                    SimulatedHistoryNode.parseMillis("07:25:00")));
+            assertThat(firstAgain
+                            .historyAsNode("a", "07:00:00", "08:30:00")
+                            .segment()
+                            .uptimeRanges()
+                            .all())
+                    .containsExactly(
+                            new TimeRanges.TimeRange(
+                                    SimulatedHistoryNode.parseMillis("07:00:00"),
+                                    SimulatedHistoryNode.parseMillis("07:30:00")),
+                            new TimeRanges.TimeRange(
+                                    SimulatedHistoryNode.parseMillis("08:20:00"),
+                                    SimulatedHistoryNode.parseMillis("08:30:00")));
+        }
+    }
+
+    /** All of it was deleted. */
+    @Test
+    void history_whenTheClockIsDaysAheadForAMinute_isKept() {
+        try (SimulatedHistoryNode node = new SimulatedHistoryNode(directory, "06:00:00")) {
+            node.runUntil("06:30:00", () -> {});
+            List<String> before = node.storedFileNames();
+            node.ahead = Duration.ofDays(9);
+            node.runUntil("06:31:30", () -> {});
+            assertThat(before).isNotEmpty();
+            assertThat(node.storedFileNames()).containsAll(before);
+        }
+    }
+
+    /** With a MySQL backend, the history of the first run was lost, because the directory above it was created a moment later. */
+    @Test
+    void history_whoseDirectoryIsMissing_createsIt() {
+        Path missing = directory.resolve("state").resolve("history");
+        TimeSource moments = () -> new Moment(0, 0);
+        BackgroundWorker writer = new BackgroundWorker("freno-past", moments);
+        HistoryRecorder.SampleSources nothing = new HistoryRecorder.SampleSources(Map::of, checks -> {}, () -> true);
+
+        HistoryRecorder.start(writer, nothing, moments, missing, Duration.ofHours(1))
+                .close();
+
+        assertThat(writer.close(Duration.ofSeconds(60))).isTrue();
+        assertThat(missing).isNotEmptyDirectory();
+    }
+
+    private static void assertAnswer(HistoryMerger.MergedHistory merged) {
+        StoreTimeSeries store = merged.segment().seriesOfStore("mysql/main1");
+        TimeSteps steps = merged.segment().timeSteps();
+        ThrottledTimeTally tally =
+                new ThrottledTimeTally(steps.fromMillis(), SimulatedHistoryNode.parseMillis("07:25:00"), null);
+        tally.accumulate(steps, store);
+        assertThat(tally.throttledApps())
+                .containsExactly(
+                        new AppThrottlingStats(
+                                "report",
+                                25 * 60,
+                                0,
+                                Map.of(CheckReason.APP_DENIED, 25L * 60),
+                                List.of(),
+                                25 * 60_000,
+                                25 * 60_000,
+                                25 * 60_000),
+                        new AppThrottlingStats(
+                                "archiver",
+                                5 * 17 * 60,
+                                5 * 8 * 60,
+                                Map.of(CheckReason.THRESHOLD_EXCEEDED, 5L * 17 * 60),
+                                List.of(SimulatedHistoryNode.R3),
+                                17 * 60_000,
+                                17 * 60_000,
+                                0));
+        assertThat(HistorySummary.summarize(
+                        "main1",
+                        steps,
+                        store,
+                        tally,
+                        SimulatedHistoryNode.parseMillis("07:25:00"),
+                        ZoneId.of("UTC"),
+                        metric -> null))
+                .isEqualTo("main1 refused writes for 17 min between 07:03 and 07:20 UTC. The worst was main1-r3:3306 at"
+                        + " 07:11: 7.6, the threshold is 1. Held: report for 25 min and"
+                        + " archiver for 17 min.");
+    }
+
+    /** From 07:03 to 07:20 a replica is behind. The first node leads until 07:12, then the second one does. */
+    private static void troubles(SimulatedHistoryNode first, SimulatedHistoryNode second) {
+        first.leads = true;
+        run("07:03:00", first, second);
+        first.lag = 3.5;
+        second.lag = 99.0; // who follows asks seldom, and does not know better
+        run("07:11:00", first, second);
+        first.lag = 7.6;
+        run("07:11:10", first, second);
+        first.lag = 4.0;
+        run("07:12:00", first, second);
+        first.leads = false;
+        second.leads = true;
+        second.lag = 4.0;
+        first.lag = 0.1;
+        run("07:20:00", first, second);
+        second.lag = 0.3;
+        run("07:30:00", first, second);
+    }
+
+    private static void run(String until, SimulatedHistoryNode first, SimulatedHistoryNode second) {
+        SimulatedHistoryNode leader = first.leads ? first : second;
+        leader.runUntil(until, () -> {
+            leader.answerChecks("archiver", 5);
+            leader.denyChecks("report", 1);
+        });
+        (first.leads ? second : first).runUntil(until, () -> {});
+    }
+}

@@ -1,0 +1,146 @@
+package dev.freno.server.features.history;
+
+import dev.freno.core.check.CheckReason;
+import dev.freno.core.check.CheckRequest;
+import dev.freno.core.check.MetricFinding;
+import dev.freno.core.check.Verdict;
+import dev.freno.core.rules.Expiry;
+import dev.freno.core.rules.RuleOrigin;
+import dev.freno.core.rules.Throttle;
+import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.core.store.MetricSpec;
+import dev.freno.core.store.StoreKey;
+import dev.freno.core.store.StoreSpec;
+import dev.freno.core.time.Moment;
+import dev.freno.server.counters.CheckCounters;
+import dev.freno.server.features.history.StoreTimeSeries.HostMetric;
+import dev.freno.server.net.BackgroundWorker;
+import dev.freno.server.stores.check.LiveStore;
+import dev.freno.server.stores.check.StoreRegistry;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** A node that writes its history by a clock that a test moves. */
+final class SimulatedHistoryNode implements AutoCloseable {
+    static final StoreKey MAIN1 = new StoreKey("mysql", "main1");
+    static final InstanceKey R1 = new InstanceKey("main1-r1", 3306);
+    static final InstanceKey R3 = new InstanceKey("main1-r3", 3306);
+
+    private static final double LAG_OF_R1 = 0.2;
+
+    /** That of R3. */
+    double lag = 0.3;
+
+    double threshold = 1;
+
+    boolean leads;
+    private final CheckCounters counters;
+    private final HistoryFiles files;
+    private final BackgroundWorker writer = new BackgroundWorker("freno-past", this::moment);
+    private final HistoryRecorder history;
+    private long now;
+
+    /** How far the wall clock is ahead. */
+    Duration ahead = Duration.ZERO;
+
+    SimulatedHistoryNode(Path directory, String time) {
+        LiveStore store =
+                new LiveStore(new StoreSpec(MAIN1, List.of(new MetricSpec("default", 1, 1)), IgnoreRules.NONE));
+        counters = new CheckCounters(new StoreRegistry(Set.of("mysql"), List.of(store)));
+        try {
+            files = HistoryFiles.openDirectory(directory);
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
+        now = parseMillis(time);
+        history = new HistoryRecorder(
+                writer,
+                new HistoryRecorder.SampleSources(this::stores, counters.newDeltaReader(), () -> leads),
+                this::moment,
+                files,
+                Duration.ofDays(2));
+    }
+
+    static long parseMillis(String time) {
+        return Instant.parse("2026-01-02T" + time + "Z").toEpochMilli();
+    }
+
+    private Moment moment() {
+        return new Moment(now * 1_000_000, now + ahead.toMillis());
+    }
+
+    private Map<StoreKey, StoreTimeSeries> stores() {
+        InstanceKey worst = lag > LAG_OF_R1 ? R3 : R1;
+        double value = Math.max(lag, LAG_OF_R1);
+        CheckReason reason = value > threshold ? CheckReason.THRESHOLD_EXCEEDED : CheckReason.OK;
+        MetricFinding finding = new MetricFinding("default", reason, value, threshold, worst, 0, null);
+        StoreTimeSeries sample = StoreTimeSeries.ofOneTimeStep();
+        sample.addDataPoint(0, finding);
+        sample.addDataPoint(0, new HostMetric(R1, "default"), (float) LAG_OF_R1);
+        sample.addDataPoint(0, new HostMetric(R3, "default"), (float) lag);
+        return Map.of(MAIN1, sample);
+    }
+
+    /** Answers checks of an app as the store is. */
+    void answerChecks(String app, int checks) {
+        boolean refuses = lag > threshold;
+        CheckReason reason = refuses ? CheckReason.THRESHOLD_EXCEEDED : CheckReason.OK;
+        MetricFinding finding = new MetricFinding("default", reason, 0, 1, null, 0, null);
+        count(app, checks, new Verdict.ByMetrics(reason, finding, List.of(finding)));
+    }
+
+    void denyChecks(String app, int checks) {
+        count(app, checks, new Verdict.AppDenied(new Throttle(app, null, 1, Expiry.NEVER, RuleOrigin.ofTime(now)), 0));
+    }
+
+    private void count(String app, int checks, Verdict verdict) {
+        for (int i = 0; i < checks; i++) {
+            counters.count(CheckRequest.writeCheck(app, MAIN1.type(), MAIN1.name()), verdict);
+        }
+    }
+
+    /** Lets each second pass until a time, and has something happen in each. */
+    void runUntil(String until, Runnable eachSecond) {
+        while (now < parseMillis(until)) {
+            eachSecond.run();
+            now += 1_000;
+            history.recordSample(moment());
+        }
+    }
+
+    HistorySegment read(String from, String to, int points) {
+        return history.read(new HistoryRecorder.HistoryQuery(
+                MAIN1.toString(), null, TimeSteps.coveringRange(parseMillis(from), parseMillis(to), points), true));
+    }
+
+    /** Without the values of hosts. */
+    HistorySegment read(TimeSteps steps) {
+        return history.read(new HistoryRecorder.HistoryQuery(MAIN1.toString(), null, steps, false));
+    }
+
+    HistoryMerger.NodeHistory historyAsNode(String name, String from, String to) {
+        return new HistoryMerger.NodeHistory(name, read(from, to, 300));
+    }
+
+    List<String> storedFileNames() {
+        return files.listFileNames();
+    }
+
+    /** As if the process were killed: nothing more is written. */
+    void kill() {
+        writer.close(Duration.ofSeconds(60));
+        files.close();
+    }
+
+    @Override
+    public void close() {
+        history.close();
+        writer.close(Duration.ofSeconds(60));
+    }
+}

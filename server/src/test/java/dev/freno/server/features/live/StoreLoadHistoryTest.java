@@ -1,0 +1,55 @@
+package dev.freno.server.features.live;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.core.time.Moment;
+import dev.freno.server.net.JsonWriter;
+import dev.freno.server.stores.check.RefusalPeriod;
+import org.junit.jupiter.api.Test;
+
+class StoreLoadHistoryTest {
+    private final StoreLoadHistory history = new StoreLoadHistory(0);
+
+    private String past() {
+        return JsonWriter.startObject(history.toRecentLoads()).text();
+    }
+
+    @Test
+    void past_hasTheWorstOfEachStep() {
+        history.recordLoad(0, 0.5f);
+        history.recordLoad(1_000, 2.25f);
+        history.recordLoad(4_999, 0.1f);
+        history.recordLoad(5_000, 0.1f);
+        history.recordLoad(6_000, Float.NaN);
+        history.recordLoad(7_000, 9f);
+        history.recordLoad(10_000, 0.2f);
+
+        assertThat(past()).isEqualTo("{\"Past\":[2.25,null],\"PastTo\":10000");
+    }
+
+    /** Such as a process that was frozen. */
+    @Test
+    void past_whereNobodyLooked_hasNoValue() {
+        history.recordLoad(0, 0.5f);
+        history.recordLoad(20_000, 0.5f);
+        assertThat(past()).isEqualTo("{\"Past\":[0.5,null,null,null],\"PastTo\":20000");
+
+        history.recordLoad(99_999_999_999L, 0.5f);
+        assertThat(history.lastCompletedLoad()).isNaN();
+    }
+
+    /** The page would otherwise be sent a change each second. */
+    @Test
+    void since_whileTheStoreRefuses_staysWhatItWas() {
+        assertThat(history.refusingSinceMillis(RefusalPeriod.NONE, at(5_000))).isNull();
+        RefusalPeriod refusal = new RefusalPeriod(1_000_000_000, 1_000_000_000);
+        assertThat(history.refusingSinceMillis(refusal, at(3_000))).isEqualTo(1_000);
+        assertThat(history.refusingSinceMillis(refusal, new Moment(4_000_000_000L, 4_007)))
+                .isEqualTo(1_000);
+        assertThat(history.refusingSinceMillis(RefusalPeriod.NONE, at(5_000))).isNull();
+    }
+
+    private static Moment at(long millis) {
+        return new Moment(millis * 1_000_000, millis);
+    }
+}

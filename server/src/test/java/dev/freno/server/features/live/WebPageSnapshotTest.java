@@ -1,0 +1,103 @@
+package dev.freno.server.features.live;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.server.events.Event.EventKind;
+import dev.freno.server.events.Event.EventTopic;
+import dev.freno.server.events.EventEntry;
+import dev.freno.server.net.JsonWriter;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What clients are told, whatever they have seen before. */
+class WebPageSnapshotTest {
+    private final WebPageSnapshot snapshot = new WebPageSnapshot(1);
+
+    @BeforeEach
+    void begin() {
+        snapshot.beginNextVersion(1);
+        snapshot.putFragment("Node", "n1", () -> JsonWriter.startObject().put("Node", "n1"));
+        store("main1", 0);
+        store("main2", 0);
+    }
+
+    private void store(String name, Object look) {
+        snapshot.stores.putFragment(name, look, () -> '"' + name + '"');
+    }
+
+    private String told(int seen) {
+        return snapshot.changesSince("1-" + seen).json().toString();
+    }
+
+    private static EventEntry event(String id, long atMillis) {
+        return new EventEntry(
+                id,
+                Instant.ofEpochMilli(atMillis),
+                EventKind.GROUP,
+                EventTopic.GROUP,
+                id,
+                "n1",
+                null,
+                null,
+                null,
+                null,
+                null,
+                null);
+    }
+
+    @Test
+    void since_hasWhatLooksOtherwise_andAllForNewcomers() {
+        snapshot.beginNextVersion(2);
+        store("main1", 0);
+        store("main2", 1);
+
+        assertThat(told(1)).isEqualTo("{\"Now\":2,\"Stores\":[\"main2\"]");
+        assertThat(told(2)).isEqualTo("{\"Now\":2");
+        String all = "{\"Now\":2,\"Node\":\"n1\",\"Stores\":[\"main1\",\"main2\"],\"Apps\":[],\"Events\":[]";
+        assertThat(told(0)).isEqualTo(all);
+        assertThat(told(99)).isEqualTo(all);
+        for (String id : List.of("2-1", "1-x", "1--1", "")) {
+            assertThat(snapshot.changesSince(id).json()).as(id).hasToString(all);
+        }
+    }
+
+    @Test
+    void since_whereAStoreIsGone_namesItUntilItIsBack() {
+        snapshot.beginNextVersion(2);
+        snapshot.stores.removeFragmentsExcept(Set.of("main1")::contains);
+        snapshot.beginNextVersion(3);
+        assertThat(told(1)).isEqualTo("{\"Now\":3,\"Gone\":{\"Stores\":[\"main2\"],\"Apps\":[]}");
+        assertThat(told(2)).isEqualTo("{\"Now\":3");
+        assertThat(told(0)).doesNotContain("Gone", "main2");
+
+        snapshot.beginNextVersion(4);
+        store("main2", 0);
+        assertThat(told(1)).isEqualTo("{\"Now\":4,\"Stores\":[\"main2\"]");
+    }
+
+    @Test
+    void since_longAgo_isEverything() {
+        for (int i = 0; i < 700; i++) {
+            snapshot.beginNextVersion(i);
+            snapshot.stores.removeFragmentsExcept(Set.of("main1")::contains);
+        }
+        assertThat(snapshot.changesSince("1-1").isFull()).isTrue();
+        assertThat(snapshot.changesSince("1-600").isFull()).isFalse();
+    }
+
+    /** What another node had seen before came to stand above what happened after it. */
+    @Test
+    void add_ofAnEventThatComesLate_putsItInItsPlaceInTime() {
+        snapshot.addEvent(event("lost", 900));
+        snapshot.addEvent(event("began", 100));
+        snapshot.beginNextVersion(2);
+        snapshot.addEvent(event("late", 500));
+        snapshot.addEvent(event("began", 100));
+
+        assertThat(told(0)).containsSubsequence("lost", "late", "began");
+        assertThat(told(1)).contains("late").doesNotContain("began");
+    }
+}

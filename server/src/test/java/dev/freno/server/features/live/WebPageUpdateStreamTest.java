@@ -1,0 +1,360 @@
+package dev.freno.server.features.live;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.core.reading.Reading;
+import dev.freno.core.rules.Expiry;
+import dev.freno.core.rules.RuleCommand;
+import dev.freno.core.rules.RuleOrigin;
+import dev.freno.core.time.Moment;
+import dev.freno.server.config.AccessLevel;
+import dev.freno.server.config.AccessSettings;
+import dev.freno.server.group.MemberStatus;
+import dev.freno.server.http.RawHttpClient;
+import dev.freno.server.http.RawHttpClient.Response;
+import dev.freno.server.http.ScriptedLeader;
+import dev.freno.server.http.ServerSentEventClient;
+import dev.freno.server.http.ServerSentEventClient.Message;
+import dev.freno.server.http.TestNode;
+import dev.freno.server.http.TestStores;
+import dev.freno.server.stores.check.RefusalPeriod;
+import io.vertx.core.Future;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The picture of now, once and as it changes. The node's clock moves when a test says so. */
+@Timeout(30)
+class WebPageUpdateStreamTest {
+    private static final JsonMapper JSON = JsonMapper.builder().build();
+
+    private TestNode node;
+
+    @BeforeEach
+    void start() {
+        node = new TestNode();
+    }
+
+    @AfterEach
+    void stop() {
+        node.close();
+    }
+
+    private JsonNode now(String query) throws IOException {
+        Response response = node.get("/now" + query);
+        assertThat(response.status()).isEqualTo(200);
+        return JSON.readTree(response.body());
+    }
+
+    private static JsonNode named(JsonNode all, String name) {
+        return all.valueStream()
+                .filter(each -> each.path("Name").asString().equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private void oneSecondLater() {
+        node.moments.advance(Duration.ofSeconds(1));
+        node.stores.feedFreshReadings(node.moments.now());
+    }
+
+    @Test
+    void now_ofANodeThatLeads_showsAllThereIsToSee() throws Exception {
+        node.get("/throttle-app/archiver?store_name=ok&reason=late");
+        node.get("/check/archiver/mysql/ok");
+        node.get("/check/gh-ost/mysql/over");
+        JsonNode now = now("");
+
+        assertThat(now.path("You").toString()).isEqualTo("{\"Name\":null,\"May\":\"operate\"}");
+        assertThat(now.path("Leader").asString()).isEqualTo("127.0.0.1:10008");
+        JsonNode over = named(now.path("Stores"), "mysql/over");
+        assertThat(over.path("Short").asString()).isEqualTo("over");
+        assertThat(over.path("Reason").asString()).isEqualTo("THRESHOLD_EXCEEDED");
+        assertThat(over.path("Load").asDouble()).isEqualTo(5.5);
+        assertThat(over.path("Waiting").toString()).isEqualTo("[\"gh-ost\"]");
+        assertThat(over.path("Hosts").toString()).contains("\"Name\":\"replica-1:3306\",\"Value\":5.5");
+        assertThat(named(now.path("Stores"), "mysql/broken").path("Failure").asString())
+                .isEqualTo("does not let freno in");
+        assertThat(named(now.path("Stores"), "mysql/two").path("Metric").asString())
+                .isEqualTo("threads");
+        assertThat(named(now.path("Apps"), "archiver").path("Now").toString())
+                .startsWith("[{\"Store\":\"mysql/ok\",\"Allowed\":0,\"RefusedByRule\":");
+        assertThat(now.path("Rules").toString())
+                .isEqualTo("[{\"App\":\"archiver\",\"Store\":\"ok\",\"Ratio\":1,\"From\":1767323045000,"
+                        + "\"Until\":1767326645000,\"By\":null,\"Reason\":\"late\"}]");
+        assertThat(now.toString()).contains(TestStores.DETAIL);
+    }
+
+    /** While a rule held each job, the store was shown as one that nobody waits for. */
+    @Test
+    void now_whileARuleHoldsApps_namesThemAtTheirStores() throws Exception {
+        node.get("/throttle-app/all?store_name=ok");
+        node.get("/check/archiver:users/mysql/ok");
+        node.get("/check/archiver:users/mysql/equal");
+        JsonNode first = now("");
+        assertThat(named(first.path("Stores"), "mysql/ok").path("Held").toString())
+                .isEqualTo("[\"archiver:users\"]");
+        assertThat(named(first.path("Stores"), "mysql/ok").path("Waiting")).isEmpty();
+        assertThat(named(first.path("Stores"), "mysql/equal").path("Held")).isEmpty();
+
+        // A job rests for up to a minute between two checks.
+        for (int i = 0; i < 30; i++) {
+            oneSecondLater();
+            now("");
+        }
+        assertThat(named(now("").path("Stores"), "mysql/ok").path("Held")).hasSize(1);
+        node.get("/unthrottle-app/all?store_name=ok");
+        oneSecondLater();
+        assertThat(named(now("").path("Stores"), "mysql/ok").path("Held")).isEmpty();
+    }
+
+    /** Jobs that rest for as long as Retry-After says were shown as waiting for ten seconds of each minute. */
+    @Test
+    void now_whileAStoreRefuses_namesAppsThatRestBetweenTwoChecks() throws Exception {
+        node.get("/check/gh-ost/mysql/over");
+        node.get("/check/urgent/mysql/over");
+        now("");
+        node.get("/exempt-app/urgent?store_name=over&reason=due");
+        node.get("/check/urgent/mysql/over");
+        for (int i = 0; i < 60; i++) {
+            oneSecondLater();
+            now("");
+        }
+        assertThat(named(now("").path("Stores"), "mysql/over").path("Waiting").toString())
+                .isEqualTo("[\"gh-ost\"]");
+
+        node.moments.advance(Duration.ofSeconds(1));
+        node.stores.over.setRefusal(RefusalPeriod.NONE);
+        assertThat(named(now("").path("Stores"), "mysql/over").path("Waiting")).isEmpty();
+    }
+
+    /** What one store could not show ended in "internal error" for all of them, and open pages kept showing the last state. */
+    @Test
+    void now_whenOneStoreCannotBeShown_showsTheOthersAndSaysSo() throws Exception {
+        node.stores.bug = new IndexOutOfBoundsException(-1);
+        node.stores.brokenStore = "ok";
+        try (ServerSentEventClient client = new ServerSentEventClient(node.port)) {
+            assertThat(client.next().names("Stores")).hasSize(node.stores.liveStores.size());
+        }
+        JsonNode stores = now("").path("Stores");
+        assertThat(named(stores, "mysql/over").path("Value").asDouble()).isEqualTo(5.5);
+        JsonNode broken = named(stores, "mysql/ok");
+        assertThat(broken.path("Reason").asString()).isEqualTo("OK");
+        assertThat(broken.path("Hint").asString()).contains("because of a bug");
+        node.stores.bug = null;
+        oneSecondLater();
+        assertThat(named(now("").path("Stores"), "mysql/ok").path("Value").asDouble())
+                .isEqualTo(0.3);
+    }
+
+    @Test
+    void now_afterAnother_hasOnlyWhatIsNew() throws Exception {
+        String id = now("").path("Id").asString();
+        oneSecondLater();
+        node.get("/skip-host/h1");
+        JsonNode next = now("?after=" + id);
+
+        assertThat(next.path("After").asString()).isEqualTo(id);
+        assertThat(next.has("Skipped")).isTrue();
+        assertThat(next.has("Stores") || next.has("Rules") || next.has("Node")).isFalse();
+        assertThat(now("?after=x-1").has("Stores")).isTrue();
+    }
+
+    /** Its own rules and events, and what the leader sees of the rest, also after something has changed there. */
+    @Test
+    void now_ofANodeThatFollows_showsWhatTheLeaderSees() throws Exception {
+        String leader = "leader:1";
+        node.group.serviceId = leader;
+        node.group.leader = leader;
+        try (TestNode follower = TestNode.follower()) {
+            follower.group.serviceId = "follower:1";
+            follower.group.follow(leader, node.address());
+            follower.group.members = List.of(
+                    new MemberStatus("follower:1", null, true, false, null, null, null),
+                    new MemberStatus(leader, node.address(), false, true, null, null, null));
+            node.get("/check/gh-ost/mysql/over");
+            follower.group.submit(new RuleCommand.SkipHost("h1", Expiry.NEVER, RuleOrigin.ofTime(0)));
+            // A leader that has no time to answer within a second is asked again.
+            JsonNode first = JSON.readTree(follower.get("/now").body());
+            while (!first.path("Leader").asString("").equals(leader)) {
+                follower.moments.advance(Duration.ofSeconds(1));
+                first = JSON.readTree(follower.get("/now").body());
+            }
+            assertThat(first.path("Node").asString()).isEqualTo("follower:1");
+            assertThat(first.path("Skipped").toString()).contains("h1");
+            assertThat(first.path("Stores")).hasSize(node.stores.liveStores.size());
+            assertThat(named(first.path("Stores"), "mysql/over").path("Waiting").toString())
+                    .isEqualTo("[\"gh-ost\"]");
+
+            oneSecondLater();
+            Moment now = node.moments.now();
+            node.stores.ok.recordReading(TestStores.HOST, 0, Reading.ofMeasurement(3, now.nanos()), now);
+            JsonNode next = first;
+            while (next.path("Id").equals(first.path("Id"))
+                    || next.path("Stores").isEmpty()) {
+                follower.moments.advance(Duration.ofSeconds(1));
+                next = JSON.readTree(
+                        follower.get("/now?after=" + first.path("Id").asString())
+                                .body());
+            }
+            assertThat(next.path("Stores")).hasSize(1);
+            assertThat(named(next.path("Stores"), "mysql/ok").path("Value").asDouble())
+                    .isEqualTo(3);
+        }
+    }
+
+    /** A leader of 1.0.0 was asked since its latest answer, and told only the end of each store's past: the page lost its charts. */
+    @Test
+    void now_ofANodeThatFollows_neverAsksSinceOneOfTheTwoLatestAnswers() throws Exception {
+        AtomicInteger answers = new AtomicInteger();
+        List<Integer> distances = new CopyOnWriteArrayList<>();
+        try (ScriptedLeader leader = new ScriptedLeader(line -> {
+                    int next = answers.incrementAndGet();
+                    int after = line.indexOf("after=x-");
+                    if (after >= 0) {
+                        distances.add(next - Integer.parseInt(line.substring(after + 8, line.indexOf(' ', after))));
+                    }
+                    String body = "{\"Node\":\"old\",\"Leader\":\"old\",\"Id\":\"x-" + next + "\"}";
+                    return ScriptedLeader.rawResponse(200, "X-Freno-Leading: node old\r\n", body);
+                });
+                TestNode follower = TestNode.follower()) {
+            follower.group.follow("old", leader.address());
+            follower.group.members = List.of(new MemberStatus("old", leader.address(), false, true, null, null, null));
+            while (distances.size() < 3) {
+                follower.moments.advance(Duration.ofSeconds(1));
+                assertThat(follower.get("/now").status()).isEqualTo(200);
+            }
+            assertThat(distances).allMatch(distance -> distance > 2);
+        }
+    }
+
+    @Test
+    void stream_tellsEverythingFirst_andThenWhatChanges() throws Exception {
+        try (ServerSentEventClient client = new ServerSentEventClient(node.port)) {
+            assertThat(client.header("content-type")).isEqualTo("text/event-stream");
+            assertThat(client.header("cache-control")).isEqualTo("no-store");
+            Message first = client.next();
+            assertThat(first.names("Stores")).hasSize(node.stores.liveStores.size());
+            assertThat(first.data().path("You").path("May").asString()).isEqualTo("operate");
+
+            oneSecondLater();
+            Moment now = node.moments.now();
+            node.stores.ok.recordReading(TestStores.HOST, 0, Reading.ofMeasurement(3, now.nanos()), now);
+            now("");
+            Message next = client.next();
+            assertThat(next.names("Stores")).containsExactly("mysql/ok");
+            assertThat(next.data().propertyNames()).containsExactlyInAnyOrder("Now", "Stores");
+        }
+    }
+
+    @Test
+    void stream_afterABreak_goesOnWhereItWas() throws Exception {
+        String seen;
+        try (ServerSentEventClient client = new ServerSentEventClient(node.port)) {
+            seen = client.next().id();
+        }
+        oneSecondLater();
+        node.get("/throttle-app/a");
+        try (ServerSentEventClient client = new ServerSentEventClient(node.port, "Last-Event-ID", seen);
+                ServerSentEventClient stranger = new ServerSentEventClient(node.port, "Last-Event-ID", "other-1")) {
+            assertThat(client.next().data().propertyNames()).containsExactlyInAnyOrder("Now", "Rules", "Events");
+            assertThat(stranger.next().data().propertyNames()).contains("You", "Stores", "Rules", "Events");
+        }
+    }
+
+    /** Hundreds of kilobytes of rules are told anew with each picture, and the client reads nothing of it for a while. */
+    @Test
+    void stream_toASlowReader_skipsWhatIsOld() throws Exception {
+        for (int i = 0; i < 1_000; i++) {
+            throttle("app-" + i, "x".repeat(RuleOrigin.MAX_REASON));
+        }
+        try (Socket small = new Socket()) {
+            small.setReceiveBufferSize(4096);
+            small.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), node.port));
+            small.getOutputStream().write("GET /events/stream HTTP/1.1\r\nHost: freno\r\n\r\n".getBytes(US_ASCII));
+            int pictures = 40;
+            for (int i = 1; i <= pictures; i++) {
+                throttle("app-0", "change " + i);
+                oneSecondLater();
+                now("");
+            }
+            String read = readUntil(small.getInputStream(), "change " + pictures);
+            assertThat(read.split("\nid: ", -1)).hasSizeLessThan(pictures);
+        }
+    }
+
+    private static String readUntil(InputStream in, String last) throws IOException {
+        StringBuilder text = new StringBuilder();
+        byte[] some = new byte[1 << 16];
+        for (int count = in.read(some); count >= 0; count = in.read(some)) {
+            text.append(new String(some, 0, count, US_ASCII));
+            if (text.indexOf(last, text.length() - count - last.length()) >= 0) {
+                return text.toString();
+            }
+        }
+        throw new IOException("the stream has ended");
+    }
+
+    private void throttle(String app, String reason) {
+        node.group.submit(new RuleCommand.ThrottleApp(
+                app, null, 1.0, Expiry.NEVER, Expiry.NEVER, new RuleOrigin(null, null, 0, reason)));
+    }
+
+    @Test
+    void stream_whereNobodyMayLookAnyMore_endsAndIsRefused() throws Exception {
+        try (ServerSentEventClient client = new ServerSentEventClient(node.port)) {
+            client.next();
+            node.access.applySettings(AccessSettings.withAnonymousLevel(AccessLevel.ASK));
+            assertThat(client.readRemaining()).isEmpty();
+        }
+        assertThat(node.get("/events/stream").status()).isEqualTo(401);
+        assertThat(node.get("/now").status()).isEqualTo(401);
+        assertThat(node.get("/events").status()).isEqualTo(401);
+    }
+
+    @Test
+    void stop_endsAllStreamsAtOnce() throws Exception {
+        try (ServerSentEventClient client = new ServerSentEventClient(node.port)) {
+            client.next();
+            Future<Void> closed = node.stop();
+            assertThat(client.readRemaining()).isEmpty();
+            TestNode.await(closed);
+        }
+    }
+
+    @Test
+    void stream_ofAClientWhoHasTooMany_is503WithASentence() throws Exception {
+        List<RawHttpClient> open = new ArrayList<>();
+        try {
+            for (int i = 0; i < WebPageUpdateStream.MAX_STREAMS_PER_CLIENT; i++) {
+                RawHttpClient client = new RawHttpClient(node.port);
+                open.add(client);
+                assertThat(client.send("GET /events/stream HTTP/1.1\r\nHost: freno\r\n\r\n")
+                                .receive(true)
+                                .status())
+                        .isEqualTo(200);
+            }
+            Response refused = node.get("/events/stream");
+            assertThat(refused.status()).isEqualTo(503);
+            assertThat(refused.body()).contains("127.0.0.1 has 100 event streams already");
+        } finally {
+            for (RawHttpClient client : open) {
+                client.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package dev.freno.server.features.memcached;
+
+import dev.freno.core.store.InstanceKey;
+import dev.freno.server.features.memcached.MemcacheSocket.MemcacheCommand;
+import java.io.IOException;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** A memcached that never forgets by itself, and a network that fails when the test says so. */
+final class FakeMemcached implements MemcacheSocket.MemcacheConnector {
+    private final Map<String, String> entries = new TreeMap<>();
+    private final List<List<MemcacheCommand>> batches = new ArrayList<>();
+    private Runnable onConnect = () -> {};
+    private Runnable onBatch = () -> {};
+    private boolean refuses;
+    private int failAfter = Integer.MAX_VALUE;
+    private int attempts;
+    private int open;
+
+    @Override
+    public MemcacheSocket connect(InstanceKey server, int attempt) throws IOException {
+        attempts++;
+        onConnect.run();
+        if (refuses) {
+            throw new IOException("refused");
+        }
+        open++;
+        return new MemcacheSocket(new Socket()) {
+            @Override
+            void executeBatch(List<MemcacheCommand> batch) throws IOException {
+                FakeMemcached.this.execute(batch);
+            }
+
+            @Override
+            public void close() {
+                open--;
+            }
+        };
+    }
+
+    private void execute(List<MemcacheCommand> batch) throws IOException {
+        batches.add(List.copyOf(batch));
+        onBatch.run();
+        for (MemcacheCommand write : batch) {
+            if (failAfter-- == 0) {
+                throw new IOException("gone");
+            }
+            entries.compute(write.key(), (key, before) -> write.value());
+        }
+    }
+
+    /** Happens while somebody connects. */
+    void onConnect(Runnable what) {
+        onConnect = what;
+    }
+
+    /** Happens while a batch is executed. */
+    void onBatch(Runnable what) {
+        onBatch = what;
+    }
+
+    /** From now on nobody can connect, or anybody again. */
+    void refuseConnections(boolean now) {
+        refuses = now;
+    }
+
+    /** Executes so many more writes, and fails then, once. */
+    void failAfter(int writes) {
+        failAfter = writes;
+    }
+
+    Map<String, String> entries() {
+        return entries;
+    }
+
+    /** What came since the last call. */
+    List<List<MemcacheCommand>> takeBatches() {
+        List<List<MemcacheCommand>> taken = List.copyOf(batches);
+        batches.clear();
+        return taken;
+    }
+
+    List<MemcacheCommand> takeWrites() {
+        return takeBatches().stream().flatMap(List::stream).toList();
+    }
+
+    int connectAttempts() {
+        return attempts;
+    }
+
+    int openConnections() {
+        return open;
+    }
+}

@@ -1,0 +1,28 @@
+package dev.freno.server.group.mysql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Test;
+
+class BackendSchemaTest {
+    /** The tables of 1.0, with which every 1.x works as they are. */
+    static String ofTheFirstRelease() throws IOException {
+        try (InputStream in = BackendSchemaTest.class.getResourceAsStream("/golden/mysql-schema-1.0.sql")) {
+            assertThat(in).isNotNull();
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    /** Tables are added, and never changed. */
+    @Test
+    void sql_hasTheTablesOfTheFirstReleaseAsTheyWere() throws IOException {
+        String latest = BackendSchema.createTableStatements(BackendSchema.DEFAULT_COLLATION);
+
+        assertThat(ofTheFirstRelease().split("\n\n", -1))
+                .hasSize(6)
+                .allSatisfy(table -> assertThat(latest).contains(table.strip()));
+    }
+}

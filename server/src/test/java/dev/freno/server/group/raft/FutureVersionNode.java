@@ -1,0 +1,141 @@
+package dev.freno.server.group.raft;
+
+import dev.freno.core.rules.Rules;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.server.config.GroupSettings;
+import dev.freno.server.group.GroupStartException;
+import dev.freno.server.group.MovableMoments;
+import dev.freno.server.group.RecordingListener;
+import dev.freno.server.group.raft.disk.LeaderLogEntry;
+import dev.freno.server.group.raft.disk.RaftDataDirectory;
+import dev.freno.server.group.raft.disk.RuleCommandCodec;
+import dev.freno.server.group.raft.members.ForcedLeadershipMonitor;
+import dev.freno.server.group.raft.members.RaftNodeStarter;
+import dev.freno.server.group.raft.ratis.ConfiguredMembers;
+import dev.freno.server.group.raft.ratis.RaftNode;
+import dev.freno.server.group.raft.ratis.RaftPeerClient;
+import dev.freno.server.group.raft.ratis.RatisSettings;
+import dev.freno.server.net.BackgroundWorker;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.statemachine.TransactionContext;
+
+/**
+ * A node of a freno to come, in a group with those of today: it reads all that they do, and one more sort of entries. It has a raft
+ * port and no more, and counts as the leader where Ratis says so.
+ */
+final class FutureVersionNode implements AutoCloseable {
+    /** An entry that today's freno does not know. */
+    static final byte[] NEW_ENTRY = {RuleCommandCodec.VERSION + 1, 1};
+
+    private final RaftDataDirectory directory;
+    private final BackgroundWorker events;
+    private final RaftNode node;
+    private final Machine machine;
+
+    private FutureVersionNode(RaftDataDirectory directory, BackgroundWorker events, RaftNode node, Machine machine) {
+        this.directory = directory;
+        this.events = events;
+        this.node = node;
+        this.machine = machine;
+    }
+
+    static FutureVersionNode open(GroupSettings.Raft settings) throws GroupStartException {
+        RaftDataDirectory directory = RaftDataDirectory.open(settings.dataDir());
+        ConfiguredMembers members = ConfiguredMembers.of(settings);
+        Parameters parameters = RatisSettings.tlsParameters(settings);
+        MovableMoments moments = new MovableMoments();
+        BackgroundWorker events = new BackgroundWorker("events", moments);
+        RaftPeerClient port = new RaftPeerClient(members, parameters);
+        RaftNode node = new RaftNode(members, parameters, RaftFixture.STEADY, moments);
+        ForcedLeadershipMonitor notForced = new ForcedLeadershipMonitor(false, members, node, port, moments);
+        RaftLeadership leadership = new RaftLeadership(
+                members,
+                notForced,
+                new LeaderLogEntry.Announced(members.ownName(), null),
+                node,
+                delay -> {},
+                moments,
+                () -> {});
+        Machine machine = new Machine(directory, leadership, events);
+        new RaftNodeStarter(members, directory, port, node, moments)
+                .startAndJoin(machine, leadership.quorum(), message -> {});
+        return new FutureVersionNode(directory, events, node, machine);
+    }
+
+    boolean isLeaderReady() {
+        return node.isLeaderReady();
+    }
+
+    Rules rules() {
+        return machine.rules();
+    }
+
+    RaftClientReply write(byte[] entry) throws Exception {
+        return node.appendEntry(entry).get(60, TimeUnit.SECONDS);
+    }
+
+    /** Has the member of this name lead. */
+    void transferLeadership(String member) throws Exception {
+        RaftPeer peer = ConfiguredMembers.toRaftPeer(InstanceKey.parse(member, 1));
+        node.transferLeadership(peer.getId(), Duration.ofSeconds(3)).get(60, TimeUnit.SECONDS);
+    }
+
+    @Override
+    public void close() {
+        node.close();
+        events.close(Duration.ZERO);
+        directory.close();
+    }
+
+    /** What it says that it can read, entries and snapshots. */
+    void setSupportedFormats(String versions) {
+        machine.supportedFormats = versions;
+    }
+
+    private static final class Machine extends RulesStateMachine {
+        private volatile String supportedFormats = "2 3";
+
+        Machine(RaftDataDirectory directory, RaftLeadership leadership, BackgroundWorker events) {
+            super(directory, leadership, new RecordingListener(), events, why -> {}, null, new MovableMoments());
+        }
+
+        @Override
+        public CompletableFuture<Message> query(Message request) {
+            return request.getContent().toStringUtf8().equals(RaftPeerClient.FORMAT)
+                    ? CompletableFuture.completedFuture(Message.valueOf(supportedFormats))
+                    : super.query(request);
+        }
+
+        private static boolean isFutureEntry(byte[] entry) {
+            return entry[0] == NEW_ENTRY[0];
+        }
+
+        @Override
+        public TransactionContext startTransaction(RaftClientRequest request) throws IOException {
+            return isFutureEntry(request.getMessage().getContent().toByteArray())
+                    ? TransactionContext.newBuilder()
+                            .setStateMachine(this)
+                            .setClientRequest(request)
+                            .build()
+                    : super.startTransaction(request);
+        }
+
+        @Override
+        public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+            var entry = transaction.getLogEntry();
+            if (isFutureEntry(entry.getStateMachineLogEntry().getLogData().toByteArray())) {
+                updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
+                return CompletableFuture.completedFuture(Message.EMPTY);
+            }
+            return super.applyTransaction(transaction);
+        }
+    }
+}

@@ -1,0 +1,31 @@
+package dev.freno.server.group.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+final class RatisLogFilterTest {
+    private static final String APPENDER = "org.apache.ratis.grpc.server.GrpcLogAppender";
+    private static final String DIVISION = "org.apache.ratis.server.RaftServer$Division";
+
+    /** A node that was down cost the others' logs several lines a second. */
+    @Test
+    void isNoise_whenRatisLogsEachMessage_isTrue() {
+        assertThat(RatisLogFilter.shouldSuppress(
+                        "io.grpc.internal.ManagedChannelImpl", false, "[{}] Failed to resolve name"))
+                .isTrue();
+        assertThat(RatisLogFilter.shouldSuppress(APPENDER, false, "{}: Timed out appendEntries"))
+                .isTrue();
+        assertThat(RatisLogFilter.shouldSuppress(DIVISION, true, "{}: Failed appendEntries* {}"))
+                .isTrue();
+    }
+
+    @Test
+    void isNoise_whenItMayMatter_isFalse() {
+        assertThat(RatisLogFilter.shouldSuppress(APPENDER, true, "bug")).isFalse();
+        assertThat(RatisLogFilter.shouldSuppress(DIVISION, true, "{}: Failed to write"))
+                .isFalse();
+        assertThat(RatisLogFilter.shouldSuppress(RaftGroup.class.getName(), false, "a node is down"))
+                .isFalse();
+    }
+}

@@ -1,0 +1,118 @@
+package dev.freno.server.group.raft.disk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.freno.server.group.raft.RaftFixture;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class RaftLogFilesTest {
+    @TempDir
+    private Path directory;
+
+    private Path write(String name, byte[] bytes) throws IOException {
+        return Files.write(directory.resolve(name), bytes);
+    }
+
+    private static byte[] concat(byte[] one, byte[] other) {
+        byte[] both = Arrays.copyOf(one, one.length + other.length);
+        System.arraycopy(other, 0, both, one.length, other.length);
+        return both;
+    }
+
+    @Test
+    void examine_whenEmpty_coversNothing() throws IOException {
+        RaftLogFiles log = RaftLogFiles.validateAndRepair(directory);
+
+        assertThat(log.isEmpty()).isTrue();
+        assertThat(log.lastIndex()).isEqualTo(-1);
+        assertThat(log.containsRange(-1, 0)).isFalse();
+        assertThat(log.containsRange(7, 7)).isTrue();
+    }
+
+    @Test
+    void examine_whenClosedAndOpenWithPadding_coversAllEntries() throws IOException {
+        write("log_5-9", TestLogSegments.segment(5, 9));
+        write("log_inprogress_10", concat(TestLogSegments.segment(10, 12), new byte[1000]));
+
+        RaftLogFiles log = RaftLogFiles.validateAndRepair(directory);
+
+        assertThat(log.firstIndex()).isEqualTo(5);
+        assertThat(log.lastIndex()).isEqualTo(12);
+        assertThat(log.containsRange(4, 12)).isTrue();
+        assertThat(log.containsRange(3, 12)).isFalse();
+        assertThat(log.containsRange(4, 13)).isFalse();
+    }
+
+    @Test
+    void examine_whenTheLastWriteWasTorn_cutsItOff() throws IOException {
+        byte[] whole = TestLogSegments.segment(0, 3);
+        byte[] next = TestLogSegments.entry(1, 4, new byte[50]);
+        for (int written = 1; written < next.length; written++) {
+            Path file = write("log_inprogress_0", concat(whole, Arrays.copyOf(next, written)));
+            assertThat(RaftLogFiles.validateAndRepair(directory).lastIndex()).isEqualTo(3);
+            assertThat(Files.readAllBytes(file)).isEqualTo(whole);
+
+            write("log_inprogress_0", concat(whole, Arrays.copyOf(Arrays.copyOf(next, written), 500)));
+            assertThat(RaftLogFiles.validateAndRepair(directory).lastIndex()).isEqualTo(3);
+            assertThat(Files.readAllBytes(file)).isEqualTo(whole);
+        }
+    }
+
+    @Test
+    void examine_whenOnlyAPartOfTheHeaderWasWritten_hasNoEntries() throws IOException {
+        write("log_inprogress_7", concat(Arrays.copyOf(LogSegmentParser.HEADER, 3), new byte[60]));
+
+        assertThat(RaftLogFiles.validateAndRepair(directory).lastIndex()).isEqualTo(6);
+    }
+
+    /** Ratis takes a length that leads beyond the file for a write that never finished, and drops all that follows. */
+    @Test
+    void examine_whenAnyBitBeforeTheLastEntryIsFlipped_refuses() throws IOException {
+        byte[] bytes = TestLogSegments.segment(0, 5);
+        int lastEntry = TestLogSegments.segment(0, 4).length;
+        for (int bit = 0; bit < lastEntry * 8; bit++) {
+            byte[] damaged = concat(bytes, new byte[100]);
+            damaged[bit / 8] ^= (byte) (1 << (bit % 8));
+            write("log_inprogress_0", damaged);
+
+            assertThatThrownBy(() -> RaftLogFiles.validateAndRepair(directory))
+                    .as("bit " + bit)
+                    .isInstanceOf(StoredStateException.class)
+                    .hasMessageContaining("log_inprogress_0 is damaged");
+        }
+    }
+
+    @Test
+    void examine_whenAClosedSegmentIsCutOrDamaged_refuses() throws IOException {
+        byte[] bytes = TestLogSegments.segment(0, 5);
+        for (int length = 1; length < bytes.length; length++) {
+            write("log_0-5", Arrays.copyOf(bytes, length));
+
+            assertThatThrownBy(() -> RaftLogFiles.validateAndRepair(directory))
+                    .isInstanceOf(StoredStateException.class);
+        }
+        bytes[bytes.length - 1] ^= 1;
+        write("log_0-5", bytes);
+        assertThatThrownBy(() -> RaftLogFiles.validateAndRepair(directory)).isInstanceOf(StoredStateException.class);
+    }
+
+    @Test
+    void deleteBeforeHole_whenAPurgeWasInterrupted_deletesWhatItLeft() throws IOException {
+        write("log_0-4", TestLogSegments.segment(0, 4));
+        write("log_10-12", TestLogSegments.segment(10, 12));
+        write("log_inprogress_13", TestLogSegments.segment(13, 13));
+        RaftLogFiles log = RaftLogFiles.validateAndRepair(directory);
+
+        assertThat(log.firstIndex()).isEqualTo(10);
+        log.deleteSegmentsBeforeGap();
+
+        assertThat(RaftFixture.listFiles(directory, "log_"))
+                .containsExactly(directory.resolve("log_10-12"), directory.resolve("log_inprogress_13"));
+    }
+}

@@ -1,0 +1,271 @@
+package dev.freno.server.group.raft.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.server.leader.LogAppender;
+import org.junit.jupiter.api.Test;
+
+final class QuorumTrackerTest {
+    private static final String SELF = ScriptedFollowers.SELF;
+    private static final long TERM = 7;
+    private static final long MILLI = 1_000_000;
+
+    private final ScriptedFollowers followers = new ScriptedFollowers();
+    private final List<String> heard = new ArrayList<>();
+    private final QuorumTracker quorum = new QuorumTracker(new QuorumTracker.Listener() {
+        @Override
+        public void followerJoined() {
+            heard.add("joined");
+        }
+
+        @Override
+        public void majorityConfirmed(long sinceNanos) {
+            heard.add("since " + sinceNanos);
+        }
+    });
+
+    private LogAppender joined(String name) {
+        followers.setTerm(TERM);
+        LogAppender sender = followers.logAppender(name);
+        quorum.registerFollower(sender);
+        heard.clear();
+        return sender;
+    }
+
+    private void answer(LogAppender sender, long number) {
+        quorum.onReply(sender, ScriptedFollowers.appendEntriesReply(number, AppendResult.SUCCESS, TERM));
+    }
+
+    @Test
+    void answered_whenOneOfThreeAnswersAfterTheQuestion_isAProofAsOfTheQuestion() {
+        followers.setMembers(SELF, "a", "b");
+        LogAppender a = joined("a");
+        var _ = joined("b");
+
+        quorum.requestLeaseRenewal(100);
+        assertThat(followers.heartbeats()).isEqualTo(2);
+        answer(a, followers.send(a));
+
+        assertThat(heard).containsExactly("since 100");
+    }
+
+    /** A message made before the question says nothing of whom that node follows after it. */
+    @Test
+    void answered_toAMessageFromBeforeTheQuestion_doesNotCount() {
+        followers.setMembers(SELF, "a", "b");
+        LogAppender a = joined("a");
+        long before = followers.send(a);
+
+        quorum.requestLeaseRenewal(100);
+        answer(a, before);
+        assertThat(heard).isEmpty();
+
+        answer(a, followers.send(a));
+        assertThat(heard).containsExactly("since 100");
+    }
+
+    @Test
+    void answered_withoutAQuestionOrTwice_isNoProof() {
+        followers.setMembers(SELF, "a", "b");
+        LogAppender a = joined("a");
+        answer(a, followers.send(a));
+        assertThat(heard).isEmpty();
+
+        quorum.requestLeaseRenewal(100);
+        long number = followers.send(a);
+        answer(a, number);
+        answer(a, number);
+
+        assertThat(heard).containsExactly("since 100");
+    }
+
+    @Test
+    void answered_byWhoDoesNotFollow_doesNotCount() {
+        followers.setMembers(SELF, "a", "b");
+        LogAppender a = joined("a");
+        quorum.requestLeaseRenewal(100);
+        long number = followers.send(a);
+
+        quorum.onReply(a, ScriptedFollowers.appendEntriesReply(number, AppendResult.NOT_LEADER, TERM));
+        quorum.onReply(a, ScriptedFollowers.appendEntriesReply(number, AppendResult.INCONSISTENCY, TERM));
+        quorum.onReply(a, ScriptedFollowers.appendEntriesReply(number, AppendResult.SUCCESS, TERM + 1));
+
+        assertThat(heard).isEmpty();
+    }
+
+    /** One of five is no majority, and counts once however often it answers. */
+    @Test
+    void answered_inAGroupOfFive_needsTwoOthers() {
+        followers.setMembers(SELF, "a", "b", "c", "d");
+        LogAppender a = joined("a");
+        LogAppender b = joined("b");
+
+        quorum.requestLeaseRenewal(100);
+        answer(a, followers.send(a));
+        answer(a, followers.send(a));
+        assertThat(heard).isEmpty();
+
+        answer(b, followers.send(b));
+        assertThat(heard).containsExactly("since 100");
+    }
+
+    /** A node that catches up before it is added answers, but has no vote. */
+    @Test
+    void answered_byOneWithoutAVote_doesNotCountUntilItHasOne() {
+        followers.setMembers(SELF, "a", "b");
+        LogAppender added = joined("added");
+
+        quorum.requestLeaseRenewal(100);
+        answer(added, followers.send(added));
+        assertThat(heard).isEmpty();
+
+        followers.setMembers(SELF, "added");
+        quorum.requestLeaseRenewal(200);
+        answer(added, followers.send(added));
+        assertThat(heard).containsExactly("since 200");
+    }
+
+    @Test
+    void answered_whileTheMembershipChanges_needsAMajorityOfBoth() {
+        followers.setJointMembers(List.of(SELF, "a", "b"), List.of(SELF, "c", "d"));
+        LogAppender a = joined("a");
+        LogAppender c = joined("c");
+        LogAppender d = joined("d");
+
+        quorum.requestLeaseRenewal(100);
+        answer(c, followers.send(c));
+        answer(d, followers.send(d));
+        assertThat(heard).isEmpty();
+
+        answer(a, followers.send(a));
+        assertThat(heard).containsExactly("since 100");
+    }
+
+    /** It may be on its way out of the group, and then is no part of the new majority. */
+    @Test
+    void answered_whenThisNodeIsNoMemberAnyMore_doesNotCountItself() {
+        followers.setMembers("a", "b", "c");
+        LogAppender a = joined("a");
+        LogAppender b = joined("b");
+
+        quorum.requestLeaseRenewal(100);
+        answer(a, followers.send(a));
+        assertThat(heard).isEmpty();
+
+        answer(b, followers.send(b));
+        assertThat(heard).containsExactly("since 100");
+    }
+
+    /** A leader whose messages took an eighth of a second lost its lease, which lasts for twice as long. */
+    @Test
+    void answered_lateAndAfterMoreQuestions_countsAsOfItsOwnQuestion() {
+        followers.setMembers(SELF, "a", "b");
+        LogAppender a = joined("a");
+        quorum.requestLeaseRenewal(100);
+        long first = followers.send(a);
+        quorum.requestLeaseRenewal(MILLI * 200);
+        long second = followers.send(a);
+
+        answer(a, first);
+        answer(a, second);
+
+        assertThat(heard).containsExactly("since 100", "since 200000000");
+    }
+
+    @Test
+    void answered_whenTheLeaseFromItsQuestionIsOver_saysNothing() {
+        followers.setMembers(SELF, "a", "b");
+        LogAppender a = joined("a");
+        quorum.requestLeaseRenewal(100);
+        long lost = followers.send(a);
+        quorum.requestLeaseRenewal(MILLI * 300);
+
+        answer(a, lost);
+
+        assertThat(heard).isEmpty();
+    }
+
+    /** The sender of a term before may still be told of an answer. */
+    @Test
+    void answered_toASenderThatWasReplaced_doesNotCount() {
+        followers.setMembers(SELF, "a", "b");
+        LogAppender before = joined("a");
+        var _ = joined("a");
+
+        quorum.requestLeaseRenewal(100);
+        answer(before, followers.send(before));
+
+        assertThat(heard).isEmpty();
+    }
+
+    /** The log held lines about a node that was down for as long as it was down. */
+    @Test
+    void changes_whileAFollowerIsSilent_tellItOnceAndItsReturnOnce() {
+        followers.setMembers(SELF, "a", "b");
+        var _ = joined("a");
+        var _ = joined("b");
+        followers.setTimeSinceReply("b", QuorumTracker.UNREACHABLE_AFTER.dividedBy(2));
+        assertThat(quorum.takeReachabilityChanges()).isEmpty();
+
+        followers.setTimeSinceReply("b", QuorumTracker.UNREACHABLE_AFTER.multipliedBy(2));
+        assertThat(quorum.takeReachabilityChanges()).isEqualTo(Map.of("b", false));
+        var _ = joined("b"); // Ratis has made a new sender
+        followers.setTimeSinceReply("b", Duration.ofDays(1));
+        assertThat(quorum.takeReachabilityChanges()).isEmpty();
+
+        followers.setTimeSinceReply("b", Duration.ZERO);
+        assertThat(quorum.takeReachabilityChanges()).isEqualTo(Map.of("b", true));
+        assertThat(quorum.takeReachabilityChanges()).isEmpty();
+    }
+
+    /** The proof of a leader can run out for a moment, without an election. */
+    @Test
+    void changes_afterForgetChanges_tellAgainWhoIsSilent() {
+        var _ = joined("a");
+        var _ = joined("b");
+        followers.setTimeSinceReply("b", Duration.ofDays(1));
+        assertThat(quorum.takeReachabilityChanges()).isEqualTo(Map.of("b", false));
+        quorum.resetReportedReachability();
+        assertThat(quorum.takeReachabilityChanges()).isEqualTo(Map.of("b", false));
+        assertThat(quorum.takeReachabilityChanges()).isEmpty();
+    }
+
+    @Test
+    void changes_whenAllGoSilentAtOnce_tellEachInTheirOrder() {
+        for (String name : List.of("c", "a", "b")) {
+            var _ = joined(name);
+            followers.setTimeSinceReply(name, Duration.ofDays(1));
+        }
+        assertThat(quorum.takeReachabilityChanges().keySet()).containsExactly("a", "b", "c");
+    }
+
+    @Test
+    void isAheadOfLeader_isTrueOnlyIfTheOthersAreAMajorityWithoutTheLeader() {
+        followers.setMembers(SELF, "a");
+        var _ = joined("a");
+        followers.setMatchIndex("a", 1);
+        assertThat(quorum.isMajorityAheadOfLeader()).isFalse();
+
+        followers.setMembers(SELF, "a", "b");
+        var _ = joined("b");
+        followers.setMatchIndex("b", 0);
+        assertThat(quorum.isMajorityAheadOfLeader()).isFalse();
+
+        followers.setMatchIndex("b", 1);
+        assertThat(quorum.isMajorityAheadOfLeader()).isTrue();
+    }
+
+    @Test
+    void joined_tellsSo() {
+        followers.setMembers(SELF, "a", "b");
+
+        quorum.registerFollower(followers.logAppender("b"));
+
+        assertThat(heard).containsExactly("joined");
+    }
+}

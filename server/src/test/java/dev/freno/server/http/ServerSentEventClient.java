@@ -1,0 +1,93 @@
+package dev.freno.server.http;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Reads server-sent events as a browser does. */
+public final class ServerSentEventClient implements AutoCloseable {
+    private static final JsonMapper JSON = JsonMapper.builder().build();
+
+    private final HttpClient client = HttpClient.newHttpClient();
+    private final HttpResponse<InputStream> response;
+    private final BufferedReader lines;
+
+    /** A message, complete. */
+    public record Message(String id, JsonNode data) {
+        /** The names of what an array of it has. */
+        public java.util.List<String> names(String key) {
+            return data.path(key)
+                    .valueStream()
+                    .map(each -> each.path("Name").asString())
+                    .toList();
+        }
+    }
+
+    /** Begins to listen. Headers are pairs of a name and a value. */
+    public ServerSentEventClient(int port, String... headers) throws IOException {
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/events/stream"));
+        if (headers.length > 0) {
+            request.headers(headers);
+        }
+        try {
+            response = client.send(request.build(), BodyHandlers.ofInputStream());
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+        lines = new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8));
+    }
+
+    public int status() {
+        return response.statusCode();
+    }
+
+    public String header(String name) {
+        return response.headers().firstValue(name).orElse("");
+    }
+
+    /** The next message; comments are passed over. */
+    public Message next() throws IOException {
+        String id = "";
+        JsonNode data = null;
+        for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+            if (line.startsWith("id: ")) {
+                id = line.substring(4);
+            } else if (line.startsWith("data: ")) {
+                data = JSON.readTree(line.substring(6));
+            } else if (line.isEmpty() && data != null) {
+                return new Message(id, data);
+            }
+        }
+        throw new IOException("the stream has ended");
+    }
+
+    /** The first message from now on that has this key. */
+    public Message nextWith(String key) throws IOException {
+        Message message = next();
+        while (!message.data().has(key)) {
+            message = next();
+        }
+        return message;
+    }
+
+    /** All that still comes, until the node ends the stream. */
+    public String readRemaining() throws IOException {
+        StringBuilder rest = new StringBuilder();
+        lines.lines().forEach(rest::append);
+        return rest.toString();
+    }
+
+    @Override
+    public void close() {
+        client.shutdownNow();
+    }
+}

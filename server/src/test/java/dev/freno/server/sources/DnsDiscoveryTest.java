@@ -1,0 +1,125 @@
+package dev.freno.server.sources;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.core.store.InstanceKey;
+import dev.freno.server.config.HostDiscoverySettings;
+import dev.freno.server.config.HostDiscoverySettings.Dns.RecordType;
+import dev.freno.server.group.MovableMoments;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class DnsDiscoveryTest extends HostDiscoverySourceContract {
+    private final NameServer server = new NameServer();
+
+    /** Lists hosts as service records. */
+    private static final class NameServer implements Backend {
+        final ScriptedDnsServer dns = new ScriptedDnsServer();
+
+        HostDiscoverySource source(String name, RecordType records) {
+            return new DnsDiscovery(
+                    new HostDiscoverySettings.Dns(name, records, 3310),
+                    () -> dns.asOnlyNameServer("svc.local"),
+                    new MovableMoments());
+        }
+
+        @Override
+        public HostDiscoverySource newDiscovery() {
+            return source("_mysql._tcp.replicas", RecordType.SRV);
+        }
+
+        @Override
+        public void setHosts(List<InstanceKey> hosts) {
+            dns.respondWith(question -> {
+                DnsMessage message = new DnsMessage(question);
+                hosts.forEach(host -> message.withSrv(host.port(), host.host()));
+                return message;
+            });
+        }
+
+        @Override
+        public void startFailing() {
+            dns.respondWith(question -> new DnsMessage(question).withResponseCode(DnsMessage.SERVFAIL));
+        }
+
+        @Override
+        public void startHanging() {
+            dns.setScript(question -> List.of());
+        }
+
+        @Override
+        public void becomeUnreachable() {
+            dns.close();
+        }
+
+        @Override
+        public void close() {
+            dns.close();
+        }
+    }
+
+    @Override
+    protected Backend backend() {
+        return server;
+    }
+
+    @Test
+    void fetch_ofAddresses_givesThemTheConfiguredPort() throws Exception {
+        server.dns.respondWith(question -> question.type() == DnsMessage.A
+                ? new DnsMessage(question).withAddress("10.0.0.1")
+                : new DnsMessage(question).withAddress("fd00::1").withAddress("fd00::2"));
+        InstanceKey four = new InstanceKey("10.0.0.1", 3310);
+        List<InstanceKey> six = List.of(new InstanceKey("fd00::1", 3310), new InstanceKey("fd00::2", 3310));
+        assertThat(fetchHosts(server.source("replicas", RecordType.ADDRESSES)))
+                .hasSize(3)
+                .contains(four)
+                .containsAll(six);
+        assertThat(fetchHosts(server.source("replicas", RecordType.A))).containsExactly(four);
+        assertThat(fetchHosts(server.source("replicas", RecordType.AAAA))).containsExactlyInAnyOrderElementsOf(six);
+        assertThat(server.dns.receivedQueries())
+                .contains("replicas.svc.local 1", "replicas.svc.local 28")
+                .hasSize(4);
+    }
+
+    /** What the DNS specification of Kubernetes wants for a headless service none of whose pods is ready. */
+    @Test
+    void fetch_ofANameWithoutRecords_givesNoHosts() throws Exception {
+        server.dns.respondWith(DnsMessage::new);
+        assertThat(fetchHosts(server.source("replicas", RecordType.ADDRESSES))).isEmpty();
+        assertThat(fetchHosts(server.newDiscovery())).isEmpty();
+    }
+
+    /** What CoreDNS says in that case: the hosts known before are kept. */
+    @Test
+    void fetch_ofANameThatDoesNotExist_fails() {
+        server.dns.respondWith(question -> new DnsMessage(question).withResponseCode(DnsMessage.NXDOMAIN));
+        assertFails(server.source("replicas", RecordType.ADDRESSES), "there is no name replicas");
+    }
+
+    @Test
+    void fetch_ofRecordsThatNameNoHost_fails() {
+        server.dns.respondWith(question -> new DnsMessage(question).withSrv(3306, "a\n b"));
+        assertFails(server.newDiscovery(), "a record names no host: 'a\\010\\032b' is not a host name or address");
+        server.dns.respondWith(question -> new DnsMessage(question).withSrv(0, "db1"));
+        assertFails(server.newDiscovery(), "port 0 of host 'db1' is not within 1 to 65535");
+    }
+
+    @Test
+    void fetch_whenTheServersCannotBeRead_fails() {
+        HostDiscoverySource source = new DnsDiscovery(
+                new HostDiscoverySettings.Dns("db", RecordType.A, 3310),
+                () -> {
+                    throw new IOException("no permission");
+                },
+                new MovableMoments());
+        assertFails(source, "no permission");
+    }
+
+    @Test
+    void describe_namesNameAndRecords() {
+        assertThat(server.source("replicas", RecordType.ADDRESSES).describe())
+                .isEqualTo("DNS name replicas (A and AAAA)");
+        assertThat(server.source("replicas", RecordType.AAAA).describe()).isEqualTo("DNS name replicas (AAAA)");
+    }
+}

@@ -1,0 +1,262 @@
+package dev.freno.server.sources;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.freno.core.store.InstanceKey;
+import dev.freno.server.net.FetchException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class HaProxyStatsPageTest {
+    private static final Integer PORT = 3306;
+    private static final @Nullable Integer BY_ADDRESS = null;
+    private static final String HEADER = "# pxname,svname,qcur,status\n";
+
+    private static DiscoveredHosts list(String page, String pool, @Nullable Integer port) throws FetchException {
+        return HaProxyStatsPage.parse(page.getBytes(StandardCharsets.UTF_8)).hostsOfPool(pool, port);
+    }
+
+    private static List<String> texts(Collection<InstanceKey> hosts) {
+        return hosts.stream().sorted().map(InstanceKey::toString).toList();
+    }
+
+    private static List<String> hosts(String page) throws FetchException {
+        return texts(list(page, "p", PORT).hosts());
+    }
+
+    private static void assertRefused(String page, String pool, @Nullable Integer port, String message) {
+        assertThatThrownBy(() -> list(page, pool, port))
+                .isInstanceOf(FetchException.class)
+                .hasMessageContaining(message);
+    }
+
+    private static void assertRefused(String page, String message) {
+        assertRefused(page, "p", PORT, message);
+    }
+
+    @Test
+    void hosts_ofARecordedPage_areTheServersInService() throws FetchException {
+        DiscoveredHosts readers = StatsPages.recordedPage("main_ro");
+        assertThat(texts(readers.hosts()))
+                .containsExactly(
+                        "db1.example:3306",
+                        "db2.example:3306",
+                        "db3.example:3306",
+                        "db6.example:3307",
+                        "[fd00::7]:3306");
+        assertThat(texts(readers.removed()))
+                .containsExactly("db4.example:3306", "db5.example:3306", "db8.example:3306");
+        // Its rows of frontends and of their sockets are no servers.
+        assertThat(texts(StatsPages.recordedPage("fronted").hosts())).containsExactly("db1.example:3306");
+        assertThat(StatsPages.recordedPage("empty").hosts()).isEmpty();
+        // Just after a reload all servers are up by assumption.
+        assertThat(StatsPages.recordedPage("reloading").hosts()).hasSize(2);
+    }
+
+    /** F7: "cut short" was said of a frontend. */
+    @Test
+    void hosts_ofAPoolThatIsNone_areRefusedWithThoseThatAre() {
+        assertThatThrownBy(() -> StatsPages.recordedPage("mysql_in"))
+                .hasMessage(
+                        "pool mysql_in is a frontend; pools on the page: main_ro, reloading, main_rw, empty, fronted");
+        assertThatThrownBy(() -> StatsPages.recordedPage("main_r"))
+                .hasMessage("no pool main_r; pools on the page: main_ro, reloading, main_rw, empty, fronted");
+        assertRefused(
+                HEADER + "a,x,0,UP\nb,x,0,UP\nc,x,0,UP\nd,x,0,UP\ne,x,0,UP\nf,x,0,UP\n",
+                "no pool p; pools on the page: a, b, c, d, e, …");
+    }
+
+    /** What HAProxy says of a server, and whether that is there (=), in doubt (?) or taken out (-). */
+    @ParameterizedTest
+    @CsvSource({
+        "UP, =",
+        "UP 2/3, =",
+        "DOWN, =",
+        "DOWN 1/2, =",
+        "DOWN (agent), =",
+        "no check, =",
+        "NOLB, -",
+        "NOLB 1/2, -",
+        "MAINT, -",
+        "MAINT (via other/db1), ?",
+        "MAINT (resolution), ?",
+        "DRAIN, -",
+        "DRAIN 1/2, -",
+        "DRAIN (agent), ?",
+        "OF THE FUTURE, ?",
+        "UPS, ?",
+        "'', ?",
+    })
+    void hosts_ofAServerInAnyState_areThoseThatNobodyHasTakenOut(String status, String kind) throws FetchException {
+        DiscoveredHosts list = list(HEADER + "p,db1,0," + status + "\n", "p", PORT);
+        String found = (list.hosts().isEmpty() ? "" : "=")
+                + (list.unconfirmed().isEmpty() ? "" : "?")
+                + (list.removed().isEmpty() ? "" : "-");
+        assertThat(found).isEqualTo(kind);
+    }
+
+    /** A server that tracks another one left the store at once when the name of that one could not be looked up. */
+    @ParameterizedTest
+    @CsvSource({
+        "MAINT, -",
+        "MAINT (resolution), ?",
+        "UP, ?",
+        "MAINT (via checks/db2), ?",
+    })
+    void hosts_ofAServerThatTracksAnother_areOutForItsReason(String tracked, String kind) throws FetchException {
+        String page = HEADER + "p,db1,0,MAINT (via checks/db2)\nchecks,db2,0," + tracked + "\n";
+        DiscoveredHosts list = list(page, "p", PORT);
+        assertThat(list.removed()).hasSize(kind.equals("-") ? 1 : 0);
+        assertThat(list.unconfirmed()).hasSize(kind.equals("?") ? 1 : 0);
+    }
+
+    /** The columns are found by their names, wherever they are, and others may be missing. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "# pxname,svname,status\np,db1,UP\n",
+                "#pxname,svname,status\r\np,db1,UP\r\n",
+                "# pxname,status,what,svname,\np,UP,\"a,\"\"b\"\"\nc\",db1,\n",
+                "\n# pxname,svname,status\n\np,db1,UP\n\n",
+                "# pxname,svname,status\np,db1,UP,1,2,3\n",
+                "# pxname,svname,status\np,FRONTEND,OPEN\np,db1,UP\np,BACKEND,UP\n",
+                "# pxname,svname,status\np,db1,UP",
+                "# pxname,svname,status,type\np,db1,UP,2\np,sock-1,OPEN,3\np,BACKEND,UP,1\n",
+            })
+    void hosts_howeverThePageIsWritten_areFound(String page) throws FetchException {
+        assertThat(hosts(page)).containsExactly("db1:3306");
+    }
+
+    /** D11: a row that ended too early ended the process. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # pxname,svname,qcur,status\\nmypool,127.0.0.1,0,UP\\nmypool,127.0 | cut short
+            # pxname,svname,qcur,status\\np,db1,0,UP\\np,db2\\n                | cut short
+            # pxname,svname,qcur,status\\np,db1,0,UP\\np\\n                    | cut short
+            # pxname,svname,qcur,status\\np,db1,0,UP\\nq,db                     | cut short
+            # pxname,svname,qcur,status\\n                                       | nothing else
+            # pxname,svname,qcur,status                                          | nothing else
+            # pxname,svname,status,type\\np,db1,UP,2\\n                         | pool p is cut short
+            # pxname,svname,status,type\\np,db1,UP,2\\np,BACKEND,UP,1           | the page is cut short
+            # pxname,svname,qcur\\np,db1,0\\n                                   | no columns
+            p,db1,0,UP\\n                                                        | no columns
+            <html><body>please log in</body></html>\\n                           | no columns
+            # svname,pxname,status\\ndb1,p,UP\\n                                | no columns
+            # pxname,svname,status\\np,d b,UP\\n                                | server 'd b' of pool p
+            # pxname,svname,status\\np,,UP\\n                                   | server '' of pool p
+            # pxname,svname,status\\np,db1:99999,UP\\n                          | server 'db1:99999' of pool p
+            """)
+    void hosts_whenThePageIsNotWhole_areRefused(String page, String message) {
+        assertRefused(page.replace("\\n", "\n"), message);
+    }
+
+    @Test
+    void parse_ofNothing_isRefused() {
+        assertRefused("", "no columns");
+    }
+
+    /** A server that is out of service may be called anything. */
+    @Test
+    void hosts_whenAServerOutOfServiceHasNoHostName_leaveItOut() throws FetchException {
+        assertThat(hosts(HEADER + "p,not a host,0,MAINT\np,db1,0,UP\n")).containsExactly("db1:3306");
+    }
+
+    @Test
+    void hosts_byAddress_areThoseOfTheColumn() throws FetchException {
+        String page = """
+                # pxname,svname,status,addr
+                p,replica1,UP,127.0.0.1:23301
+                p,replica2,UP 1/2,[fd00::2]:3307
+                p,replica3,MAINT,127.0.0.1:23303
+                p,no host,MAINT,
+                """;
+        DiscoveredHosts list = list(page, "p", BY_ADDRESS);
+        assertThat(texts(list.hosts())).containsExactly("127.0.0.1:23301", "[fd00::2]:3307");
+        assertThat(texts(list.removed())).containsExactly("127.0.0.1:23303");
+        assertThat(texts(list(page, "p", PORT).hosts())).containsExactly("replica1:3306", "replica2:3306");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ''                | server 'db1' of pool p has no address on the page: HAProxy shows them with 'stats show-legends'
+            127.0.0.1         | no address that can be asked: '127.0.0.1'
+            127.0.0.1:0       | no address that can be asked
+            127.0.0.1:65536   | no address that can be asked
+            127.0. 0.1:3306   | no address that can be asked
+            0.0.0.0:3306      | no address that can be asked
+            [::]:3306         | no address that can be asked
+            unix              | no address that can be asked
+            """)
+    void hosts_byAnAddressThatIsNone_areRefused(String address, String message) {
+        assertRefused("# pxname,svname,status,addr\np,db1,UP," + address + "\n", "p", BY_ADDRESS, message);
+    }
+
+    @Test
+    void hosts_byAddress_whenThePageHasNoSuchColumn_areRefused() {
+        assertRefused(HEADER + "p,db1,0,UP\n", "p", BY_ADDRESS, "stats show-legends");
+    }
+
+    @Test
+    void hosts_whenANameIsALabelAndTheAddressIsThere_namesTheKey() {
+        assertRefused(
+                "# pxname,svname,status,addr\np,replica one,UP,127.0.0.1:23301\n",
+                "their addresses are on the page: UseServerAddress");
+    }
+
+    /** replica1 is a valid host name, so that all that one heard was "could not connect". */
+    @Test
+    void hosts_whenALabelLooksLikeAHost_namesTheKeyWhereThePortsDiffer() throws FetchException {
+        String page = "# pxname,svname,status,addr\np,replica1,UP,127.0.0.1:%s\n";
+        assertThat(list(page.formatted(23301), "p", PORT).warning())
+                .isEqualTo(
+                        "server replica1 is asked at replica1:3306, and HAProxy has it at 127.0.0.1:23301: if its name is"
+                                + " only a label, set UseServerAddress");
+        assertThat(list(page.formatted(3306), "p", PORT).warning()).isNull();
+        assertThat(list(page.formatted(23301), "p", BY_ADDRESS).warning()).isNull();
+    }
+
+    @Test
+    void hosts_whenANameIsLongAndUnprintable_areRefusedWithAShortMessage() {
+        assertThatThrownBy(() -> hosts(HEADER + "p,\u0000" + "x".repeat(5_000) + ",0,UP\n"))
+                .satisfies(refused ->
+                        assertThat(refused.getMessage()).hasSizeLessThan(300).contains("'?xxx"));
+    }
+
+    @Test
+    void parse_whenAFieldIsEndless_isRefused() {
+        assertRefused(HEADER + "p,\"" + "x".repeat(HaProxyStatsPage.MAX_FIELD_CHARS) + "\",0,UP\n", "no CSV");
+    }
+
+    @Test
+    void parse_whenThereAreTooManyRows_isRefused() {
+        assertRefused(HEADER + "p,d,0,UP\n".repeat(HaProxyStatsPage.MAX_ROWS + 1), "more than 100000 rows");
+    }
+
+    /** Wherever a real page is cut, a pool is as it was or refused: no host vanishes silently. */
+    @Test
+    void hosts_whereverAPageIsCut_areAllOrRefused() throws FetchException {
+        byte[] page = StatsPages.recordedPage();
+        DiscoveredHosts whole = StatsPages.recordedPage("main_ro");
+        List<Integer> taken = new ArrayList<>();
+        for (int length = 0; length < page.length; length++) {
+            try {
+                assertThat(HaProxyStatsPage.parse(Arrays.copyOf(page, length)).hostsOfPool("main_ro", PORT))
+                        .as("cut at %d", length)
+                        .isEqualTo(whole);
+                taken.add(length);
+            } catch (FetchException refused) {
+                assertThat(refused).message().isNotBlank();
+            }
+        }
+        assertThat(taken).hasSizeBetween(1, 10);
+    }
+}

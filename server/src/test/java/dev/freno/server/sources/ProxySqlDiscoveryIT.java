@@ -1,0 +1,294 @@
+package dev.freno.server.sources;
+
+import static dev.freno.lab.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.entry;
+
+import dev.freno.core.store.InstanceKey;
+import dev.freno.lab.FaultProxy;
+import dev.freno.lab.SharedTestCluster;
+import dev.freno.server.CapturedLog;
+import dev.freno.server.config.HostDiscoverySettings;
+import dev.freno.server.group.MovableMoments;
+import dev.freno.server.net.FetchException;
+import dev.freno.server.stores.mysql.Sockets;
+import io.vertx.core.Vertx;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** ProxySQL's table of servers over the real protocol, from a MariaDB. */
+class ProxySqlDiscoveryIT extends HostDiscoverySourceContract {
+    private static final int HOSTGROUP = 7;
+    private static final Duration LONG = Duration.ofSeconds(60);
+    private static final InstanceKey HOST = new InstanceKey("db1", 3306);
+    private static final InstanceKey OTHER = new InstanceKey("db2", 3307);
+
+    private final MovableMoments moments = new MovableMoments();
+    private final Vertx vertx = Vertx.vertx();
+    private final HostDiscoveryFactory sources = new HostDiscoveryFactory(vertx, moments);
+    private final ProxySqlTable table =
+            new ProxySqlTable(SharedTestCluster.cluster().primary());
+    private final FaultProxy relay = FaultProxy.startForPort(table.port());
+
+    @BeforeAll
+    static void heal() {
+        SharedTestCluster.reset();
+    }
+
+    private static InstanceKey key(FaultProxy proxy) {
+        return new InstanceKey("127.0.0.1", proxy.port());
+    }
+
+    @AfterEach
+    void closeSources() {
+        sources.close();
+        vertx.close().toCompletionStage().toCompletableFuture().join();
+        relay.close();
+        table.close();
+    }
+
+    @Override
+    protected Backend backend() {
+        return new Backend() {
+            @Override
+            public HostDiscoverySource newDiscovery() {
+                return sources.create(ProxySqlTable.settings(HOSTGROUP, key(relay)));
+            }
+
+            @Override
+            public void setHosts(List<InstanceKey> hosts) {
+                forget();
+                relay.clearFaults();
+                table.clear();
+                hosts.forEach(host -> table.add(HOSTGROUP, host, "ONLINE"));
+            }
+
+            @Override
+            public void startFailing() {
+                forget();
+                table.drop();
+            }
+
+            @Override
+            public void startHanging() {
+                forget();
+                relay.blockTraffic();
+            }
+
+            @Override
+            public void becomeUnreachable() {
+                relay.closeAndRefuseConnections();
+            }
+
+            @Override
+            public void close() {}
+        };
+    }
+
+    /** The next question is asked, and not answered by what somebody else was told. */
+    private void forget() {
+        moments.moveMonotonicClock(ProxyResponseCache.REUSE_PERIOD);
+    }
+
+    private HostDiscoverySource source(int hostgroup, InstanceKey... addresses) {
+        return sources.create(ProxySqlTable.settings(hostgroup, addresses));
+    }
+
+    private static void assertFails(HostDiscoverySource source, Duration deadline, String... words) {
+        assertThatThrownBy(() -> source.fetchHosts(deadline))
+                .isInstanceOf(FetchException.class)
+                .message()
+                .contains(words)
+                .doesNotContain(SECRET);
+    }
+
+    /** D13: every cluster opened a connection of its own, from many threads into one map. */
+    @Test
+    void fetch_ofManySourcesFromManyThreads_takesFewConnections() throws Exception {
+        List<HostDiscoverySource> many = IntStream.rangeClosed(1, 100)
+                .mapToObj(hostgroup -> source(hostgroup, key(relay)))
+                .toList();
+        table.add(1, HOST, "ONLINE");
+        table.add(100, OTHER, "ONLINE");
+        List<CompletableFuture<DiscoveredHosts>> fetches =
+                many.stream().map(source -> fetchAsync(source, LONG)).toList();
+        for (CompletableFuture<DiscoveredHosts> fetch : fetches) {
+            assertThat(fetch.get().hosts()).hasSizeLessThanOrEqualTo(1);
+        }
+        assertThat(fetches.getFirst().join().hosts()).containsExactly(HOST);
+        assertThat(fetches.getLast().join().hosts()).containsExactly(OTHER);
+        assertThat(relay.acceptedConnectionCount()).isLessThan(20);
+    }
+
+    /** After a reload with another password or address, the connection with the one before stayed open. */
+    @Test
+    void fetch_whenItIsOver_leavesNoConnection() throws Exception {
+        table.add(HOSTGROUP, HOST, "ONLINE");
+        assertThat(fetchHosts(source(HOSTGROUP, key(relay)))).containsExactly(HOST);
+        eventually("no connection", () -> table.connectionCount() == 0);
+    }
+
+    /** D13: marks were kept by host, whatever the hostgroup. */
+    @Test
+    void fetch_whenAServerIsShunnedInOneHostgroup_hasItInTheOther() throws Exception {
+        HostDiscoverySource writers = source(1, key(relay));
+        HostDiscoverySource readers = source(2, key(relay));
+        table.add(1, HOST, "SHUNNED");
+        table.add(2, HOST, "ONLINE");
+        assertThat(fetchHosts(writers)).isEmpty();
+        assertThat(fetchHosts(readers)).containsExactly(HOST);
+        table.update(1, "ONLINE");
+        forget();
+        assertThat(fetchHosts(writers)).isEmpty();
+        moments.moveMonotonicClock(Duration.ofSeconds(10));
+        assertThat(fetchHosts(writers)).containsExactly(HOST);
+    }
+
+    @Test
+    void fetch_whenTheFirstAddressFails_takesTheNextAndGoesBackAfterItsRest() throws Exception {
+        table.add(HOSTGROUP, HOST, "ONLINE");
+        try (FaultProxy first = FaultProxy.startForPort(table.port());
+                CapturedLog log = new CapturedLog(ProxyResponseCache.class)) {
+            HostDiscoverySource source = source(HOSTGROUP, key(first), key(relay));
+            first.closeAndRefuseConnections();
+            assertThat(fetchHosts(source)).containsExactly(HOST);
+            first.clearFaults();
+            DiscoveredHosts second = source.fetchHosts(LONG);
+            assertThat(second.hosts()).containsExactly(HOST);
+            assertThat(second.warning())
+                    .isEqualTo("answered by " + key(relay) + ", since " + key(first) + " failed lately");
+            assertThat(Sockets.tcpStatesToPort(first.port())).isEmpty();
+            moments.moveMonotonicClock(FailoverEndpoints.FAILURE_BACKOFF);
+            relay.closeAndRefuseConnections();
+            assertThat(fetchHosts(source)).containsExactly(HOST);
+            assertThat(log.lines())
+                    .hasSize(2)
+                    .first()
+                    .asString()
+                    .contains("WARN", key(first) + " does not tell its servers");
+            assertThat(log.lines().getLast()).isEqualTo("INFO ProxySQL at " + key(first) + " tells its servers again");
+        }
+    }
+
+    @Test
+    void fetch_whenAllAddressesFail_saysWhatIsWrongWithEach() {
+        InstanceKey server = new InstanceKey("127.0.0.1", table.port());
+        relay.closeAndRefuseConnections();
+        HostDiscoverySettings.ProxySql settings =
+                ProxySqlTable.settings(SECRET + "-not", HOSTGROUP, key(relay), server);
+        assertFails(
+                sources.create(settings),
+                LONG,
+                key(relay) + ": ",
+                "refused",
+                server + ": ",
+                "Access denied for user … (");
+    }
+
+    @Test
+    void fetch_whenTheServerIsSilent_failsInTimeNamingItAndHoldsNobodyElseUp() throws Exception {
+        table.add(HOSTGROUP, HOST, "ONLINE");
+        try (FaultProxy silent = FaultProxy.startForPort(table.port())) {
+            silent.blockTraffic();
+            HostDiscoverySource hung = source(HOSTGROUP, key(silent));
+            CompletableFuture<?> pending = fetchAsync(hung, LONG);
+            assertThat(fetchHosts(source(HOSTGROUP, key(relay)))).containsExactly(HOST);
+            assertThat(pending).isNotDone();
+            assertThatThrownBy(pending::get).hasMessageContaining(key(silent) + ": ");
+            assertThat(fetchHosts(source(HOSTGROUP, key(silent), key(relay)))).containsExactly(HOST);
+        }
+    }
+
+    @Test
+    void fetch_whenTheFirstAddressHangs_letsAllSourcesMoveOnTogether() throws Exception {
+        try (FaultProxy silent = FaultProxy.startForPort(table.port())) {
+            silent.blockTraffic();
+            List<CompletableFuture<DiscoveredHosts>> fetches = IntStream.rangeClosed(1, 50)
+                    .mapToObj(hostgroup -> source(hostgroup, key(silent), key(relay)))
+                    .map(source -> fetchAsync(source, LONG))
+                    .toList();
+            for (CompletableFuture<DiscoveredHosts> fetch : fetches) {
+                assertThat(fetch.get().hosts()).isEmpty();
+            }
+            assertThat(silent.acceptedConnectionCount()).isEqualTo(1);
+            assertThat(relay.acceptedConnectionCount()).isLessThan(20);
+        }
+    }
+
+    @Test
+    void fetch_whenItFailsManyTimes_leavesNoSocketsBehind() throws Exception {
+        table.drop();
+        HostDiscoverySource source = source(HOSTGROUP, key(relay));
+        for (int i = 0; i < 50; i++) {
+            forget();
+            assertFails(source, LONG, key(relay) + ": ", "stats_mysql_connection_pool");
+        }
+        relay.blockTraffic();
+        forget();
+        assertFails(source, Duration.ofMillis(20), key(relay) + ": ");
+        eventually("no sockets", () -> Sockets.tcpStatesToPort(relay.port()).isEmpty());
+        relay.clearFaults();
+        table.clear();
+        forget();
+        assertThat(fetchHosts(source)).isEmpty();
+        eventually("no sockets", () -> Sockets.tcpStatesToPort(relay.port()).isEmpty());
+    }
+
+    /** What ProxySQL says of a server, and whether that is there (=), in doubt (?) or taken out (-). */
+    @ParameterizedTest
+    @CsvSource({
+        "ONLINE, =",
+        "SHUNNED_REPLICATION_LAG, =",
+        "SHUNNED, ?",
+        "OFFLINE_SOFT, -",
+        "OFFLINE_HARD, -",
+        "OF THE FUTURE, ?",
+    })
+    void fetch_ofAServerInAnyState_saysWhetherItCounts(String status, String kind) throws Exception {
+        HostDiscoverySource source = source(HOSTGROUP, key(relay));
+        table.add(HOSTGROUP, HOST, status);
+        DiscoveredHosts list = source.fetchHosts(LONG);
+        String found = (list.hosts().isEmpty() ? "" : "=")
+                + (list.unconfirmed().isEmpty() ? "" : "?")
+                + (list.removed().isEmpty() ? "" : "-");
+        assertThat(found).isEqualTo(kind);
+        table.update(HOSTGROUP, "ONLINE");
+        forget();
+        assertThat(source.fetchHosts(LONG).unconfirmed()).hasSize(kind.equals("=") ? 0 : 1);
+        moments.moveMonotonicClock(Duration.ofSeconds(10));
+        assertThat(fetchHosts(source)).containsExactly(HOST);
+    }
+
+    /**
+     * ProxySQL moves a reader of Galera to the offline hostgroup because it lags, and shows it as gone from where it was, then not at all there.
+     * Five minutes later it held no job back any more.
+     */
+    @Test
+    void fetch_whenAServerWasMovedToAnotherHostgroup_isInDoubtForAsLong() throws Exception {
+        table.add(HOSTGROUP, HOST, "OFFLINE_HARD");
+        table.add(99, HOST, "ONLINE");
+        table.add(HOSTGROUP, OTHER, "OFFLINE_HARD");
+        HostDiscoverySource source = source(HOSTGROUP, key(relay));
+        DiscoveredHosts list = source.fetchHosts(LONG);
+        assertThat(list.removed()).containsExactly(OTHER);
+        assertThat(list.hosts()).isEmpty();
+        assertThat(list.unconfirmed()).containsExactly(entry(HOST, "moved to hostgroup 99"));
+
+        table.clear();
+        table.add(99, HOST, "ONLINE");
+        table.add(99, OTHER, "ONLINE");
+        forget();
+        assertThat(source.fetchHosts(LONG).unconfirmed()).containsKey(HOST);
+        table.clear();
+        forget();
+        assertThat(source.fetchHosts(LONG).unconfirmed()).isEmpty();
+    }
+}

@@ -1,0 +1,396 @@
+package dev.freno.server.sources;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.core.store.InstanceKey;
+import dev.freno.core.store.StoreKey;
+import dev.freno.server.events.Event;
+import dev.freno.server.net.FetchException;
+import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class StoreHostInventoryTest {
+    private static final InstanceKey ONE = new InstanceKey("db1", 3306);
+    private static final InstanceKey TWO = new InstanceKey("db2", 3306);
+    private static final InstanceKey THREE = new InstanceKey("db3", 3306);
+    private static final StoreKey MAIN = new StoreKey("mysql", "main");
+    private static final long SECOND = Duration.ofSeconds(1).toNanos();
+    private static final long MINUTE = Duration.ofMinutes(1).toNanos();
+
+    private final ScriptedSource source = new ScriptedSource();
+    private final List<List<InstanceKey>> heard = new ArrayList<>();
+    private final List<Event> events = new ArrayList<>();
+    private final Set<InstanceKey> dead = new HashSet<>();
+    /** What the threads that may block have not done yet. */
+    private final Deque<Runnable> fetches = new ArrayDeque<>();
+
+    private boolean isFull;
+    private final StoreHostInventory inventory = inventory(source);
+
+    private StoreHostInventory inventory(HostDiscoverySource asked) {
+        StoreHostInventory made = new StoreHostInventory(
+                MAIN,
+                asked,
+                new StoreHostInventory.InventoryContext(events::add, new SplittableRandom(3), Runnable::run, fetch -> {
+                    if (isFull) {
+                        throw new RejectedExecutionException();
+                    }
+                    fetches.add(fetch);
+                }));
+        made.addSubscriber(MAIN, host -> !dead.contains(host), heard::add);
+        return made;
+    }
+
+    /** Answers as it was told last. */
+    private static final class ScriptedSource implements HostDiscoverySource {
+        DiscoveredHosts answer = DiscoveredHosts.of(List.of());
+
+        @Nullable String failure;
+
+        Duration deadline = DEFAULT_TIMEOUT;
+
+        @Override
+        public DiscoveredHosts fetchHosts(Duration given) throws FetchException {
+            assertThat(given).isEqualTo(deadline);
+            if (failure != null) {
+                throw new FetchException(failure);
+            }
+            return answer;
+        }
+
+        @Override
+        public Duration fetchTimeout() {
+            return deadline;
+        }
+
+        @Override
+        public String describe() {
+            return "script";
+        }
+    }
+
+    /** The source says so from now on, and is asked. */
+    private void answers(long atNanos, InstanceKey... hosts) {
+        answers(atNanos, DiscoveredHosts.of(List.of(hosts)));
+    }
+
+    private void answers(long atNanos, DiscoveredHosts answer) {
+        source.failure = null;
+        source.answer = answer;
+        inventory.refreshIfDue(atNanos);
+        fetches.remove().run();
+    }
+
+    private void fails(long atNanos, String why) {
+        source.failure = why;
+        inventory.refreshIfDue(atNanos);
+        fetches.remove().run();
+    }
+
+    private List<String> told(Class<? extends Event> kind) {
+        return events.stream().filter(kind::isInstance).map(Event::toString).toList();
+    }
+
+    @Test
+    void tick_whenNew_fetchesAtOnceAndTellsTheHostsInOrder() {
+        answers(0, TWO, ONE);
+        assertThat(heard).containsExactly(List.of(ONE, TWO));
+    }
+
+    @Test
+    void tick_whenTenSecondsHavePassed_fetchesAgainAndTellsOnlyChanges() {
+        answers(0, ONE);
+        // The second fetch is due within the jitter of the first.
+        answers(12 * SECOND, ONE);
+        inventory.refreshIfDue(20 * SECOND);
+        assertThat(fetches).isEmpty();
+        answers(24 * SECOND, ONE, TWO);
+        assertThat(heard).containsExactly(List.of(ONE), List.of(ONE, TWO));
+    }
+
+    @Test
+    void tick_whenTheSourceFails_keepsTheHosts() {
+        answers(0, ONE);
+        fails(12 * SECOND, "down");
+        answers(24 * SECOND, ONE);
+        assertThat(heard).containsExactly(List.of(ONE));
+        assertThat(told(Event.HostDiscoveryFailed.class)).hasSize(1);
+        assertThat(told(Event.HostDiscoveryRecovered.class)).hasSize(1);
+    }
+
+    @Test
+    void tick_whenTheSourceHangs_saysSoAndAsksAgainOnlyOnceItIsDone() {
+        inventory.refreshIfDue(0);
+        inventory.refreshIfDue(4 * SECOND);
+        assertThat(inventory.state().failure()).isNull();
+        inventory.refreshIfDue(5 * SECOND);
+        inventory.refreshIfDue(60 * SECOND);
+        assertThat(inventory.state().failure()).isEqualTo("no answer within 5 s");
+        assertThat(told(Event.HostDiscoveryFailed.class)).hasSize(1);
+        assertThat(fetches).hasSize(1);
+        source.answer = DiscoveredHosts.of(List.of(ONE));
+        fetches.remove().run();
+        assertThat(heard).containsExactly(List.of(ONE));
+        assertThat(inventory.state()).isEqualTo(new DiscoveryStatus("script", 1, 0L, null, null));
+    }
+
+    @Test
+    void tick_whenTheSourceHasADeadlineOfItsOwn_waitsThatLong() {
+        source.deadline = Duration.ofSeconds(30);
+        inventory.refreshIfDue(0);
+        inventory.refreshIfDue(29 * SECOND);
+        assertThat(inventory.state().failure()).isNull();
+        inventory.refreshIfDue(30 * SECOND);
+        assertThat(inventory.state().failure()).isEqualTo("no answer within 30 s");
+    }
+
+    @Test
+    void tick_whenTooManySourcesAreAsked_triesAtTheNext() {
+        isFull = true;
+        inventory.refreshIfDue(0);
+        isFull = false;
+        answers(1, ONE);
+        assertThat(heard).containsExactly(List.of(ONE));
+    }
+
+    @Test
+    void tick_whenNothingIsKnownYet_triesEverySecond() {
+        fails(0, "down");
+        fails(2 * SECOND, "down");
+        assertThat(heard).isEmpty();
+        assertThat(inventory.state()).isEqualTo(new DiscoveryStatus("script", 0, null, null, "down"));
+    }
+
+    /** The log had the first reason only, which may be one of the time when the node was starting. */
+    @Test
+    void tick_whenTheSourceFailsForAnotherReason_tellsItAtMostOnceAMinute() {
+        fails(0, "no answer");
+        fails(2 * SECOND, "no such pool");
+        fails(4 * SECOND, "no such pool");
+        assertThat(told(Event.HostDiscoveryFailed.class)).hasSize(1);
+        fails(MINUTE, "no such pool");
+        fails(3 * MINUTE, "no such pool");
+        assertThat(told(Event.HostDiscoveryFailed.class))
+                .hasSize(2)
+                .last()
+                .asString()
+                .contains("no such pool");
+    }
+
+    @Test
+    void tick_whenTheSourceHasNoHosts_tellsThat() {
+        answers(0);
+        assertThat(heard).containsExactly(List.of());
+    }
+
+    @Test
+    void tick_whenTheSourceGivesTooManyHosts_isAFailure() {
+        answers(
+                0,
+                DiscoveredHosts.of(IntStream.rangeClosed(0, StoreHostInventory.MAX_HOSTS)
+                        .mapToObj(i -> new InstanceKey("db" + i, 3306))
+                        .toList()));
+        assertThat(heard).isEmpty();
+        assertThat(inventory.state().failure()).contains("10001 hosts");
+    }
+
+    @Test
+    void refreshSoon_whenCalled_fetchesAtTheNextTickButNotTwiceAtOnce() {
+        answers(0, ONE);
+        inventory.refreshSoon();
+        inventory.refreshIfDue(SECOND);
+        inventory.refreshSoon();
+        inventory.refreshIfDue(2 * SECOND);
+        assertThat(fetches).hasSize(1);
+    }
+
+    @Test
+    void state_tellsTheSourceAndHowOldItsHostsAre() {
+        assertThat(inventory.state()).isEqualTo(new DiscoveryStatus("script", 0, null, null, null));
+        DiscoveredHosts both =
+                new DiscoveredHosts(Set.of(ONE, TWO), Map.of(), Set.of(), Duration.ofSeconds(1), "one of two is dead");
+        answers(5 * SECOND, both);
+        assertThat(inventory.state())
+                .isEqualTo(new DiscoveryStatus("script", 2, 4 * SECOND, "one of two is dead", null));
+        fails(20 * SECOND, "down");
+        assertThat(inventory.state())
+                .isEqualTo(new DiscoveryStatus("script", 2, 4 * SECOND, "one of two is dead", "down"));
+        answers(40 * SECOND, ONE, TWO);
+        assertThat(inventory.state()).isEqualTo(new DiscoveryStatus("script", 2, 40 * SECOND, null, null));
+    }
+
+    /** F1: a replica that stood still was gone from the verdict as soon as its pool noticed. */
+    @Test
+    void tick_whenAHostIsMissingThatAnswers_keepsItAndSaysWhy() {
+        answers(0, ONE, TWO);
+        answers(12 * SECOND, ONE);
+        inventory.refreshIfDue(20 * SECOND);
+        assertThat(heard).containsExactly(List.of(ONE, TWO));
+        assertThat(events.getLast().text())
+                .isEqualTo("mysql/main has 2 hosts; kept while they answer: db2:3306 (missing)");
+        assertThat(inventory.state())
+                .isEqualTo(new DiscoveryStatus(
+                        "script", 2, 12 * SECOND, "kept while they answer: db2:3306 (missing)", null));
+        dead.add(TWO);
+        inventory.refreshIfDue(21 * SECOND);
+        inventory.refreshIfDue(22 * SECOND);
+        assertThat(heard).hasSize(1);
+        inventory.refreshIfDue(23 * SECOND);
+        assertThat(heard).containsExactly(List.of(ONE, TWO), List.of(ONE));
+        assertThat(inventory.state().warning()).isNull();
+    }
+
+    /** A replica that was behind no longer held jobs, because the machine of the node had stood still for four seconds. */
+    @Test
+    void tick_afterTheNodeStoodStill_countsNoSilence() {
+        answers(0, ONE, TWO);
+        answers(12 * SECOND, ONE);
+        dead.add(TWO);
+        inventory.refreshIfDue(13 * SECOND);
+        inventory.refreshIfDue(18 * SECOND);
+        assertThat(heard).containsExactly(List.of(ONE, TWO));
+        inventory.refreshIfDue(19 * SECOND);
+        inventory.refreshIfDue(20 * SECOND);
+        assertThat(heard).containsExactly(List.of(ONE, TWO), List.of(ONE));
+    }
+
+    /** After a failover by Patroni, jobs waited for ten seconds more, for a dead server that its list did not have any longer. */
+    @Test
+    void tick_whenAHostIsSilent_asksSoonerAndLosesItAtOnceWhenItIsMissing() {
+        answers(0, ONE, TWO);
+        answers(12 * SECOND, ONE, TWO);
+        dead.add(TWO);
+        inventory.refreshIfDue(13 * SECOND);
+        inventory.refreshIfDue(14 * SECOND);
+        assertThat(fetches).isEmpty();
+        answers(15 * SECOND, ONE, TWO);
+        inventory.refreshIfDue(16 * SECOND);
+        assertThat(fetches).isEmpty();
+        answers(17 * SECOND, ONE);
+        assertThat(heard).containsExactly(List.of(ONE, TWO), List.of(ONE));
+    }
+
+    @Test
+    void tick_whenAHostHasBeenSilentForLong_asksAsEver() {
+        answers(0, ONE);
+        dead.add(ONE);
+        int lately = 0;
+        for (long at = SECOND; at < 6 * MINUTE; at += SECOND) {
+            inventory.refreshIfDue(at);
+            lately += at > 5 * MINUTE + 5 * SECOND ? fetches.size() : 0;
+            fetches.forEach(Runnable::run);
+            fetches.clear();
+        }
+        assertThat(lately).as("in the last 55 s").isBetween(4, 7);
+    }
+
+    @Test
+    void tick_whenAHostWasRemovedAndTheNextRefreshFails_doesNotBringItBack() {
+        answers(0, ONE, TWO);
+        answers(12 * SECOND, new DiscoveredHosts(Set.of(ONE), Map.of(), Set.of(TWO), Duration.ZERO, null));
+        fails(24 * SECOND, "down");
+        answers(36 * SECOND, ONE, TWO);
+        fails(48 * SECOND, "down");
+        assertThat(heard).containsExactly(List.of(ONE, TWO), List.of(ONE), List.of(ONE, TWO));
+    }
+
+    /** F6: a list that nobody confirmed for hours counted as if it were new. */
+    @Test
+    void tick_whenNobodyConfirmsTheHostsForAnHour_tellsThatThereAreNone() {
+        answers(0, ONE);
+        fails(12 * SECOND, "404 page not found");
+        inventory.refreshIfDue(60 * MINUTE - 1);
+        assertThat(heard).containsExactly(List.of(ONE));
+        inventory.refreshIfDue(60 * MINUTE);
+        assertThat(heard).containsExactly(List.of(ONE), List.of());
+        assertThat(inventory.state().failure())
+                .isEqualTo("404 page not found; for an hour, so that its hosts prove nothing any more");
+        fetches.remove().run();
+        answers(61 * MINUTE, ONE);
+        assertThat(heard).containsExactly(List.of(ONE), List.of(), List.of(ONE));
+    }
+
+    /** After a reload of any key, a host that is left out because it is overloaded was forgotten, and writes went on. */
+    @Test
+    void add_whenAHostIsInDoubt_hasItForTheRestOfItsTime() {
+        answers(0, ONE, TWO);
+        answers(20 * SECOND, ONE);
+        List<List<InstanceKey>> heardByNext = new ArrayList<>();
+        inventory.addSubscriber(MAIN, host -> false, heardByNext::add);
+        assertThat(heardByNext).as("before the source is asked again").containsExactly(List.of(ONE, TWO));
+        answers(20 * SECOND + StoreMembers.MAX_MISSING.toNanos(), ONE);
+        assertThat(heardByNext.getLast()).containsExactly(ONE);
+    }
+
+    /** A webhook forgot that a source failed when its store was changed, and heard no more of it. */
+    @Test
+    void add_whileTheSourceFails_publishesThatAgain() {
+        fails(0, "refused");
+        fails(20 * SECOND, "refused");
+        assertThat(told(Event.HostDiscoveryFailed.class)).hasSize(1);
+        inventory.addSubscriber(MAIN, host -> true, hosts -> {});
+        fails(40 * SECOND, "refused");
+        assertThat(told(Event.HostDiscoveryFailed.class)).hasSize(2);
+    }
+
+    /**
+     * While a reload went on, two stores asked the source of their hosts, each in its own time. A host that had moved was new to the one that answered
+     * checks long after the other one knew it.
+     */
+    @Test
+    void remove_afterAReload_leavesTheHostsToTheOtherStore() {
+        answers(0, ONE);
+        HostProbeStatus next = host -> true;
+        List<List<InstanceKey>> heardByNext = new ArrayList<>();
+        inventory.addSubscriber(MAIN, next, heardByNext::add);
+        answers(20 * SECOND, ONE, TWO);
+        assertThat(heard).containsExactly(List.of(ONE), List.of(ONE, TWO));
+        assertThat(heardByNext).isEqualTo(heard);
+
+        assertThat(inventory.removeSubscriber(next)).as("nobody has them").isFalse();
+        answers(40 * SECOND, ONE, TWO, THREE);
+        assertThat(heard).hasSize(3);
+        assertThat(heardByNext).hasSize(2);
+    }
+
+    @Test
+    void succeed_whenTheSourceIsAnotherOne_doubtsTheHostsThatItDoesNotName() {
+        answers(0, ONE, TWO);
+        ScriptedSource other = new ScriptedSource();
+        other.answer = DiscoveredHosts.of(List.of(ONE));
+        StoreHostInventory next = inventory(other);
+        next.inheritFrom(inventory);
+        assertThat(heard).as("it has not said anything yet").hasSize(1);
+        next.refreshIfDue(SECOND);
+        fetches.remove().run();
+        assertThat(heard.getLast()).containsExactly(ONE, TWO);
+
+        other.answer = DiscoveredHosts.of(List.of(THREE));
+        StoreHostInventory ofOthers = inventory(other);
+        ofOthers.inheritFrom(inventory);
+        ofOthers.refreshIfDue(SECOND);
+        fetches.remove().run();
+        assertThat(heard.getLast()).as("of other servers").containsExactly(THREE);
+    }
+
+    @Test
+    void succeed_whenAPersonHasListedTheHosts_keepsNoOther() {
+        answers(0, ONE, TWO);
+        StoreHostInventory next = inventory(new HostDiscoveryFactory.StaticDiscovery(List.of(ONE)));
+        next.inheritFrom(inventory);
+        next.refreshIfDue(SECOND);
+        assertThat(heard.getLast()).containsExactly(ONE);
+    }
+}

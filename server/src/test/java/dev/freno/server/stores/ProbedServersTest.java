@@ -1,0 +1,379 @@
+package dev.freno.server.stores;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.core.check.CheckReason;
+import dev.freno.core.check.Verdict;
+import dev.freno.core.reading.FailureKind;
+import dev.freno.core.reading.HostReading;
+import dev.freno.core.reading.HostStatus;
+import dev.freno.core.reading.MetricAggregate;
+import dev.freno.core.reading.Reading;
+import dev.freno.core.rules.Expiry;
+import dev.freno.core.rules.RuleOrigin;
+import dev.freno.core.rules.Rules;
+import dev.freno.core.rules.SkippedHost;
+import dev.freno.core.store.MetricSpec;
+import dev.freno.core.store.MetricSpec.ProbeTarget;
+import dev.freno.core.store.QuantityKind;
+import dev.freno.server.config.StoreConfig.ProbeSettings;
+import dev.freno.server.net.ReconnectPolicy;
+import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
+import dev.freno.server.stores.check.DormancySettings;
+import dev.freno.server.stores.topology.ServerStatus.Timeline;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** What the servers of a store are asked, and what their lag is while all goes on as ever. */
+class ProbedServersTest extends ThreeServerFixture {
+    @Test
+    void lag_whileReplicasHaveAll_isTheTimeSinceThePrimaryWasAsked() {
+        store.listHosts(one, two).addUnlistedServer(primary).advanceTime(MOMENT);
+        assertThat(store.allowsWrites()).isTrue();
+        assertThat(((MetricAggregate.HighestValue) lagAggregate()).value()).isLessThan(0.11);
+        assertThat(primary.requests)
+                .as("it is not listed: it is asked only for what a primary tells")
+                .doesNotContain("ask 0");
+    }
+
+    @Test
+    void lag_whenAReplicaLacksSomething_growsFromThenOnAndRefuses() {
+        store.listHosts(primary, one, two).advanceTime(MOMENT);
+        setPrimaryPosition(1);
+        one.position = ScriptedPosition.of("p", 1);
+        long since = store.now;
+        while (store.allowsWrites()) {
+            store.advanceOneMillisecond();
+        }
+        assertThat(Duration.ofNanos(store.now - since)).isBetween(Duration.ofMillis(890), Duration.ofMillis(1_001));
+        two.position = ScriptedPosition.of("p", 1);
+        store.advanceTime(MOMENT);
+        assertThat(store.allowsWrites()).isTrue();
+    }
+
+    /**
+     * After RESET MASTER, or with a backup of yesterday, the primary has lower numbers than a replica that gets nothing
+     * any more.
+     */
+    @Test
+    void lag_whenThePrimaryCountsAnew_isAFailureUntilTheReplicaFollows() {
+        setPrimaryPosition(1_000);
+        one.position = primary.position;
+        store.listHosts(primary, one).advanceTime(MOMENT);
+        assertThat(store.allowsWrites()).isTrue();
+        long[] written = {0};
+        store.world = () -> setPrimaryPosition(++written[0] / 10);
+        store.advanceTime(Duration.ofSeconds(2));
+        assertThat(failureKind()).isEqualTo(FailureKind.REPLICATION_BROKEN);
+        store.advanceTime(Duration.ofSeconds(10));
+        assertThat(store.allowsWrites()).as("with higher numbers again").isFalse();
+        store.world = () -> {
+            setPrimaryPosition(++written[0] / 10);
+            one.position = primary.position;
+        };
+        store.advanceTime(MOMENT);
+        assertThat(store.allowsWrites()).isTrue();
+    }
+
+    /**
+     * What the replica got from its other primary hid that nothing came from the one that was reset: a yes without end.
+     */
+    @Test
+    void lag_whenOneOfTwoPrimariesCountsAnew_isAFailure() {
+        one.replicatingFrom(primary, two.replicatingFrom());
+        long[] written = {0};
+        store.world = () -> {
+            setPrimaryPosition(++written[0] / 10);
+            two.position = ScriptedPosition.of("two", written[0]);
+            one.position = ScriptedPosition.of("p", 1_000).withTransactions("two", written[0]);
+        };
+        store.listHosts(one).addUnlistedServer(primary).addUnlistedServer(two).advanceTime(Duration.ofSeconds(2));
+        assertThat(failureKind()).isEqualTo(FailureKind.REPLICATION_BROKEN);
+        store.advanceTime(Duration.ofSeconds(5));
+        assertThat(store.allowsWrites()).isFalse();
+    }
+
+    /** Its primary was asked seconds ago, which is no lag of the replicas. */
+    @Test
+    void lag_ofAStoreThatWakes_isKnownOnceThePrimaryWasAskedAnew() {
+        setup.sleeps = true;
+        restart();
+        store.listHosts(one, two)
+                .addUnlistedServer(primary)
+                .advanceTime(DormancySettings.DEFAULT_IDLE_TIMEOUT.plusSeconds(25));
+        assertThat(store.live.isDormant()).isTrue();
+        for (int i = 0; i < 20; i++) {
+            assertThat(store.live.needsNewReadings(null, store.now)).isTrue();
+            while (store.live.needsNewReadings(null, store.now)) {
+                store.advanceOneMillisecond();
+            }
+            assertThat(store.check(null).reason()).as("wake %s", i).isEqualTo(CheckReason.OK);
+            store.advanceTime(
+                    DormancySettings.DEFAULT_IDLE_TIMEOUT.plusSeconds(5).plusMillis(i * 377L));
+        }
+    }
+
+    /** The replicas were asked as fast as they answered until the cache ended, and checks were refused meanwhile. */
+    @Test
+    void lag_whichIsCachedForLongerThanItProvesAnything_isReadInTime() {
+        restartWithCache(Duration.ofSeconds(5));
+        store.listHosts(one, two).addUnlistedServer(primary).advanceTime(MOMENT);
+        for (int i = 0; i < 10_000; i++) {
+            store.advanceOneMillisecond();
+            assertThat(store.allowsWrites()).as("%s ms later", i).isTrue();
+        }
+        assertThat(one.countRequests("look")).isLessThan(30);
+    }
+
+    /**
+     * A cached lag was only read again when there was no time left, so that each slow answer refused writes for a
+     * moment.
+     */
+    @Test
+    void lag_whichIsCached_leavesTimeForASlowAnswer() {
+        restartWithCache(Duration.ofSeconds(5));
+        store.listHosts(one, two).addUnlistedServer(primary).advanceTime(MOMENT);
+        for (int i = 0; i < 10_000; i++) {
+            store.advanceOneMillisecond();
+            assertThat(store.live.state().mayExceedThresholdAtNanos() - store.now)
+                    .as("what is left %s ms later", i)
+                    .isGreaterThan(Duration.ofMillis(100).toNanos());
+        }
+    }
+
+    /**
+     * The first read check with a low threshold was refused: its primary had been asked long before, and replicas that
+     * answered sooner were asked again much later.
+     */
+    @Test
+    void lag_whenACheckBringsALowerThreshold_isMeasuredAnewAtOnce() {
+        setup.threshold = 10;
+        setup.probe = new ProbeSettings(Duration.ofMillis(300), Duration.ZERO, Duration.ofSeconds(1));
+        for (int offset = 0; offset < 500; offset += 37) {
+            restart();
+            long[] written = {0};
+            store.world = () -> primary.position = one.position = two.position = ScriptedPosition.of("p", ++written[0]);
+            store.listHosts(one, two)
+                    .addUnlistedServer(primary)
+                    .advanceTime(Duration.ofSeconds(3).plusMillis(offset));
+            long asked = store.now;
+            while (store.live.needsNewReadings(0.1, store.now)) {
+                store.advanceOneMillisecond();
+            }
+            assertThat(store.check(0.1).reason()).as("offset %s", offset).isEqualTo(CheckReason.OK);
+            assertThat(Duration.ofNanos(store.now - asked)).isLessThan(Duration.ofMillis(10));
+        }
+    }
+
+    /** After a reload, the old store had to go after ten seconds, when a steady lag of twelve was not known yet. */
+    @Test
+    void lag_thatIsSteadyAndWithinTheThreshold_isKnownBeforeTheLimitOfAReload() {
+        setup.threshold = 30;
+        restart();
+        CompletableFuture<Void> read =
+                store.store.awaitFirstReadings(RunningStores.firstReadingsTimeout(store.store.config()));
+        long[] written = {20_000};
+        store.world = () -> {
+            setPrimaryPosition(++written[0]);
+            one.position = ScriptedPosition.of("p", written[0] - 12_000);
+        };
+        store.listHosts(one).addUnlistedServer(primary);
+        while (!read.isDone()) {
+            store.advanceOneMillisecond();
+        }
+        assertThat(store.allowsWrites()).isTrue();
+
+        setup.threshold = 1e300;
+        restart();
+        assertThat(RunningStores.firstReadingsTimeout(store.store.config())).isEqualTo(Duration.ofMinutes(5));
+    }
+
+    /** Whom it follows was asked once a second, whatever was configured. */
+    @Test
+    void servers_ofADormantStore_areAskedAsRarelyAsConfigured() {
+        setup.sleeps = true;
+        restart();
+        store.listHosts(one, two)
+                .addUnlistedServer(primary)
+                .advanceTime(DormancySettings.DEFAULT_IDLE_TIMEOUT.plusSeconds(15));
+        long before = one.requests.size();
+        store.advanceTime(Duration.ofMinutes(1));
+        assertThat(one.requests.size() - before).isBetween(5L, 7L);
+    }
+
+    /** The page showed a healthy store in red: its lag contained the time since the primary was last asked. */
+    @Test
+    void report_ofADormantStore_leavesOutTheTimeSinceThePrimaryWasAsked() {
+        setup.sleeps = true;
+        restart();
+        store.listHosts(one, two)
+                .addUnlistedServer(primary)
+                .advanceTime(DormancySettings.DEFAULT_IDLE_TIMEOUT.plusSeconds(25));
+        assertThat(store.live.isDormant()).isTrue();
+        for (int i = 0; i < 20; i++) {
+            store.advanceTime(Duration.ofMillis(977));
+            assertThat(lastKnown()).isEqualTo(CheckReason.OK);
+        }
+        store.world = () -> setPrimaryPosition(store.now);
+        store.advanceTime(Duration.ofSeconds(40));
+        assertThat(lastKnown()).isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
+    }
+
+    /**
+     * {@code freno status --hosts} and {@code freno explain} said that such a host counts, although the store took
+     * writes in spite of it.
+     */
+    @Test
+    void report_ofAHostThatIgnoreHostsCountLeavesOut_saysThatItDoesNotCount() {
+        setup.ignoredHosts = 1;
+        restart();
+        two.refuses = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
+        store.listHosts(one, two).addUnlistedServer(primary).advanceTime(Duration.ofSeconds(3));
+        assertThat(store.allowsWrites()).isTrue();
+        assertThat(statuses()).containsExactly(HostStatus.COUNTED, HostStatus.IGNORED);
+        one.refuses = two.refuses;
+        one.breaks = two.refuses;
+        store.advanceTime(Duration.ofSeconds(3));
+        assertThat(store.allowsWrites()).isFalse();
+        assertThat(statuses()).containsExactly(HostStatus.COUNTED, HostStatus.COUNTED);
+    }
+
+    private List<HostStatus> statuses() {
+        return store
+                .store
+                .report(new DiscoveryStatus("static list", 2, 0L, null, null))
+                .hosts(store.live.state().spec().metrics().getFirst(), store.currentMoment())
+                .stream()
+                .map(HostReading::status)
+                .toList();
+    }
+
+    private CheckReason lastKnown() {
+        return store.store
+                .report(new DiscoveryStatus("static list", 2, 0L, null, null))
+                .withLastKnownValues(store.currentMoment())
+                .verdict(store.currentMoment())
+                .reason();
+    }
+
+    /** Of Aurora PostgreSQL nobody saw which databases are read-only, nor why its writer is. */
+    @Test
+    void value_ofAServerThatKnowsItsOwnLag_hasItsNote() {
+        one.hasOwnSignal = true;
+        one.note = "read-only databases: shop";
+        store.listHosts(one).addUnlistedServer(primary).advanceTime(MOMENT);
+        assertThat(store.live.hostReadings(0).getFirst().reading())
+                .isInstanceOfSatisfying(
+                        Reading.Value.class,
+                        value -> assertThat(value.note()).asString().isEqualTo(one.note));
+    }
+
+    /** People ignore their primary, since it has no lag; its position is the clock all the same. */
+    @Test
+    void hosts_whenThePrimaryIsIgnored_itIsAskedWhereItIs() {
+        setup.ignored = List.of("db:1");
+        restart();
+        store.listHosts(primary, one, two).advanceTime(MOMENT);
+        assertThat(store.allowsWrites()).isTrue();
+        assertThat(primary.requests).contains("written").doesNotContain("ask 0");
+    }
+
+    @Test
+    void lag_ofAServerThatNobodyFollows_isAFailure() {
+        store.listHosts(primary, one, two.replicatingFrom()).advanceTime(MOMENT);
+        assertThat(failureKind()).isEqualTo(FailureKind.NOT_A_REPLICA);
+    }
+
+    /** A store that lists only its primary never had a value of such a metric, and nobody could ever write. */
+    @Test
+    void metricOfThePrimary_whenNobodyFollowsIt_isAskedOfTheOnlyServer() {
+        setup.others = List.of(new MetricSpec(
+                "threads", 10, Duration.ofSeconds(2).toNanos(), QuantityKind.NUMBER, false, ProbeTarget.PRIMARY));
+        restart();
+        primary.number = 5;
+        store.listHosts(primary).advanceTime(MOMENT);
+        assertThat(store.live.state().aggregates().get(1)).isInstanceOf(MetricAggregate.HighestValue.class);
+    }
+
+    /** Checks said that it does not answer in time, so people looked for load and firewalls. */
+    @Test
+    void metricOfThePrimary_whenTheOnlyServerIsAReplicaThatRefusesFreno_failsForThatReason() {
+        setup.others = List.of(new MetricSpec(
+                "threads", 10, Duration.ofSeconds(2).toNanos(), QuantityKind.NUMBER, false, ProbeTarget.PRIMARY));
+        restart();
+        one.refuses = ScriptedServer.failure(FailureKind.AUTH, ReconnectPolicy.LATER);
+        store.listHosts(one).advanceTime(Duration.ofSeconds(5));
+        assertThat(((Verdict.ByMetrics) store.check(null)).decisive().failure()).isEqualTo(FailureKind.AUTH);
+        restart();
+        one.refuses = null;
+        one.hidesSources = FailureKind.AUTH;
+        store.listHosts(one).advanceTime(Duration.ofSeconds(5));
+        assertThat(((Verdict.ByMetrics) store.check(null)).decisive().failure()).isEqualTo(FailureKind.AUTH);
+    }
+
+    @Test
+    void metricOfThePrimary_isAskedOfItAlsoWhereItIsNotListedAndAfterAPromotion() {
+        setup.others = List.of(new MetricSpec(
+                "threads", 10, Duration.ofSeconds(2).toNanos(), QuantityKind.NUMBER, false, ProbeTarget.PRIMARY));
+        restart();
+        primary.number = 5;
+        one.number = 50;
+        store.listHosts(one, two).addUnlistedServer(primary).advanceTime(MOMENT);
+        assertThat(store.allowsWrites()).isTrue();
+        one.replicatingFrom();
+        two.replicatingFrom(one);
+        store.advanceTime(Duration.ofSeconds(2));
+        Verdict verdict = store.check(null);
+        assertThat(verdict.reason()).isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
+        assertThat(((Verdict.ByMetrics) verdict).decisive().host()).isEqualTo(one.address);
+    }
+
+    @Test
+    void hostsChanged_whenAllLeave_endsAllConnections() {
+        store.listHosts(primary, one, two).advanceTime(MOMENT);
+        store.listHosts().advanceTime(Duration.ofSeconds(1));
+        assertThat(store.loopCount()).isZero();
+        assertThat(List.of(primary.open, one.open, two.open)).containsOnly(0);
+    }
+
+    /** freno's sessions kept a database from being dropped or renamed, whatever an operator skipped. */
+    @Test
+    void skipHost_ofAllHosts_endsTheConnectionsUntilOneCountsAgain() {
+        setup.ask = ProbeTarget.ALL;
+        restart();
+        primary.term = new Timeline(true, 1, "c");
+        one.term = new Timeline(false, 1, "c");
+        store.listHosts(primary, one).advanceTime(MOMENT);
+        store.store.rulesChanged(skipping(one));
+        store.advanceTime(MOMENT);
+        assertThat(primary.open + one.open)
+                .as("people see when it is up to date")
+                .isEqualTo(2);
+        assertThat(store.allowsWrites()).isTrue();
+        store.store.rulesChanged(skipping(primary, one));
+        store.advanceTime(MOMENT);
+        assertThat(primary.open + one.open).isZero();
+        store.advanceTime(Duration.ofSeconds(10));
+        assertThat(store.allowsWrites()).isFalse();
+        store.store.rulesChanged(Rules.NONE);
+        store.advanceTime(MOMENT);
+        assertThat(store.allowsWrites()).isTrue();
+    }
+
+    @Test
+    void skipHost_ofAllReplicas_leavesTheConnectionToTheirPrimary() {
+        store.listHosts(one).addUnlistedServer(primary).advanceTime(MOMENT);
+        store.store.rulesChanged(skipping(one));
+        store.advanceTime(MOMENT);
+        assertThat(primary.open).as("a metric of the primary still counts").isOne();
+    }
+
+    private static Rules skipping(ScriptedServer... servers) {
+        return Rules.of(Stream.of(servers)
+                .map(server -> new SkippedHost(server.address.toString(), Expiry.NEVER, RuleOrigin.ofTime(0)))
+                .toList());
+    }
+}

@@ -1,0 +1,25 @@
+package dev.freno.server.stores;
+
+import dev.freno.core.position.Position;
+import java.util.HashMap;
+import java.util.Map;
+
+/** How many transactions of each server that ever was the primary. Immutable. */
+record ScriptedPosition(Map<String, Long> transactions) implements Position {
+    static ScriptedPosition of(String writer, long transactions) {
+        return new ScriptedPosition(Map.of(writer, transactions));
+    }
+
+    ScriptedPosition withTransactions(String writer, long more) {
+        Map<String, Long> all = new HashMap<>(transactions);
+        all.put(writer, more);
+        return new ScriptedPosition(Map.copyOf(all));
+    }
+
+    @Override
+    public boolean contains(Position other) {
+        return other instanceof ScriptedPosition applied
+                && applied.transactions.entrySet().stream()
+                        .allMatch(theirs -> transactions.getOrDefault(theirs.getKey(), 0L) >= theirs.getValue());
+    }
+}

@@ -1,0 +1,145 @@
+package dev.freno.server.stores.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.core.reading.FailureKind;
+import dev.freno.core.reading.Reading;
+import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.core.store.MetricSpec;
+import dev.freno.core.store.StoreKey;
+import dev.freno.core.store.StoreSpec;
+import dev.freno.core.time.Moment;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A store that refuses above 5 and is good at 3, for three seconds; it is read once a second. */
+class OverloadRecoveryTest {
+    private static final InstanceKey HOST = new InstanceKey("db", 3306);
+    private static final long SECOND = 1_000_000_000;
+    private static final long FRESHNESS = 1_500_000_000;
+
+    private LiveStore live = store(new FreshReadings());
+    private long second = 100;
+
+    private static LiveStore store(FreshReadings dormancy) {
+        LiveStore store = new LiveStore(
+                new StoreSpec(
+                        new StoreKey("mysql", "main"),
+                        List.of(new MetricSpec("default", 5, FRESHNESS)),
+                        IgnoreRules.NONE,
+                        0,
+                        new StoreSpec.CheckPolicy(List.of(), new StoreSpec.RecoveryPeriod(3, 3 * SECOND), false)),
+                dormancy);
+        store.setHosts(List.of(HOST), new Moment(0, 0));
+        return store;
+    }
+
+    private Moment now() {
+        return new Moment(second * SECOND, 0);
+    }
+
+    /** Reads these values, one a second; whether writes wait after the last one. */
+    private boolean isHeldAfter(double... values) {
+        for (double value : values) {
+            second++;
+            live.recordReading(HOST, 0, Reading.ofMeasurement(value, now().nanos()), now());
+        }
+        return live.state().recovering();
+    }
+
+    private boolean isHeldAfterAFailure() {
+        second++;
+        live.recordReading(HOST, 0, new Reading.Failure(FailureKind.TIMEOUT, "", now().nanos()), now());
+        return live.state().recovering();
+    }
+
+    /** Time passes without a reading. */
+    private void nothingForSeconds(int seconds) {
+        second += seconds;
+        live.reviewExpiredReadings(now());
+    }
+
+    /** In the original, a restart refuses writes to all such stores. */
+    @Test
+    void observe_ofAStoreThatWasNeverTooHigh_isOpen() {
+        assertThat(isHeldAfterAFailure()).isFalse();
+        assertThat(isHeldAfter(4)).isFalse();
+        assertThat(isHeldAfter(5, 1, 5)).isFalse();
+    }
+
+    @Test
+    void observe_afterARefusal_holdsUntilItWasGoodForLongEnough() {
+        assertThat(isHeldAfter(1, 5.1)).isTrue();
+        assertThat(isHeldAfter(3, 3, 3)).isTrue();
+        assertThat(isHeldAfter(3)).isFalse();
+        assertThat(isHeldAfter(4.9)).as("open again: only the threshold counts").isFalse();
+    }
+
+    @Test
+    void observe_whenItIsNotGoodInBetween_beginsAnew() {
+        assertThat(isHeldAfter(6, 1, 1, 1, 3.1)).isTrue();
+        assertThat(isHeldAfter(1, 1, 1)).isTrue();
+        assertThat(isHeldAfterAFailure()).isTrue();
+        assertThat(isHeldAfter(1, 1, 1)).isTrue();
+        assertThat(isHeldAfter(1)).isFalse();
+    }
+
+    @Test
+    void observe_whenItsValuesGetLostOnceItWasRead_holds() {
+        isHeldAfter(1);
+        assertThat(isHeldAfterAFailure()).isTrue();
+    }
+
+    /** In the original, time without hosts is good time, and so is that of one old value. */
+    @Test
+    void observe_withoutHostsOrValues_isNoGoodTime() {
+        isHeldAfter(6, 1);
+        live.setHosts(List.of(), now());
+        second += 10;
+        live.setHosts(List.of(HOST), now());
+        assertThat(isHeldAfter(1, 1, 1)).isTrue();
+        nothingForSeconds(10);
+        assertThat(isHeldAfter(1, 1, 1)).isTrue();
+        assertThat(isHeldAfter(1)).isFalse();
+    }
+
+    /** A follower asks as rarely as it likes: what it has seen stands when it comes to lead. */
+    @Test
+    void observe_whileAnotherNodeLeads_goesOnByItsRareReadings() {
+        isHeldAfter(6, 1);
+        live.freshReadings().onBecameFollower();
+        nothingForSeconds(2);
+        assertThat(live.state().recovering()).isTrue();
+        assertThat(isHeldAfter(1)).isFalse();
+        nothingForSeconds(5);
+        live.freshReadings().onBecameLeader(now().nanos());
+        assertThat(isHeldAfter(1))
+                .as("a value that was old for no other reason")
+                .isFalse();
+    }
+
+    @Test
+    void observe_whileNobodyAsks_doesNotMindOldValues() {
+        FreshReadings dormancy = new FreshReadings(Duration.ofSeconds(1), Duration.ofSeconds(1), now().nanos());
+        live = store(dormancy);
+        isHeldAfter(1);
+        second += 10;
+        assertThat(dormancy.becomeDormantIfIdle(now().nanos())).isTrue();
+        nothingForSeconds(10);
+        assertThat(live.state().recovering()).isFalse();
+    }
+
+    /** After a reload. */
+    @Test
+    void succeed_goesOnWithTheRecoveryOfTheOther() {
+        isHeldAfter(6, 1, 1);
+        LiveStore before = live;
+        live = store(new FreshReadings());
+        isHeldAfter(1);
+        live.inheritFrom(before);
+        assertThat(live.state().recovering()).isTrue();
+        assertThat(isHeldAfter(1)).isFalse();
+    }
+}

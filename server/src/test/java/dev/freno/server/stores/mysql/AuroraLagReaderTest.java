@@ -1,0 +1,50 @@
+package dev.freno.server.stores.mysql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.Reading.Failure;
+import dev.freno.core.reading.Reading.Value;
+import dev.freno.server.net.QueryResult;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class AuroraLagReaderTest {
+    private final AuroraLagReader lag = new AuroraLagReader();
+
+    private @Nullable Reading read(@Nullable String seconds, @Nullable String time, int atSecond) {
+        QueryResult row = new QueryResult(
+                List.of("lag", "time"), List.<@Nullable Object[]>of(new @Nullable Object[] {seconds, time}), 1);
+        return lag.parseLag(row, Duration.ofSeconds(atSecond).toNanos());
+    }
+
+    /** A row that was written long ago was taken for what the reader says now. */
+    @Test
+    void read_whileTheRowDoesNotChange_isNoLag() {
+        assertThat(read("0.02", "12:00:00", 100)).as("it may be of yesterday").isNull();
+        assertThat(read("0.02", "12:00:00", 104)).isNull();
+        assertThat(read("0.02", "12:00:00", 106)).isInstanceOf(Failure.class);
+        assertThat(read("0.03", "12:00:07", 107)).isInstanceOfSatisfying(Value.class, value -> {
+            assertThat(value.value()).isEqualTo(0.03);
+            assertThat(value.mayJump()).isTrue();
+        });
+        assertThat(read("0.03", "12:00:07", 111)).isInstanceOf(Value.class);
+        assertThat(read("0.03", "12:00:07", 113)).asString().contains("has not changed for 6 s");
+    }
+
+    @Test
+    void read_ofTheWriter_isNoneAtOnceAndForAsLongAsItLeads() {
+        assertThat(read("0", "writer", 100)).isInstanceOf(Value.class);
+        assertThat(read("0", "writer", 200)).isInstanceOf(Value.class);
+        assertThat(read("0.5", "12:00:00", 201)).as("it has lost its role").isInstanceOf(Value.class);
+    }
+
+    @Test
+    void read_withoutARowOrItsTime_isAFailure() {
+        assertThat(lag.parseLag(new QueryResult(List.of("lag", "time"), List.of(), 0), 0))
+                .isInstanceOf(Failure.class);
+        assertThat(read("0.02", null, 1)).isInstanceOf(Failure.class);
+    }
+}

@@ -1,0 +1,161 @@
+package dev.freno.server.stores.postgresql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.core.reading.Reading.Failure;
+import dev.freno.core.reading.Reading.Value;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.core.time.Moment;
+import dev.freno.server.net.QueryResult;
+import dev.freno.server.stores.probe.ServerSession.ConsumerReading;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** What a primary knows of its standbys; {@code PostgresIT} has real ones. */
+class StandbyLagReaderTest {
+    private static final long START = Duration.ofHours(1).toNanos();
+
+    private final StandbyLagReader standbys = new StandbyLagReader(() -> new Moment(START, 0));
+
+    private StandbyLagReader.DisconnectPolicy lost = StandbyLagReader.DisconnectPolicy.HOLDS_FOR_A_WHILE;
+
+    /** Of the primary {@code db1}, with one standby. */
+    private Map<InstanceKey, ConsumerReading> read(
+            int second, String timeline, long written, String name, String address, long replayed) {
+        return standbys.computeLags(
+                primary(timeline, written, written, "1:1:"),
+                table(name, address, "" + replayed, "f", "" + replayed, address, "1"),
+                START + Duration.ofSeconds(second).toNanos(),
+                lost);
+    }
+
+    private static QueryResult primary(String timeline, long written, long logEnd, String transactions) {
+        return table("7", timeline, "" + written, "17/main", "10.0.0.1", "" + logEnd, transactions, "200000000.000");
+    }
+
+    /** Of the only standby, whose log on disk ends where that of the primary does. */
+    private double lag(int millis, long written, long logEnd, String transactions, long replayed) {
+        Map<InstanceKey, ConsumerReading> lags = standbys.computeLags(
+                primary("1", written, logEnd, transactions),
+                table("db2", "10.0.0.2", "" + replayed, "f", "" + written, "7", "1"),
+                START + Duration.ofMillis(millis).toNanos(),
+                lost);
+        return ((Value) lags.get(standby("db2")).reading()).value();
+    }
+
+    private static QueryResult table(@Nullable Object... cells) {
+        List<@Nullable Object[]> rows = new ArrayList<>();
+        rows.add(cells);
+        return new QueryResult(List.of(), rows, 1);
+    }
+
+    private static InstanceKey standby(String name) {
+        return new InstanceKey("standby." + name, InstanceKey.NO_PORT);
+    }
+
+    /** It counted as up to date for as long as the threshold lasted. */
+    @Test
+    void read_ofAStandbyThatHasNeverCaughtUp_hasNoValue() {
+        assertThat(read(0, "1", 1_000, "db2", "10.0.0.2", 10)
+                        .get(standby("db2"))
+                        .reading())
+                .isInstanceOf(Failure.class);
+        assertThat(read(1, "1", 2_000, "db2", "10.0.0.2", 1_500)
+                        .get(standby("db2"))
+                        .reading())
+                .isInstanceOfSatisfying(
+                        Value.class, lag -> assertThat(lag.value()).isEqualTo(1));
+    }
+
+    /** Debian gives all standbys such a name, which is none of a host: nothing at all was read of the primary. */
+    @Test
+    void read_ofStandbysWithNamesOfDebian_callsThemByTheirAddress() {
+        assertThat(read(0, "1", 10, "17/main", "10.0.0.2", 10)).containsOnlyKeys(standby("10.0.0.2"));
+        assertThat(read(0, "1", 10, "walreceiver", "fd00::", 10)).containsKey(standby("fd00"));
+    }
+
+    /** Jobs waited for up to 15 seconds while a long transaction paused and nobody else wrote. */
+    @Test
+    void read_whileTheLogEndsWithinARecord_isNoLagOfWhoeverWaitsForTheRest() {
+        assertThat(lag(0, 16_000, 16_000, "1:1:", 16_000)).isZero();
+        assertThat(lag(2_000, 81_920, 85_000, "1:1:", 81_000)).isZero();
+        assertThat(lag(4_000, 81_920, 85_000, "1:1:", 16_000)).isEqualTo(4);
+    }
+
+    /** With {@code synchronous_commit = off}, a standby whose replay was paused counted as up to date now and then. */
+    @Test
+    void read_whileTheLogEndsWithAPage_isTheLagOfWhoeverLacksEarlierRecords() {
+        assertThat(lag(0, 16_000, 16_000, "1:1:", 16_000)).isZero();
+        assertThat(lag(1_000, 16_100, 16_100, "2:2:", 16_000)).isEqualTo(1);
+        assertThat(lag(2_000, 16_384, 16_500, "3:3:", 16_000)).isEqualTo(2);
+        assertThat(lag(3_000, 16_384, 16_500, "3:3:", 16_100)).isZero();
+    }
+
+    /** With {@code synchronous_commit = off}, standbys seemed to have what was not yet on the disk of the primary. */
+    @Test
+    void read_whileCommitsAreNotOnDisk_isSinceWhenTheyAreMissing() {
+        assertThat(lag(0, 1_000, 1_000, "1:1:", 1_000)).isZero();
+        assertThat(lag(100, 1_000, 2_000, "2:2:", 1_000)).isEqualTo(0.1);
+    }
+
+    /**
+     * After ten minutes, no trace was left of a standby that was cut off, although its readers went on to see old rows.
+     */
+    @Test
+    void read_ofAStandbyThatIsGoneForLong_reportsItAndHoldsNobody() {
+        read(0, "1", 10, "db2", "10.0.0.2", 10);
+        assertThat(read(599, "1", 20, "db3", "10.0.0.3", 20).get(standby("db2")))
+                .matches(gone -> !gone.isAbandoned() && gone.reading() instanceof Failure);
+        assertThat(read(660, "1", 20, "db3", "10.0.0.3", 20).get(standby("db2")))
+                .matches(gone -> gone.isAbandoned() && gone.reading() instanceof Value);
+    }
+
+    @Test
+    void read_whenLostStandbysHoldUntilSkipped_stillFailsAfterDays() {
+        lost = StandbyLagReader.DisconnectPolicy.HOLDS_UNTIL_SKIPPED;
+        read(0, "1", 10, "db2", "10.0.0.2", 10);
+        assertThat(read(300_000, "1", 20, "db3", "10.0.0.3", 20).get(standby("db2")))
+                .matches(gone -> !gone.isAbandoned() && gone.reading() instanceof Failure);
+    }
+
+    /** Reads WAL senders of the name db, each given as its pid and its reply_time with a blank between them. */
+    private Map<InstanceKey, ConsumerReading> readSenders(int second, String... senders) {
+        List<@Nullable Object[]> rows = new ArrayList<>();
+        for (String sender : senders) {
+            String[] pidAndReply = sender.split(" ", 2);
+            rows.add(new Object[] {"db", "10.0.0.2", "10", "f", "10", pidAndReply[0], pidAndReply[1]});
+        }
+        return standbys.computeLags(
+                primary("1", 10, 10, "1:1:"),
+                new QueryResult(List.of(), rows, rows.size()),
+                START + Duration.ofSeconds(second).toNanos(),
+                lost);
+    }
+
+    /** The standby that remained hid the loss of the other one. */
+    @Test
+    void read_whenOneOfTwoStandbysWithOneNameDisconnects_missesIt() {
+        assertThat(readSenders(0, "7 a", "8 a")).containsOnlyKeys(standby("db"));
+        assertThat(readSenders(1, "8 a").get(standby("db.no2")).reading()).isInstanceOf(Failure.class);
+        assertThat(readSenders(2, "8 b", "9 a")).containsOnlyKeys(standby("db"));
+    }
+
+    @Test
+    void read_whenAStandbyReconnectsBeforeItsOldSenderEnds_missesNone() {
+        readSenders(0, "7 a");
+        readSenders(1, "7 a", "8 a");
+        readSenders(2, "7 a", "8 b");
+        assertThat(readSenders(3, "8 c")).containsOnlyKeys(standby("db"));
+    }
+
+    /** Jobs waited for the new primary as if it were a standby that was lost. */
+    @Test
+    void read_afterAFailover_doesNotMissTheNewPrimary() {
+        assertThat(read(0, "1", 10, "17/main", "10.0.0.1", 10)).containsOnlyKeys(standby("10.0.0.1"));
+        assertThat(read(5, "2", 20, "17/main", "10.0.0.3", 20)).containsOnlyKeys(standby("10.0.0.3"));
+    }
+}

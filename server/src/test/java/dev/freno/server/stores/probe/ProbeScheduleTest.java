@@ -1,0 +1,119 @@
+package dev.freno.server.stores.probe;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.core.reading.FailureKind;
+import dev.freno.core.reading.Reading.Failure;
+import dev.freno.core.reading.Reading.Value;
+import dev.freno.core.store.MetricSpec;
+import dev.freno.core.store.QuantityKind;
+import dev.freno.server.config.StoreConfig.ProbeSettings;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ProbeScheduleTest {
+    private static final long MILLI = 1_000_000;
+    private static final long INTERVAL = 50 * MILLI;
+    /** After a second the server has settled. */
+    private static final long LATER = 5_000 * MILLI;
+
+    private double lowestAsked = Double.POSITIVE_INFINITY;
+    private ProbeSchedule schedule = schedule(QuantityKind.AGE, false, Duration.ZERO);
+
+    private ProbeSchedule schedule(QuantityKind measure, boolean foresight, Duration cache) {
+        MetricSpec metric = new MetricSpec("default", 1, LATER, measure, foresight);
+        ProbeSettings settings = new ProbeSettings(
+                Duration.ofNanos(INTERVAL), Duration.ofMillis(500), cache, Duration.ofSeconds(1), Duration.ZERO);
+        return new ProbeSchedule(List.of(metric), settings, now -> lowestAsked);
+    }
+
+    /** When it is asked next after an answer at once. */
+    private long waits(double value, long atNanos) {
+        schedule.scheduleAfterProbe(0, new Value(value, atNanos), atNanos, atNanos, INTERVAL);
+        return schedule.dueNanos(0) - atNanos;
+    }
+
+    private long settledWaits(double value) {
+        waits(value, 0);
+        return waits(value, LATER);
+    }
+
+    @Test
+    void read_ofAServerThatHasJustCome_isAskedInEachInterval() {
+        assertThat(waits(0, 0)).isEqualTo(INTERVAL);
+        assertThat(waits(0, 500 * MILLI)).isEqualTo(INTERVAL);
+        assertThat(waits(0, 1_100 * MILLI)).isEqualTo(500 * MILLI);
+    }
+
+    @Test
+    void read_ofALagNearTheThreshold_isAskedInEachInterval() {
+        assertThat(settledWaits(0.3)).isEqualTo(INTERVAL);
+        assertThat(settledWaits(5)).isEqualTo(INTERVAL);
+    }
+
+    @Test
+    void read_whenTheProofWouldEndBeforeTheNextInterval_isAskedBeforeThat() {
+        assertThat(settledWaits(0.96)).isEqualTo(20 * MILLI);
+    }
+
+    @Test
+    void read_whenSomebodyAsksWithALowerThreshold_isAskedOftenEnoughForThat() {
+        lowestAsked = 0.2;
+        assertThat(settledWaits(0)).isEqualTo(100 * MILLI);
+    }
+
+    @Test
+    void read_ofWhatIsNoAge_isAskedInEachInterval() {
+        schedule = schedule(QuantityKind.NUMBER, false, Duration.ZERO);
+        assertThat(settledWaits(0)).isEqualTo(INTERVAL);
+        schedule = schedule(QuantityKind.AGE, true, Duration.ZERO);
+        assertThat(settledWaits(0)).as("with foresight").isEqualTo(INTERVAL);
+        schedule = schedule(QuantityKind.AGE, false, Duration.ZERO);
+        schedule.scheduleAfterProbe(0, new Value(0, 0), 0, 0, INTERVAL);
+        schedule.scheduleAfterProbe(0, new Value(0, LATER, true, null), LATER, LATER, INTERVAL);
+        assertThat(schedule.dueNanos(0) - LATER).as("what may jump").isEqualTo(INTERVAL);
+    }
+
+    @Test
+    void read_whenTheAnswerWasLate_keepsToTheGridAndLeavesOutWhatWasMissed() {
+        schedule.scheduleAfterProbe(0, new Value(0.5, 0), 0, 120 * MILLI, INTERVAL);
+        assertThat(schedule.dueNanos(0)).isEqualTo(3 * INTERVAL);
+    }
+
+    @Test
+    void read_ofAFailure_isNoReasonToRestAndEndsTheCache() {
+        schedule = schedule(QuantityKind.NUMBER, false, Duration.ofSeconds(2));
+        assertThat(settledWaits(0)).isEqualTo(2_000 * MILLI);
+        schedule.probeAt(0);
+        assertThat(schedule.dueNanos(0)).isEqualTo(LATER + 2_000 * MILLI);
+        assertThat(schedule.isCached(0, LATER)).isTrue();
+        schedule.scheduleAfterProbe(0, new Failure(FailureKind.QUERY, "", LATER), LATER, LATER, INTERVAL);
+        assertThat(schedule.dueNanos(0) - LATER).isEqualTo(INTERVAL);
+        assertThat(schedule.isCached(0, LATER)).isFalse();
+    }
+
+    /** Writes were refused until the cache ended, long after the replica had caught up. */
+    @Test
+    void read_ofALagAboveTheThreshold_isNotCached() {
+        schedule = schedule(QuantityKind.AGE, false, Duration.ofSeconds(5));
+        assertThat(settledWaits(1.1)).isEqualTo(INTERVAL);
+        assertThat(schedule.isCached(0, LATER)).isFalse();
+        schedule = schedule(QuantityKind.NUMBER, false, Duration.ofSeconds(5));
+        assertThat(settledWaits(1.1)).as("another metric").isEqualTo(5_000 * MILLI);
+    }
+
+    /** A cached lag was due again before its cache ended, and could not be read until then. */
+    @Test
+    void read_ofALagThatIsCachedForLong_isCachedOnlyWhileItProvesAnything() {
+        schedule = schedule(QuantityKind.AGE, false, Duration.ofSeconds(5));
+        assertThat(waits(0.1, 0)).isEqualTo(675 * MILLI);
+        assertThat(schedule.isCached(0, 674 * MILLI)).isTrue();
+        assertThat(schedule.isCached(0, 675 * MILLI)).isFalse();
+
+        schedule.scheduleAfterProbe(0, new Value(0.1, LATER), LATER, LATER, 20 * INTERVAL);
+        assertThat(schedule.dueNanos(0) - LATER).as("on standby").isEqualTo(1_000 * MILLI);
+        schedule.probeAt(LATER + 10 * MILLI);
+        assertThat(schedule.dueNanos(0) - LATER).as("when it leads").isEqualTo(675 * MILLI);
+    }
+}

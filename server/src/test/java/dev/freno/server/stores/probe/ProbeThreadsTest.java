@@ -1,0 +1,124 @@
+package dev.freno.server.stores.probe;
+
+import static dev.freno.lab.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.core.store.InstanceKey;
+import dev.freno.core.time.Moment;
+import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Test;
+
+class ProbeThreadsTest {
+    private static final long MILLI = Duration.ofMillis(1).toNanos();
+
+    private static void wake(ProbeThreads threads, long byNanos) {
+        for (int i = 0; i < 1_000; i++) {
+            threads.recordWakeUpDelay(byNanos);
+        }
+    }
+
+    /** With a thousand stores on two cores, those that answered late were asked more often, and never came back. */
+    @Test
+    void leastInterval_whileTurnsOfManyServersAreLate_isLonger() {
+        CountDownLatch end = new CountDownLatch(1);
+        try (ProbeThreads threads = new ProbeThreads(() -> new Moment(0, 0))) {
+            wake(threads, 30 * MILLI);
+            assertThat(threads.minProbeIntervalNanos()).as("of no server").isZero();
+            for (int i = 0; i < 100; i++) {
+                threads.start("server", () -> {
+                    try {
+                        end.await();
+                    } catch (InterruptedException over) {
+                        Thread.currentThread().interrupt();
+                    }
+                });
+            }
+            assertThat(threads.minProbeIntervalNanos()).isBetween(200 * MILLI, 240 * MILLI);
+            wake(threads, Duration.ofSeconds(10).toNanos());
+            assertThat(threads.minProbeIntervalNanos())
+                    .as("a lag can still be proven")
+                    .isEqualTo(400 * MILLI);
+            wake(threads, MILLI / 10);
+            assertThat(threads.minProbeIntervalNanos()).isEqualTo(15 * MILLI);
+        } finally {
+            end.countDown();
+        }
+    }
+
+    /** Each change of the configuration had the stores behind a firewall refuse writes for another minute. */
+    @Test
+    void silentSince_ofAServer_isWhenItWasFirstMissedInARow() {
+        InstanceKey db = new InstanceKey("db", 3306);
+        long minute = Duration.ofMinutes(1).toNanos();
+        try (ProbeThreads threads = new ProbeThreads(() -> new Moment(0, 0))) {
+            assertThat(threads.recordNoResponse(db, MILLI)).isEqualTo(MILLI);
+            assertThat(threads.recordNoResponse(db, minute)).isEqualTo(MILLI);
+            assertThat(threads.recordNoResponse(db, 3 * minute))
+                    .as("nobody has tried for long")
+                    .isEqualTo(3 * minute);
+            threads.recordResponse(db);
+            assertThat(threads.recordNoResponse(db, 4 * minute)).isEqualTo(4 * minute);
+        }
+    }
+
+    /** Hundreds of threads that were awake at once took the CPU from the compiler, the answers to checks, and whoever held a lock. */
+    @Test
+    void isMisplaced_whenThereAreManyServers_moveAllToVirtualThreads() {
+        Queue<Boolean> virtual = new ConcurrentLinkedQueue<>();
+        CountDownLatch begun = new CountDownLatch(ProbeThreads.MAX_PLATFORM + 1);
+        CountDownLatch settled = new CountDownLatch(ProbeThreads.MAX_PLATFORM + 1);
+        try (ProbeThreads threads = new ProbeThreads(() -> new Moment(0, 0))) {
+            Runnable server = new Runnable() {
+                @Override
+                public void run() {
+                    begun.countDown();
+                    awaitQuietly(begun);
+                    if (threads.shouldSwitchThreadKind(false)) {
+                        threads.start("server", this);
+                    } else {
+                        virtual.add(Thread.currentThread().isVirtual());
+                        settled.countDown();
+                        awaitQuietly(settled);
+                    }
+                }
+            };
+            for (int i = 0; i <= ProbeThreads.MAX_PLATFORM; i++) {
+                threads.start("server", server);
+            }
+            eventually("all have a thread", () -> virtual.size() > ProbeThreads.MAX_PLATFORM);
+            assertThat(virtual).doesNotContain(false);
+        }
+    }
+
+    /** The primary's own turn came behind those of its replicas, and none of them could be proven to be near it. */
+    @Test
+    void isMisplaced_ofWhatManyWaitFor_movesItToAPlatformThread() throws Exception {
+        CompletableFuture<Boolean> virtual = new CompletableFuture<>();
+        try (ProbeThreads threads = new ProbeThreads(() -> new Moment(0, 0))) {
+            Runnable primary = new Runnable() {
+                @Override
+                public void run() {
+                    if (threads.shouldSwitchThreadKind(true)) {
+                        threads.start("primary", true, this);
+                    } else {
+                        virtual.complete(Thread.currentThread().isVirtual());
+                    }
+                }
+            };
+            Thread.ofVirtual().start(primary);
+            assertThat(virtual.get()).isFalse();
+        }
+    }
+
+    private static void awaitQuietly(CountDownLatch latch) {
+        try {
+            latch.await();
+        } catch (InterruptedException over) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

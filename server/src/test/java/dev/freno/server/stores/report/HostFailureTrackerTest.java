@@ -1,0 +1,74 @@
+package dev.freno.server.stores.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.core.reading.FailureKind;
+import dev.freno.core.reading.Reading;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.core.store.StoreKey;
+import dev.freno.server.events.Event;
+import dev.freno.server.stores.report.HostFailureTracker.HostMetric;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class HostFailureTrackerTest {
+    private static final InstanceKey HOST = new InstanceKey("db1", 3306);
+    private static final StoreKey MAIN = new StoreKey("mysql", "main");
+    private static final HostMetric METRIC = new HostMetric(HOST, "default");
+    private static final Reading.Failure DOWN = new Reading.Failure(FailureKind.CONNECT, "refused", 0);
+    private static final Reading.Value UP = new Reading.Value(1, 3_000_000);
+    private static final Event FAILS = new Event.HostFails(MAIN, HOST, "default", FailureKind.CONNECT, "refused");
+
+    private final List<Event> events = new ArrayList<>();
+    private final HostFailureTracker watch = new HostFailureTracker(events::add);
+
+    @Test
+    void accept_whenAHostFailsAndComesBack_tellsItOnceEach() {
+        for (Reading reading : List.of(UP, UP, DOWN, DOWN, DOWN, UP, UP)) {
+            watch.recordReading(MAIN, METRIC, reading);
+        }
+        assertThat(events).containsExactly(FAILS, new Event.HostRecovered(MAIN, HOST, "default", Duration.ofMillis(3)));
+    }
+
+    /** "Host is blocked" was hidden behind the login method that had led to it. */
+    @Test
+    void accept_whenTheLoginIsRefusedForAnotherReason_tellsThatToo() {
+        Reading.Failure method = new Reading.Failure(FailureKind.LOGIN_METHOD, "ed25519", 1_000_000);
+        Reading.Failure barred = new Reading.Failure(FailureKind.BARRED, "Host is blocked", 2_000_000);
+        for (Reading reading : List.of(DOWN, method, method, DOWN, method, barred, barred, UP)) {
+            watch.recordReading(MAIN, METRIC, reading);
+        }
+        assertThat(events)
+                .containsExactly(
+                        FAILS,
+                        new Event.HostFails(MAIN, HOST, "default", FailureKind.LOGIN_METHOD, "ed25519"),
+                        new Event.HostFails(MAIN, HOST, "default", FailureKind.BARRED, "Host is blocked"),
+                        new Event.HostRecovered(MAIN, HOST, "default", Duration.ofMillis(3)));
+    }
+
+    /** F8: "no answer in time" of the start was all that was ever told of a query that could never work. */
+    @Test
+    void accept_whenAHostFailsForAnotherReason_tellsItAfterAWhile() {
+        long later = HostFailureTracker.INITIAL_QUIET_PERIOD.toNanos();
+        for (Reading reading : List.of(
+                DOWN,
+                new Reading.Failure(FailureKind.QUERY, "no such table", later - 1),
+                new Reading.Failure(FailureKind.PARSE, "no row", later),
+                new Reading.Failure(FailureKind.PARSE, "no row", 10 * later))) {
+            watch.recordReading(MAIN, METRIC, reading);
+        }
+        assertThat(events)
+                .containsExactly(FAILS, new Event.HostFails(MAIN, HOST, "default", FailureKind.PARSE, "no row"));
+    }
+
+    @Test
+    void hostsChanged_whenAHostLeft_beginsAnew() {
+        watch.recordReading(MAIN, METRIC, DOWN);
+        watch.retainHosts(List.of(), Set.of(METRIC.metric()));
+        watch.recordReading(MAIN, METRIC, UP);
+        assertThat(events).containsExactly(FAILS);
+    }
+}

@@ -1,0 +1,391 @@
+package dev.freno.server.stores.topology;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.core.store.InstanceKey;
+import dev.freno.server.stores.topology.ServerStatus.ClusterView;
+import dev.freno.server.stores.topology.ServerStatus.SourceChannel;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class ReplicationRolesTest {
+    private static final InstanceKey P = server("p");
+    private static final InstanceKey R1 = server("r1");
+    private static final InstanceKey R2 = server("r2");
+    private static final InstanceKey R3 = server("r3");
+
+    private final Map<InstanceKey, ServerStatus> states = new HashMap<>();
+    private final Set<InstanceKey> listed = new HashSet<>(Set.of(P, R1, R2, R3));
+
+    private static InstanceKey server(String name) {
+        return new InstanceKey(name, 3306);
+    }
+
+    private static SourceChannel source(InstanceKey address, String id, boolean isConnected) {
+        return new SourceChannel(address, id, isConnected);
+    }
+
+    private void says(InstanceKey server, SourceChannel... sources) {
+        states.put(server, new ServerStatus("id-" + server.host(), List.of(sources), null, false, null));
+    }
+
+    private void follows(InstanceKey server, InstanceKey... sources) {
+        says(
+                server,
+                Arrays.stream(sources)
+                        .map(source -> source(source, "id-" + source.host(), true))
+                        .toArray(SourceChannel[]::new));
+    }
+
+    private ReplicationRoles roles(InstanceKey... readOnly) {
+        return ReplicationRoles.compute(states, listed, Set.of(readOnly), Map.of(), null, Map.of());
+    }
+
+    @Test
+    void of_whenThePrimaryIsListed_itHoldsNobodyBack() {
+        follows(P);
+        follows(R1, P);
+        follows(R2, P);
+        assertThat(roles().primariesOf()).isEqualTo(Map.of(R1, Set.of(P), R2, Set.of(P)));
+        assertThat(roles().isPrimaryWithoutLag(P)).isTrue();
+        assertThat(roles().isPrimaryWithoutLag(R1)).isFalse();
+    }
+
+    @Test
+    void of_aServerThatLostItsReplication_isNoPrimary() {
+        follows(P);
+        follows(R1, P);
+        follows(R2);
+        assertThat(roles().primaries()).containsOnlyKeys(P);
+        assertThat(roles().primariesOf()).containsOnlyKeys(R1);
+    }
+
+    @Test
+    void of_aReplicaOfAReplica_leadsToTheTop() {
+        follows(P);
+        follows(R1, P);
+        follows(R2, R1);
+        assertThat(roles().primariesOf()).containsEntry(R2, Set.of(P));
+        assertThat(roles().upstreamServers()).containsExactlyInAnyOrder(P, R1);
+    }
+
+    @Test
+    void of_aReplicaOfSeveralSources_isBehindAllOfThem() {
+        follows(R1, P, R2);
+        assertThat(roles().primariesOf()).isEqualTo(Map.of(R1, Set.of(P, R2)));
+    }
+
+    @Test
+    void of_aChannelThatWasNeverUsed_saysNothing() {
+        InstanceKey old = server("old");
+        follows(P);
+        says(R1, source(P, "id-p", true), source(old, "", false));
+        assertThat(roles().primariesOf()).isEqualTo(Map.of(R1, Set.of(P)));
+        assertThat(roles().upstreamServers())
+                .as("it is asked, in case it lives")
+                .contains(old);
+        follows(old);
+        assertThat(roles().primariesOf())
+                .as("of a server that lives the replica misses what it writes")
+                .isEqualTo(Map.of(R1, Set.of(P, old)));
+    }
+
+    @Test
+    void of_twoThatFollowEachOther_theOneThatWritesIsThePrimary() {
+        follows(P, R1);
+        follows(R1, P);
+        follows(R2, R1);
+        assertThat(roles().primariesOf()).isEqualTo(Map.of(P, Set.of(R1), R1, Set.of(P), R2, Set.of(P, R1)));
+        assertThat(roles(R1).primariesOf()).isEqualTo(Map.of(R1, Set.of(P), R2, Set.of(P)));
+        assertThat(roles(R1).isPrimaryWithoutLag(P)).isTrue();
+        assertThat(roles(R1).readOnly()).isNull();
+        assertThat(roles(R1, P).readOnly()).isEqualTo(P);
+    }
+
+    /**
+     * All nodes were compared with a server outside that one of them follows, and cannot be: the store was refused
+     * forever.
+     */
+    @Test
+    void of_nodesOfWhichOneFollowsAServerOutside_onlyThatOneIsBehindIt() {
+        follows(P);
+        follows(R1, R2, R3, P);
+        follows(R2, R1, R3);
+        follows(R3, R1, R2);
+        Set.of(R1, R2, R3)
+                .forEach(node ->
+                        states.computeIfPresent(node, (key, state) -> state.withClusterView(new ClusterView(3))));
+        assertThat(roles().primariesOf())
+                .isEqualTo(Map.of(R1, Set.of(R2, R3, P), R2, Set.of(R1, R3), R3, Set.of(R1, R2)));
+        assertThat(roles().shareUpstreamPrimary(R2, P)).isTrue();
+    }
+
+    @Test
+    void of_aConfiguredPrimary_allOthersFollowIt() {
+        follows(R1);
+        follows(R2, R1);
+        ReplicationRoles roles = ReplicationRoles.compute(states, listed, Set.of(), Map.of(), P, Map.of());
+        assertThat(roles.primariesOf()).isEqualTo(Map.of(R1, Set.of(P), R2, Set.of(P)));
+        assertThat(roles.upstreamServers()).containsExactly(P);
+    }
+
+    /** It counted as a replica of itself, and all writes were refused because it does not replicate. */
+    @Test
+    void of_aConfiguredServiceWhosePrimaryIsListed_isThatPrimary() {
+        InstanceKey service = server("service");
+        follows(P);
+        states.put(service, states.get(P));
+        follows(R1, P);
+        ReplicationRoles roles = ReplicationRoles.compute(states, listed, Set.of(), Map.of(), service, Map.of());
+        assertThat(roles.primariesOf()).isEqualTo(Map.of(R1, Set.of(service)));
+        assertThat(roles.isPrimaryWithoutLag(P)).isTrue();
+    }
+
+    /** The followers know the primary by an address inside, freno by one outside. */
+    @Test
+    void of_aPrimaryThatOthersKnowByAnotherName_isFoundByWhatItCallsItself() {
+        InstanceKey inside = server("10.0.0.1");
+        follows(P);
+        says(R1, source(inside, "id-p", true));
+        assertThat(roles().primariesOf()).isEqualTo(Map.of(R1, Set.of(P)));
+
+        states.put(inside, states.get(P));
+        ReplicationRoles roles = roles();
+        assertThat(roles.primariesOf()).isEqualTo(Map.of(R1, Set.of(inside)));
+        assertThat(roles.isPrimaryWithoutLag(P)).isTrue();
+    }
+
+    /** People give the number 1 to the primary of each shard. */
+    @Test
+    void of_twoPrimariesOfTheSameNumber_neverTakesOneForTheOther() {
+        InstanceKey inside = server("10.0.0.1");
+        follows(P);
+        follows(R3);
+        states.put(R3, states.get(P));
+        says(R1, source(inside, "id-p", true));
+        assertThat(roles().primariesOf()).isEqualTo(Map.of(R1, Set.of(inside)));
+    }
+
+    /** It counted as the primary, which is never behind. */
+    @Test
+    void of_aServerThatFollowsNobodyAndHasTheNumberOfThePrimary_isNone() {
+        follows(P);
+        follows(R1, P);
+        ServerStatus primary = states.get(P);
+        states.put(P, primary.withMachine("p:3306"));
+        states.put(R2, primary.withMachine("r2:3306"));
+        states.put(R3, primary.withMachine("p:3306"));
+        assertThat(roles().primaries()).as("R3 is the primary by another name").containsOnlyKeys(P, R3);
+    }
+
+    /**
+     * The old primary counted as one, because a new replica was not connected yet to the service behind which freno
+     * still had the old one.
+     */
+    @Test
+    void of_aServiceThatHasMoved_leadsEachReplicaToTheNewPrimary() {
+        InstanceKey service = server("service");
+        follows(P);
+        states.put(service, states.get(P));
+        follows(R1);
+        says(R2, source(service, "id-r1", true));
+        for (SourceChannel notConnected : List.of(
+                source(service, "", false),
+                new SourceChannel(service, "", true, false),
+                new SourceChannel(service, "id-p", true, false))) {
+            says(R3, notConnected);
+            assertThat(roles().primaries()).containsOnlyKeys(R1);
+            assertThat(roles().primariesOf()).containsEntry(R3, Set.of(R1));
+            assertThat(roles().movedAddresses()).containsExactly(service);
+        }
+    }
+
+    /** MariaDB goes on to tell the number of the last source until it is connected to the next one. */
+    @Test
+    void of_aSourceWithoutConnection_isNotWhoItWasBefore() {
+        InstanceKey next = server("10.0.0.2");
+        follows(P);
+        says(R1, source(next, "id-p", false));
+        assertThat(roles().primariesOf()).isEqualTo(Map.of(R1, Set.of(next)));
+    }
+
+    @Test
+    void of_afterAFailover_whoStillFollowsTheOldPrimaryIsBehindTheNewOne() {
+        follows(P);
+        follows(R1);
+        follows(R2, R1);
+        follows(R3, P);
+        assertThat(roles(P).primariesOf()).isEqualTo(Map.of(P, Set.of(R1), R2, Set.of(R1), R3, Set.of(R1)));
+        assertThat(roles().primariesOf())
+                .as("two that take writes may belong to two shards")
+                .isEqualTo(Map.of(R2, Set.of(R1), R3, Set.of(P)));
+    }
+
+    /** Of one that knows by itself whether it leads. */
+    private void says(InstanceKey server, boolean leads, long term, SourceChannel... sources) {
+        says(server, "", leads, term, sources);
+    }
+
+    private void says(InstanceKey server, String cluster, boolean leads, long term, SourceChannel... sources) {
+        states.put(
+                server,
+                new ServerStatus(
+                        "id-" + server.host(),
+                        List.of(sources),
+                        null,
+                        false,
+                        null,
+                        null,
+                        new ServerStatus.Timeline(leads, term, cluster),
+                        null,
+                        null));
+    }
+
+    @Test
+    void of_aLeaderThatNobodyFollows_isThePrimary() {
+        says(P, true, 1);
+        assertThat(roles().isPrimaryWithoutLag(P)).isTrue();
+        assertThat(roles(P).readOnly()).isEqualTo(P);
+    }
+
+    /** As after a failover, when the old primary comes back. */
+    @Test
+    void of_severalLeaders_theOneOfTheHighestTermIsThePrimaryOfAll() {
+        says(P, true, 1);
+        says(R1, true, 2);
+        says(R2, false, 2);
+        assertThat(roles().primaries()).containsOnlyKeys(R1);
+        assertThat(roles().primariesOf()).isEqualTo(Map.of(P, Set.of(R1), R2, Set.of(R1)));
+    }
+
+    @Test
+    void of_aFollowerOfAHigherTerm_itsSourceIsToBeAsked() {
+        InstanceKey next = server("next");
+        says(P, true, 1);
+        says(R1, false, 2, source(next, "", true));
+        assertThat(roles().upstreamServers()).containsExactlyInAnyOrder(P, next);
+        assertThat(roles().primaries()).as("those that are up to date").isEmpty();
+    }
+
+    /**
+     * Terms of a second cluster were compared with those of the first, so that its leader counted as the successor of
+     * the other one.
+     */
+    @Test
+    void of_leadersOfTwoClusters_eachIsThePrimaryOfItsOwn() {
+        InstanceKey upgraded = server("upgraded");
+        listed.add(upgraded);
+        for (long term : new long[] {1, 2, 3}) {
+            says(P, "old", true, 2);
+            says(R1, "old", false, 2, source(P, "", true));
+            says(upgraded, "new", true, term);
+            assertThat(roles().primaries()).as("term %s", term).containsOnlyKeys(P, upgraded);
+            assertThat(roles().primariesOf()).isEqualTo(Map.of(R1, Set.of(P)));
+            assertThat(roles().movedAddresses()).isEmpty();
+            assertThat(roles(upgraded).readOnly()).isEqualTo(upgraded);
+        }
+    }
+
+    /** The connection to a service's address stayed with the old primary forever, whatever its followers reported. */
+    @Test
+    void of_anAddressThatMoved_isAStrangerUntilFrenoReachesTheSameServer() {
+        InstanceKey service = server("service");
+        follows(service);
+        says(R1, source(service, "id-r3", true));
+        assertThat(roles().movedAddresses()).containsExactly(service);
+        assertThat(roles().primariesOf()).isEqualTo(Map.of(R1, Set.of(service)));
+
+        follows(R3);
+        assertThat(roles().primariesOf()).as("the new primary is listed").isEqualTo(Map.of(R1, Set.of(R3)));
+
+        states.put(service, states.get(R3));
+        assertThat(roles().movedAddresses()).isEmpty();
+    }
+
+    @Test
+    void of_aFormerPrimaryThatFollowsTheServiceItLed_isAStrangerThere() {
+        InstanceKey service = server("service");
+        says(service, source(service, "id-r3", true));
+        says(R1, source(service, "id-r3", true));
+        assertThat(roles().movedAddresses()).containsExactly(service);
+    }
+
+    /** The followers know the new primary by its own address: only freno was told the one that moved. */
+    @Test
+    void of_aConfiguredPrimaryThatIsLockedAndLeftByAll_isAStranger() {
+        InstanceKey service = server("service");
+        states.put(service, new ServerStatus("id-p", List.of(), null, false, null));
+        follows(R1, R3);
+        follows(R2, R3);
+        assertThat(ReplicationRoles.compute(states, listed, Set.of(service), Map.of(), service, Map.of())
+                        .movedAddresses())
+                .containsExactly(service);
+        assertThat(ReplicationRoles.compute(states, listed, Set.of(), Map.of(), service, Map.of())
+                        .movedAddresses())
+                .as("there may be servers between them that nobody lists")
+                .isEmpty();
+        follows(R2, P);
+        assertThat(ReplicationRoles.compute(states, listed, Set.of(service), Map.of(), service, Map.of())
+                        .movedAddresses())
+                .isEmpty();
+    }
+
+    @Test
+    void of_idsThatProveNothing_findsNoStranger() {
+        follows(P);
+        says(R1, new SourceChannel(P, "id-before", true, false));
+        says(R2, source(P, "", true));
+        says(R3, source(P, "17", true));
+        assertThat(roles().movedAddresses())
+                .as("no connection yet; no id; MySQL's ids are UUIDs, and MariaDB's numbers")
+                .isEmpty();
+        says(R1, source(R2, "id-other", true));
+        assertThat(roles().movedAddresses())
+                .as("R2 is one of several that follow P")
+                .isEmpty();
+    }
+
+    @Test
+    void of_aFollowerOfALaterTermThanTheServerAtItsSource_thatIsAStranger() {
+        InstanceKey service = server("service");
+        says(service, true, 1);
+        says(R1, false, 2, source(service, "", true));
+        assertThat(roles().movedAddresses()).containsExactly(service);
+        says(service, true, 2);
+        assertThat(roles().movedAddresses()).isEmpty();
+        says(service, "another", true, 2);
+        assertThat(roles().movedAddresses()).containsExactly(service);
+    }
+
+    /**
+     * It was the primary of all, and is now behind another one: that passed for no news, and it was never counted
+     * again.
+     */
+    @Test
+    void onlyAddsTo_whenAPrimaryGetsOneItself_isFalse() {
+        follows(P, R1);
+        follows(R1, P);
+        ReplicationRoles before = roles(R1);
+        assertThat(before.isPrimaryWithoutLag(P)).isTrue();
+        assertThat(roles().onlyAddsReplicasTo(before)).isFalse();
+        follows(R2, P);
+        assertThat(roles(R1).onlyAddsReplicasTo(before)).isTrue();
+    }
+
+    /** Its address has changed, as that of a pod does. */
+    @Test
+    void of_aLeaderThatNobodyListsAndNobodyFollowsAnyMore_isNoPrimary() {
+        InstanceKey former = server("former");
+        InstanceKey present = server("present");
+        says(former, true, 1);
+        says(R1, false, 1, source(present, "", true));
+        assertThat(roles().upstreamServers()).containsExactly(present);
+        says(present, true, 1);
+        assertThat(roles().primaries()).containsOnlyKeys(present);
+    }
+}

@@ -40,6 +40,14 @@ class SimulationTest {
         }
     }
 
+    /** The primary's virtual IP address moved while a replica was down: 500 until that replica was back. */
+    @Test
+    void run_whenThePrimarysAddressMovesWhileAReplicaIsDown_findsNoWrongAnswer() throws InterruptedException {
+        try (Simulation simulation = new Simulation(10136)) {
+            assertNoWrongAnswer(simulation.run(1, NO_LIMIT));
+        }
+    }
+
     private static void assertNoWrongAnswer(Simulation.WrongAnswer failure) {
         assertThat(failure)
                 .withFailMessage(() -> "repeat it with: freno bench simulate --histories 1 --seed " + failure.seed()

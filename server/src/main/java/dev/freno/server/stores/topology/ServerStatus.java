@@ -163,6 +163,22 @@ public record ServerStatus(
                 id, machine, List.of(), null, prefersReportedLag, null, refusal, timeline, written, view, standbyCount);
     }
 
+    /** Returns this replication status with other replication channels. */
+    ServerStatus withSources(List<SourceChannel> channels) {
+        return new ServerStatus(
+                id,
+                machine,
+                channels,
+                applied,
+                prefersReportedLag,
+                note,
+                refusal,
+                timeline,
+                written,
+                view,
+                standbyCount);
+    }
+
     /** Returns the server's identity and replication channels, without the fields that change all the time. */
     ServerStatus withoutPosition() {
         return new ServerStatus(id, machine, sources, null, false, null, refusal, timeline, null, view, 0);
@@ -246,6 +262,11 @@ public record ServerStatus(
         /** Creates a channel that is either connected now, or was never started. */
         public SourceChannel(InstanceKey address, String id, boolean wasStarted) {
             this(address, id, wasStarted, wasStarted);
+        }
+
+        /** Returns whether another channel has the same source address as this one, but another source server. */
+        boolean leadsToOtherServerThan(SourceChannel other) {
+            return address.equals(other.address) && !id.equals(other.id);
         }
 
         /**

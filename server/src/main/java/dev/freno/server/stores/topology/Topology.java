@@ -159,11 +159,29 @@ public final class Topology {
         store.servers().forEach((address, server) -> {
             ServerStatus state = server.status();
             if (state != null && !isSkippedRivalPrimary(store, server)) {
-                states.put(address, state);
+                states.put(address, server.isConnected() ? state : withoutOutdatedConnections(store, state));
             }
         });
         inferSourcesOfDeniedRelays(store, states);
         return states;
+    }
+
+    /**
+     * Corrects the last replication status of an unreachable replica, which can be older than a move of the primary's
+     * virtual IP address. A channel no longer counts as connected if a reachable replica is now connected to another
+     * server at the same address.
+     */
+    private static ServerStatus withoutOutdatedConnections(StoreFacts store, ServerStatus last) {
+        List<SourceChannel> current = store.servers().values().stream()
+                .filter(ServerFacts::isConnected)
+                .flatMap(server -> server.sources().stream())
+                .filter(channel -> channel.isReceiving() && !channel.id().isEmpty())
+                .toList();
+        return last.withSources(last.sources().stream()
+                .map(channel -> current.stream().anyMatch(channel::leadsToOtherServerThan)
+                        ? new SourceChannel(channel.address(), channel.id(), channel.wasStarted(), false)
+                        : channel)
+                .toList());
     }
 
     /** Returns whether an operator has skipped a PostgreSQL primary while another primary of its cluster answers. */

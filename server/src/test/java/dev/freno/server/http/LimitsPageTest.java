@@ -31,7 +31,7 @@ class LimitsPageTest {
             | body of any other request, which freno ignores | {http.HttpLimits#DEFAULT.maxBody} B | the connection is closed |
             | time for a client to complete a connection's first request; each later request | {http.HttpLimits#DEFAULT.firstRequest}; {http.HttpLimits#DEFAULT.nextRequest} | the connection is closed |
             | open connections | about 38,000, or more [with more memory](performance.md) | the connections that have been idle longest are closed |
-            | waiting checks (with `wait`) | {stores.check.WaitingChecks#MAX}, and {stores.check.WaitingChecks#MAX_OF_CLIENT} per client | the check is answered without waiting |
+            | waiting checks (with `wait`) | {stores.check.WaitingChecks#MAX_WAITING}, and {stores.check.WaitingChecks#MAX_WAITING_PER_CLIENT} per client | the check is answered without waiting |
             | checks that a follower is forwarding to the leader | {http.nodes.LeaderForwarder$Limits#DEFAULT.checks} | 404 `NO_LEADER` |
             | commands in progress | {http.routes.RouteTable#MAX_COMMANDS} | 503 |
             | waiting checks that a follower is forwarding to the leader | {http.nodes.LeaderForwarder$Limits#DEFAULT.waits} | the check is answered without waiting |

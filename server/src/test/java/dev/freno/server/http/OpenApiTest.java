@@ -30,7 +30,7 @@ import tools.jackson.databind.json.JsonMapper;
 class OpenApiTest {
     private static final Path SOURCES = Path.of("src", "main", "java", "dev", "freno", "server");
     private static final Pattern ASKED =
-            Pattern.compile("(?:query|anywhere|text)\\((?:target, end, )?\"([a-z]\\w*)\"\\)");
+            Pattern.compile("(?:queryParameter|longQueryParameter)\\((?:target, end, )?\"([a-z]\\w*)\"\\)");
     private static final Pattern IN_PATH = Pattern.compile(":(\\w+)");
     private static final Map<String, String> EXAMPLES = Map.of(
             "storeType",

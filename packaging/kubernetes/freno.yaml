@@ -104,7 +104,7 @@ spec:
             matchLabels: { app.kubernetes.io/name: freno }
       containers:
         - name: freno
-          image: registry.example.com/freno:1.2.0 # machines keep it: push each build of your own under another tag
+          image: registry.example.com/freno:1.3.0 # machines keep it: push each build of your own under another tag
           args: [serve, --config, /etc/freno/freno.conf.json]
           env:
             - name: POD_NAME

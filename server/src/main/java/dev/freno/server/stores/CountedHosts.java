@@ -45,14 +45,14 @@ final class CountedHosts {
     private Rules rules = Rules.NONE;
 
     /**
-     * The consumers (standbys and replication slots) that each primary has reported, by metric and then by primary,
-     * because a store can have several clusters.
+     * The standbys and replication slots that each PostgreSQL primary has reported, by metric and then by primary. A
+     * store can have several primaries if it lists several clusters.
      */
     private final Map<String, Map<InstanceKey, Map<InstanceKey, ConsumerReading>>> consumersByPrimary = new HashMap<>();
 
     /**
-     * For each metric, the names of its log consumers (such as replication slots) or Prometheus series, each with a
-     * flag that is true if the consumer is abandoned and so no longer blocks jobs.
+     * For each metric, the names of its standbys, replication slots or Prometheus series. A name maps to true if freno
+     * considers it abandoned, as with a slot that is no longer read, and leaves it out of checks.
      */
     private final Map<String, Map<InstanceKey, Boolean>> abandonedFlagsByMetric = new HashMap<>();
 
@@ -137,8 +137,8 @@ final class CountedHosts {
     }
 
     /**
-     * Replaces the log consumers (such as replication slots) or Prometheus series of a metric. Returns whether any of
-     * them was added or removed, was abandoned, or is no longer abandoned.
+     * Replaces the list of standbys, replication slots or Prometheus series that a metric covers. Returns true if the
+     * list has changed, or if an entry has become abandoned (unused) or active again.
      */
     boolean updateConsumers(MetricSpec metric, Map<InstanceKey, ConsumerReading> latest) {
         Map<InstanceKey, Boolean> byName = new HashMap<>();
@@ -184,7 +184,7 @@ final class CountedHosts {
         return all;
     }
 
-    /** Returns the servers that an operator has skipped, among the listed ones and their replication sources. */
+    /** Returns the store's hosts and replication sources that an operator has excluded with {@code skip-host}. */
     Set<InstanceKey> skippedServers(Moment now) {
         String store = config.spec().key().name();
         return rules.hasSkippedHosts()
@@ -196,8 +196,8 @@ final class CountedHosts {
 
     HostStatus hostStatus(MetricSpec metric, InstanceKey host, Moment now) {
         if (metric.probeTarget().isReadFromPrimary() && isProbedAsPrimary(metric, host)) {
-            // A metric that exists only on the primary always counts there. Skip rules and HTTP checks concern a host's
-            // replication lag, so they do not apply.
+            // Always count the primary for a metric that is read only from the primary. skip-host and HTTP health
+            // checks are meant to exclude lagging replicas, so they do not apply here.
             return HostStatus.COUNTED;
         }
         // Prometheus labels a server's series with another port, such as the exporter's, so match the series to a
@@ -235,9 +235,8 @@ final class CountedHosts {
     }
 
     /**
-     * Returns whether a server is probed for a metric that exists only on the primary. While no primary is known, a
-     * store's only server is assumed to be the primary, and for replication slots and other log consumers every server
-     * is a candidate.
+     * Returns whether freno reads a primary-only metric from this server. If the primary is not known yet, freno tries
+     * the store's only server or, for metrics of replication slots and standbys, every server.
      */
     private boolean isProbedAsPrimary(MetricSpec metric, InstanceKey host) {
         ReplicationRoles currentRoles = roles.get();

@@ -64,7 +64,10 @@ public final class GroupChangeDispatcher implements GroupListener {
         this.events = events;
     }
 
-    /** Starts notifying the given stores, and passes the current rules and leadership to them before returning. */
+    /**
+     * Registers stores to be notified of changes. Before this method returns, each store has received the current
+     * {@code skip-host} rules and whether this freno node is the leader.
+     */
     synchronized void addStores(Collection<RunningStore> added) {
         stores.addAll(added);
         passRulesTo(added);

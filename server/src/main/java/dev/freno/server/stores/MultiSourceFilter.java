@@ -13,8 +13,9 @@ import java.util.stream.Collectors;
  */
 record MultiSourceFilter(ProbedServers servers) {
     /**
-     * Returns the primaries against which a multi-source replica's lag is measured. A primary that is down is left out
-     * if it has no transactions in common with the primary that all listed replicas replicate from.
+     * Returns the primaries against which a multi-source replica's lag is measured. For example, if one replica also
+     * replicates from an unrelated billing database, the billing primary is left out while it is down. A primary is
+     * unrelated if it shares no transactions with the primary of all the store's replicas.
      */
     Set<InstanceKey> relevantPrimaries(Set<InstanceKey> primaries) {
         if (primaries.size() < 2 || primaries.stream().allMatch(servers::isConnected)) {

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProbedServer implements ServerFacts {
     /**
-     * How often freno reconnects to an address that leads freno to a different server than it leads the replicas, as
-     * after a virtual IP address has moved.
+     * How often freno reconnects after a virtual IP address has moved, while freno's connection to that address reaches
+     * a different server than the replicas' connections do.
      */
     private static final Duration RECONNECT_INTERVAL = Duration.ofSeconds(5);
 
@@ -71,7 +71,10 @@ final class ProbedServer implements ServerFacts {
     /** Why the last position probe returned no position, such as "has no binary log"; null if it returned one. */
     private @Nullable ReadingExplanation missingPositionReason;
 
-    /** A position probe after this instant is late, and may have missed a change of the server's role. */
+    /**
+     * The deadline for the next probe of the server's GTID set or LSN. After a longer gap, freno may have missed a
+     * promotion and demotion of the server.
+     */
     private long positionDeadlineNanos = NEVER;
 
     private @Nullable Failure failure;
@@ -93,8 +96,8 @@ final class ProbedServer implements ServerFacts {
     private long nextReconnectNanos = AT_ONCE;
 
     /**
-     * When all probes of the server must run again, for example for a waiting check; {@link #NEVER} if that has not
-     * been requested.
+     * When to run all probes of this server ahead of schedule, for example because a client's check needs fresh values;
+     * {@link #NEVER} if no early probe has been requested.
      */
     private long probeAllNanos = NEVER;
 
@@ -104,7 +107,10 @@ final class ProbedServer implements ServerFacts {
      */
     private long lostReplicationNanos = Long.MIN_VALUE;
 
-    /** The primaries that this replica was compared with when its last probe was sent. */
+    /**
+     * The primaries that this replica had when its last probe was sent. If a failover happens before the result
+     * arrives, the result is discarded.
+     */
     private LagBaseline primariesAtProbe = LagBaseline.NONE;
 
     /** The primaries against which this replica's current lag was measured. */
@@ -211,7 +217,10 @@ final class ProbedServer implements ServerFacts {
         channelHistory = before.channelHistory;
     }
 
-    /** Inherits the write history that the same server had at another address, unless the present history is newer. */
+    /**
+     * Copies the write history that freno recorded for this server under another address, for example before its IP
+     * address changed. The copy is not made if this address has seen a more recent write.
+     */
     void inheritFrom(@Nullable WriteHistory atOtherAddress) {
         if (atOtherAddress != null && atOtherAddress.lastWriteNanos() >= history.lastWriteNanos()) {
             history = atOtherAddress.recordReconnect();
@@ -292,8 +301,8 @@ final class ProbedServer implements ServerFacts {
     }
 
     /**
-     * Forgets all probe results of this address, because it is unreachable and its server now answers at another
-     * address.
+     * Forgets all probe results of this address after its server has moved: the address is unreachable, and the same
+     * server id answers at another address.
      */
     void forgetMovedServer() {
         state = null;
@@ -313,7 +322,10 @@ final class ProbedServer implements ServerFacts {
         }
     }
 
-    /** Records the result of a position probe. A failed probe keeps the previous position and {@code read_only}. */
+    /**
+     * Records the GTID set or LSN and the {@code read_only} setting that a probe has read from a possible primary. If
+     * the probe failed, the previous values are kept.
+     */
     void recordLatestWrite(WritePosition written, Role role, long probedNanos, long nextNanos) {
         nextPositionNanos = nextNanos;
         if (written.error() != null) {
@@ -351,8 +363,8 @@ final class ProbedServer implements ServerFacts {
     }
 
     /**
-     * Forgets that {@code read_only} was off on a server whose position is no longer probed, because freno would not
-     * notice if {@code read_only} were turned on.
+     * Marks {@code read_only} as unknown on a writable server when freno stops reading that variable. Otherwise the
+     * server would count as writable forever.
      */
     void forgetWritability() {
         if (acceptsWrites()) {
@@ -397,8 +409,8 @@ final class ProbedServer implements ServerFacts {
     }
 
     /**
-     * Accepts whichever server now answers at this address as a member of the store, because host discovery is working
-     * again.
+     * Resumes measuring a server that looked like an unrelated database while host discovery was down. Host discovery
+     * works again, so its list of addresses can be trusted.
      */
     void confirmMembership() {
         if (isUnrelatedDatabase) {
@@ -410,8 +422,8 @@ final class ProbedServer implements ServerFacts {
     // The methods below schedule the server's next probe.
 
     /**
-     * Schedules all probes of the server for the given instant. A probe that is already running is repeated, because
-     * its result would be too old.
+     * Schedules all probes of the server for the given instant. A probe that is running now is run again, because the
+     * caller needs a more recent result.
      */
     void probeAt(long atNanos) {
         probeAllNanos = Math.min(probeAllNanos, atNanos);
@@ -435,8 +447,8 @@ final class ProbedServer implements ServerFacts {
     }
 
     /**
-     * Returns the server's next probe apart from the scheduled metrics: a queued immediate probe, or else the earliest
-     * of the replication status probe, the position probe and a reconnect.
+     * Returns the next probe of the server that is not a scheduled metric query. Urgent probes come first, followed by
+     * whichever is due soonest: reading the replication status, reading the GTID set or LSN, or reconnecting.
      */
     ProbeRequest nextProbe(boolean needsStatus, boolean needsPosition, boolean isMovedAddress) {
         if (probeAllNanos != NEVER) {

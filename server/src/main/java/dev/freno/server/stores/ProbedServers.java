@@ -54,7 +54,10 @@ final class ProbedServers {
     private static final int TOPOLOGY_PAUSE_FACTOR = 4;
     private static final long MAX_TOPOLOGY_PAUSE_NANOS = Duration.ofMillis(200).toNanos();
 
-    /** The most replication sources that are probed although the store does not list them. */
+    /**
+     * The maximum number of replication sources, such as primaries and relays, that freno probes in addition to the
+     * store's configured hosts.
+     */
     private static final int MAX_UNLISTED = 16;
 
     private static final double GOLDEN_RATIO = 0.618033988749895;
@@ -73,7 +76,7 @@ final class ProbedServers {
     /** The store's hosts, except those that match {@code IgnoreHosts}. */
     private Set<InstanceKey> listed = Set.of();
 
-    /** The hosts and replication sources that an operator has skipped. */
+    /** The hosts and replication sources that an operator has excluded from checks with {@code skip-host}. */
     private Set<InstanceKey> skipped = Set.of();
 
     private Topology topology = Topology.NONE;
@@ -87,10 +90,16 @@ final class ProbedServers {
     private double lastPhase;
     /** Whether host discovery fails at present. */
     private boolean isDiscoveryDown;
-    /** The state of each server from before a reload, kept until the probe loop for its address starts. */
+    /**
+     * The probe results of each server from before a configuration reload. An entry is removed when freno starts
+     * probing that server again.
+     */
     private final Map<InstanceKey, ProbedServer.RetainedState> stateBeforeReload = new HashMap<>();
 
-    /** The write history of each server as of the last change of hosts, in case a server returns at a new address. */
+    /**
+     * The write history of each server id, saved whenever the store's host list changes. A server that comes back at a
+     * new IP address gets its history from here.
+     */
     private Map<ServerId, WriteHistory> histories = Map.of();
 
     private boolean isClosed;
@@ -215,8 +224,9 @@ final class ProbedServers {
     }
 
     /**
-     * Returns whether a listed MySQL primary counts with a lag of 0, because an operator has skipped all of its
-     * replicas. Otherwise, skipping the only replica would leave the store without hosts, and jobs would still wait.
+     * Returns whether a server is a MySQL primary whose replicas have all been excluded with {@code skip-host}. Such a
+     * primary counts with a lag of 0. Otherwise, excluding the only replica would leave the store without hosts, and
+     * checks would be refused.
      */
     boolean isPrimaryWithAllReplicasSkipped(InstanceKey server, int metric) {
         ProbedServer primary = skipped.isEmpty() ? null : probedServers.get(server);
@@ -255,7 +265,8 @@ final class ProbedServers {
     }
 
     /**
-     * Returns whether this is the store's only server and has no source, so that it is the primary without replicas.
+     * Returns whether a server is the store's only host and has no replication source. freno treats such a server as a
+     * primary without replicas.
      */
     private boolean isOnlyServer(InstanceKey server) {
         ProbedServer probed = probedServers.get(server);
@@ -269,9 +280,9 @@ final class ProbedServers {
     }
 
     /**
-     * Returns whether a lost connection to a server makes the metric fail. While no primary is known, that includes the
-     * metrics of replication slots and standbys on every listed server, because any of those servers may be the
-     * primary.
+     * Returns whether losing the connection to a server makes a metric fail. That is true for each metric that is read
+     * from the server. While the primary is unknown, any host may be the primary, so the metrics of replication slots
+     * and standbys fail, too.
      */
     boolean outageFailsMetric(InstanceKey server, int metric) {
         return isProbedForMetric(server, metric)
@@ -281,8 +292,8 @@ final class ProbedServers {
     }
 
     /**
-     * Returns whether a metric that is read from the primary has no value because the store's only server is not known
-     * to be a primary.
+     * Returns whether a primary-only metric cannot be read because the store has a single host, and that host has not
+     * been identified as a primary.
      */
     boolean isPrimaryMetricBlockedByUnknownRole(InstanceKey server, int metric) {
         return config.databaseMetrics().get(metric).probeTarget() == ProbeTarget.PRIMARY
@@ -309,8 +320,8 @@ final class ProbedServers {
     }
 
     /**
-     * Returns the lag metrics to compute from a replica's new position: all that have no cached value, if at least one
-     * of them was due when the probe was sent; otherwise none.
+     * Returns the lag metrics to compute from a replica's newly probed GTID set or LSN. If one lag metric is due, all
+     * lag metrics are computed together, except those whose cached value is still valid.
      */
     List<Integer> dueLagMetrics(ProbedServer server, long askedNanos) {
         List<Integer> lags = IntStream.range(0, config.databaseMetrics().size())
@@ -484,8 +495,8 @@ final class ProbedServers {
     }
 
     /**
-     * Sets the servers that an operator has skipped, and returns whether the replication topology must be computed
-     * again.
+     * Sets the servers that an operator has excluded with {@code skip-host}, and returns whether the replication
+     * topology must be recomputed.
      */
     boolean updateSkippedServers(Set<InstanceKey> latest) {
         boolean hasChanged = !latest.equals(skipped);
@@ -522,7 +533,10 @@ final class ProbedServers {
         });
     }
 
-    /** Inherits the topology and the state of the servers from before a reload. */
+    /**
+     * Copies the replication topology and each server's probe results from the store that ran before a configuration
+     * reload.
+     */
     void inheritFrom(ProbedServers before) {
         isDiscoveryDown = before.isDiscoveryDown;
         topology = before.topology.carryOverReload();
@@ -558,8 +572,9 @@ final class ProbedServers {
     }
 
     /**
-     * Starts and stops probe loops, so that exactly the listed servers and their sources are probed. If all of them are
-     * skipped, none is probed, because an open connection blocks {@code DROP DATABASE} on PostgreSQL.
+     * Starts and stops probe loops, so that exactly the store's hosts and their replication sources are probed. If an
+     * operator has excluded all these servers with {@code skip-host}, freno disconnects, because an open connection
+     * blocks {@code DROP DATABASE} on PostgreSQL.
      */
     private void updateProbeLoops() {
         Set<InstanceKey> wanted = new HashSet<>();

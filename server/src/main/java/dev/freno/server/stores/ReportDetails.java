@@ -49,8 +49,8 @@ record ReportDetails(StoreConfig config, ProbedServers servers, ProbeIntervals i
     }
 
     /**
-     * Returns whether a host is the primary and the metric applies only to replicas. A reading from the time when that
-     * host was a replica is then not shown.
+     * Returns whether a replica-only metric, such as lag, belongs to a host that is now the primary. Reports hide the
+     * value that the host had before its promotion.
      */
     private boolean isReplicaMetricOnPrimary(HostReading host, int metric) {
         return host.status() == HostStatus.PRIMARY
@@ -88,8 +88,8 @@ record ReportDetails(StoreConfig config, ProbedServers servers, ProbeIntervals i
 
     private @Nullable String adviceForFailure(InstanceKey host, Moment now) {
         ProbedServer server = servers.probedServers().get(host);
-        // A replication source that the store does not list may never allow freno's login. The metrics of the primary
-        // can then never be read, so advise the operator to set Watch for them.
+        // If the primary is not among the store's hosts, it may never accept freno's login, and its metrics can never
+        // be read. Advise the operator to set the Watch option, so that these metrics do not refuse checks.
         boolean deniesLogin = server != null
                 && server.status() == null
                 && server.connectionFailure() != null

@@ -113,9 +113,10 @@ public final class RunningStores implements AutoCloseable {
     }
 
     /**
-     * Builds and serves the configured stores. Call only once.
+     * Creates the configured stores, starts probing their hosts, and makes the stores available to checks. Call only
+     * once.
      *
-     * @throws IllegalArgumentException if a store cannot be served; the message names the store and the reason
+     * @throws IllegalArgumentException if a store's settings are invalid; the message names the store and the reason
      */
     public synchronized void start(List<StoreConfig> stores) {
         configured = indexByKey(stores);
@@ -140,10 +141,10 @@ public final class RunningStores implements AutoCloseable {
     }
 
     /**
-     * Applies a reloaded configuration. Unchanged stores keep running. A removed store is stopped as soon as no served
-     * store requires it. Returns before the new stores have their first readings.
+     * Applies a reloaded configuration. Unchanged stores keep running. A store that was removed from the configuration
+     * is stopped as soon as no running store depends on it. Returns before the hosts of new stores have been probed.
      *
-     * @throws IllegalArgumentException if a store cannot be served; nothing has changed in that case
+     * @throws IllegalArgumentException if a store's settings are invalid; nothing has changed in that case
      */
     public synchronized Event.ConfigurationReloaded reloadStores(List<StoreConfig> stores) {
         List<RunningStore> newStores = buildStores(stores.stream()
@@ -338,9 +339,9 @@ public final class RunningStores implements AutoCloseable {
     }
 
     /**
-     * Returns whether a store that a reload has created may start answering checks: the store and all stores that it
-     * requires have their first readings. The fallback store, which answers checks for unknown store names, is replaced
-     * only when the new fallback store has its readings, too.
+     * Returns whether a store that a configuration reload has created may start answering checks. The store, and all
+     * stores that it depends on, must have probed their hosts once. If the reload moves the role of fallback store (for
+     * unknown store names) to another store, that store must be ready, too.
      */
     private boolean isReadyToServe(StartedStore next) {
         StartedStore present = serving.get(next.key());
@@ -354,7 +355,10 @@ public final class RunningStores implements AutoCloseable {
                         .allMatch(required -> required == null || isReadyToServe(required));
     }
 
-    /** Returns whether a store has left the configuration, and is no longer needed as a required or fallback store. */
+    /**
+     * Returns whether a store can be stopped after a reload: it was removed from the configuration, no running store
+     * depends on it, and it is no longer needed to answer checks for unknown store names.
+     */
     private boolean isObsolete(StartedStore old) {
         if (configured.containsKey(old.key())) {
             return false;
@@ -396,7 +400,7 @@ public final class RunningStores implements AutoCloseable {
         removedStores.forEach(running -> running.store().stop());
     }
 
-    /** Returns the report of a store; null if the store is not served. */
+    /** Returns the status report of a store; null if no store with this key is running. */
     public @Nullable StoreReport report(StoreKey store) {
         StartedStore found = serving.get(store);
         if (found == null) {

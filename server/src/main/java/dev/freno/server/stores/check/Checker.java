@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Checker {
     /**
-     * A random generator that always draws just below 1, so that a throttle with a ratio below 1 never refuses the
-     * check.
+     * A random generator that always returns a value just below 1. With it, an app that is throttled by a ratio such as
+     * 0.5 is never refused by chance.
      */
     private static final RandomGenerator NEVER_THROTTLED = () -> -1;
 
@@ -63,8 +63,8 @@ public final class Checker {
     }
 
     /**
-     * Looks up a waiting check's store again. After a reload, a check that went to the fallback store may have a store
-     * of its own.
+     * Looks up the store of a waiting check again. A configuration reload may have added the store that the check asked
+     * for, so that the fallback store for unknown names no longer applies.
      */
     CheckRequest resolveStoreAgain(CheckRequest check) {
         return resolveFallbackStore(check.forFallbackStore(check.requestedStoreName()));
@@ -96,9 +96,8 @@ public final class Checker {
     }
 
     /**
-     * Returns whether a check will be refused whatever the metrics are, for example because its app is fully throttled.
-     * A throttle with a ratio below 1 does not count, because the random number is drawn only once, when the check is
-     * decided.
+     * Returns whether a check will be refused whatever the metrics are, for example because its app is throttled with a
+     * ratio of 1. A lower ratio refuses checks at random, so the result is false for such an app.
      */
     private boolean isRefusedRegardlessOfReadings(CheckRequest request, LiveStore store, Moment now) {
         if (request.app().isEmpty() || (request.lowPriority() && store.isLowPriorityBlocked(now.nanos()))) {
@@ -143,8 +142,8 @@ public final class Checker {
     }
 
     /**
-     * Returns whether a refused check may be allowed later, so that waiting is useful. That includes a store that is
-     * configured but not served yet.
+     * Returns whether a refused check may be allowed later, so that waiting is useful. For example, waiting is useful
+     * for a store that a reload has just added and whose hosts are still being probed.
      */
     public boolean isWorthWaiting(CheckRequest request, Verdict verdict) {
         return Decision.isWorthWaiting(verdict)
@@ -152,12 +151,15 @@ public final class Checker {
                         || stores.latestState(request.storeType(), request.storeName()) != null);
     }
 
-    /** Returns the store of a check; null if the store is not served. */
+    /** Returns the store that a check names; null if no such store is running. */
     public @Nullable LiveStore findStore(CheckRequest request) {
         return stores.find(request.storeType(), request.storeName());
     }
 
-    /** Returns the store of a check, followed by the stores that it requires; empty if the store is not served. */
+    /**
+     * Returns the store that a check names, followed by the stores that it depends on; empty if no such store is
+     * running.
+     */
     List<LiveStore> storeAndRequiredStores(CheckRequest request) {
         LiveStore store = findStore(request);
         return store == null
@@ -205,8 +207,8 @@ public final class Checker {
     }
 
     /**
-     * After a refused check, blocks low-priority checks for a while on each store whose own metrics caused the refusal,
-     * including required stores.
+     * After a check was refused, refuses all low-priority checks for a short time, so that normal jobs go first. This
+     * applies to each store whose metrics caused the refusal: the checked store, or a store that it depends on.
      */
     private void blockLowPriority(LiveStore store, CheckRequest request, Verdict verdict, Moment now) {
         if (Decision.blocksLowPriorityChecks(request, verdict)) {
@@ -243,8 +245,8 @@ public final class Checker {
                 others.put(name, new DecisionInputs.RequiredStore(other, false, !unhealthyElsewhere.contains(name))));
         DecisionInputs evidence = new DecisionInputs(
                 true, true, store, false, !unhealthyElsewhere.contains(key), Rules.NONE, now, others);
-        // Evaluate the store as a client's write check. An internal check would ignore what the other leaders of the
-        // share domain report about the store.
+        // Evaluate the store as if a client had sent the check. A check marked as internal would ignore the store's
+        // health as reported by other freno deployments with the same ShareDomain.
         CheckRequest check = CheckRequest.writeCheck(AppName.SELF_CHECK, key.type(), key.name());
         Verdict verdict = Decision.decide(check, evidence, NEVER_THROTTLED);
         if (verdict instanceof Verdict.ByMetrics measured) {

@@ -34,7 +34,7 @@ public final class FreshReadings implements ProbeSchedule.ClientDemand {
     /** For how long a store is probed more often after a client has requested the store's load. */
     private static final Duration LOAD_REQUEST_RETENTION = Duration.ofSeconds(10);
 
-    /** The longest time that a read check with a low threshold waits for newer readings. */
+    /** The longest wait for fresh lag values by a {@code /check-read} request whose threshold is lower than usual. */
     static final Duration READ_CHECK_WAIT_LIMIT = Duration.ofMillis(100);
 
     /** The most checks of a store that wait for newer readings. Further checks are decided at once. */
@@ -46,14 +46,14 @@ public final class FreshReadings implements ProbeSchedule.ClientDemand {
     private static final long CHECK_TIME_RESOLUTION_NANOS =
             Duration.ofSeconds(1).toNanos();
 
-    /** Marks a round of probes that has not started yet. As a start time, this value is later than any reading. */
+    /** The start time of a round of probes that has not started yet. The value is later than any real timestamp. */
     private static final long NOT_YET = Long.MAX_VALUE;
 
     private static final CompletionStage<Void> COMPLETED = CompletableFuture.completedStage(null);
 
     /**
-     * Selects which checks must wait for an extra round of probes: those with a custom threshold, those that the old
-     * readings cannot decide, or all.
+     * Which checks must wait for an extra probe of all hosts: only checks that pass their own lag threshold, only
+     * checks that the existing readings are too old to allow, or all checks.
      */
     private enum WaitingScope {
         THOSE_WITH_A_THRESHOLD,
@@ -100,7 +100,10 @@ public final class FreshReadings implements ProbeSchedule.ClientDemand {
      * @param atNanos when a check last used the threshold; updated only occasionally
      */
     private record RequestedThreshold(double threshold, long sinceNanos, long atNanos) {
-        /** Returns whether checks began to use this threshold so recently that probes have not sped up for it yet. */
+        /**
+         * Returns whether clients began to request this lag threshold less than 100 ms ago, so that the probe rate has
+         * not been raised for it yet.
+         */
         boolean isNew(long nowNanos) {
             return nowNanos - sinceNanos < READ_CHECK_WAIT_LIMIT.toNanos();
         }
@@ -138,7 +141,10 @@ public final class FreshReadings implements ProbeSchedule.ClientDemand {
         probeAllCallback = callback;
     }
 
-    /** Returns whether {@link #needsNewReadings} must be called for a check at all. Cheap and thread-safe. */
+    /**
+     * Returns whether a check could have to wait for fresh probe results. If not, the caller can omit the more
+     * expensive {@link #needsNewReadings}. Thread-safe.
+     */
     boolean mayCheckHaveToWait(@Nullable Double threshold) {
         return dormantAfter != null || threshold != null || mayBeStaleFromSlowProbing();
     }
@@ -171,8 +177,8 @@ public final class FreshReadings implements ProbeSchedule.ClientDemand {
         return threshold != null
                 && state.aggregates().getFirst() instanceof MetricAggregate.HighestValue first
                 && nowNanos <= first.staleAfterNanos()
-                // Only a replication lag has an upper bound that grows with the age of the reading, and that a newer
-                // reading can lower. Checks do not wait for other metrics.
+                // Wait for a new probe only if the metric is replication lag. The possible lag grows with the age of
+                // the last probe, so a new probe can prove a lower lag; other metrics have no such bound.
                 && first.oldest() != null
                 && first.oldest().maxPossibleLag(nowNanos) > threshold
                 && (first.value() <= threshold || lowest.isNew(nowNanos))
@@ -260,9 +266,9 @@ public final class FreshReadings implements ProbeSchedule.ClientDemand {
     }
 
     /**
-     * Records that this freno node has become a follower, and probes slowly. Checks are already marked as having to
-     * wait for new readings, because if the node becomes the leader again, a check can arrive before the store is
-     * notified. Requires the store's lock.
+     * Records that this freno node has become a follower, which probes hosts rarely. From now on, checks must wait for
+     * fresh probes. The flag is set this early because, when the node is elected leader again, a check can arrive
+     * before the store is notified. Requires the store's lock.
      */
     public void onBecameFollower() {
         ProbeRound last = latestRound.get();

@@ -107,7 +107,9 @@ public final class LiveStore {
         lowPriorityUntilNanos = nowNanos + Decision.LOW_PRIORITY_MARK_NANOS;
     }
 
-    /** Publishes since when the store has refused writes, ignoring required stores. Requires the store's lock. */
+    /**
+     * Sets the time since which the store's own metrics have caused checks to be refused. Requires the store's lock.
+     */
     public void setRefusal(RefusalPeriod latest) {
         refusal = latest;
     }
@@ -124,8 +126,8 @@ public final class LiveStore {
     }
 
     /**
-     * Inherits, from the store that this one replaces in a reload, since when writes have been refused, the recovery
-     * timer, and the grace periods of new hosts. Requires the locks of both stores.
+     * Copies state from the old store after a configuration reload: the start of an ongoing refusal, the timer for
+     * recovery from an overload, and the time that new hosts have left to catch up. Requires the locks of both stores.
      */
     public void inheritFrom(LiveStore before) {
         lowPriorityUntilNanos = before.lowPriorityUntilNanos;
@@ -138,7 +140,8 @@ public final class LiveStore {
     }
 
     /**
-     * Returns whether the hosts are known, and each counted host has a value or a failure. Requires the store's lock.
+     * Returns whether host discovery has finished, and each host that counts in checks has been probed, successfully or
+     * not. Requires the store's lock.
      */
     public boolean hasAllReadings() {
         return metrics.stream().allMatch(MetricState::hasAllReadings);
@@ -161,7 +164,10 @@ public final class LiveStore {
         publishState();
     }
 
-    /** Re-evaluates which hosts count, after a change of skip rules, roles or HTTP check results. */
+    /**
+     * Re-evaluates which hosts count in checks, after a {@code skip-host}, a failover or a new result of an HTTP health
+     * check.
+     */
     public void updateHostStatuses(BiFunction<MetricSpec, InstanceKey, HostStatus> latest, Moment now) {
         statuses = latest;
         metrics.forEach(metric -> metric.updateHostStatuses(latest, now.nanos()));
@@ -210,8 +216,9 @@ public final class LiveStore {
     }
 
     /**
-     * Returns when {@link #reviewExpiredReadings} is next needed, in monotonic nanoseconds: {@link Long#MAX_VALUE} for never, and
-     * {@link Long#MIN_VALUE} while checks wait for a round of probes. Requires the store's lock.
+     * Returns when {@link #reviewExpiredReadings} must next be called, in monotonic nanoseconds. The result is
+     * {@link Long#MAX_VALUE} if no reading will expire, and {@link Long#MIN_VALUE} (at once) while checks wait for
+     * fresh probes. Requires the store's lock.
      */
     public long nextReviewNanos() {
         if (readings.isProbeRoundRunning()) {

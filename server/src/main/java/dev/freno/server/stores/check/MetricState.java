@@ -33,14 +33,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class MetricState {
     /**
-     * The pause between two optional recomputations of a metric's value over all hosts, per host of the store. Each
-     * host costs up to 100 ns, so the recomputations take a few percent of the time.
+     * Limits how often a metric is aggregated over all hosts: the pause is this many nanoseconds per host, or 4 ms for
+     * 1,000 hosts. Aggregating costs up to 100 ns per host, and so takes a few percent of the time.
      */
     private static final long AGGREGATION_PAUSE_NANOS_PER_HOST = 4_000;
 
     /**
-     * In a store with more hosts than this, the metric's value is not recomputed over all hosts after every reading
-     * while one host is failing.
+     * Above this number of hosts, a failing metric is aggregated only periodically instead of after every probe, to
+     * save CPU time.
      */
     private static final int LARGE_STORE_HOSTS = 100;
 
@@ -84,9 +84,9 @@ final class MetricState {
     }
 
     /**
-     * Returns whether a host that is normally left out of a metric counts when no other host has a value. That is true
-     * for a primary, whose lag of 0 is used if it has no replicas, and for a skipped or ignored host of an external
-     * metric, which may be that metric's only series.
+     * Returns whether a host that is normally left out of a metric is used when no other host has a value. Examples are
+     * a primary without replicas, whose lag is 0, and the only series of a Prometheus metric, even if {@code skip-host}
+     * or {@code IgnoreHosts} excludes that host.
      */
     private boolean countsIfNoOtherHost(HostReading host) {
         return switch (host.status()) {
@@ -132,8 +132,8 @@ final class MetricState {
     }
 
     /**
-     * Changes whether a host counts in checks. A host that counts again, for example after a skip, but has no reading
-     * gets a failure, so that it cannot pass as healthy.
+     * Changes whether a host counts in checks. If a host counts again, for example because its {@code skip-host} has
+     * expired, and has no probe result yet, it is marked as failed so that it cannot pass as healthy.
      */
     private HostReading withStatus(HostReading host, HostStatus latest, long nowNanos) {
         boolean countsAgain = hasFirstReadings
@@ -244,8 +244,8 @@ final class MetricState {
     }
 
     /**
-     * Inherits the hosts' grace periods from before a reload. An existing host keeps the rest of its grace period, even
-     * if the metrics have changed, and a host that the reload added gets a new one.
+     * Copies each host's grace period, the time that a new replica gets to catch up, from before a configuration
+     * reload. An existing host keeps its remaining time, and a host that the reload added gets a full grace period.
      *
      * @param before all metrics of the store before the reload
      */
@@ -268,8 +268,8 @@ final class MetricState {
     }
 
     /**
-     * Finds a host's reading of this metric from before a reload. If the metric is new, returns the host's reading of
-     * any metric with the longest grace period; null if the host is new.
+     * Finds a host's last reading of this metric from before a configuration reload; null if the host is new. If the
+     * reload added the metric, returns the host's reading of the old metric whose grace period ends last.
      */
     private @Nullable HostReading findEarlierReading(InstanceKey host, List<MetricState> metrics) {
         HostReading longest = null;
@@ -370,7 +370,8 @@ final class MetricState {
         }
 
         /**
-         * Returns a host's reading with the rest of its grace period from before a reload, capped at the new setting.
+         * Gives a new host the time that it had left to catch up before a configuration reload, but no more than the
+         * newly configured grace period.
          */
         HostReading resumeGracePeriod(HostReading host, HostReading before) {
             return host.withGraceUntil(

@@ -84,7 +84,10 @@ public final class StoreRegistry {
         index = Index.of(stores, pending);
     }
 
-    /** Makes each store allow writes only while the other leaders of the share domain also report it as healthy. */
+    /**
+     * Sets the source of health reports from other freno deployments with the same {@code ShareDomain}. A store allows
+     * writes only while those deployments also report the store as healthy.
+     */
     public void setSharedHealth(SharedHealth others) {
         shared = others;
     }
@@ -94,7 +97,8 @@ public final class StoreRegistry {
     }
 
     /**
-     * Returns which of a store and its required stores are reported as unhealthy by other leaders of the share domain.
+     * Returns the stores, among the given store and those that it depends on, that another freno deployment with the
+     * same {@code ShareDomain} reports as unhealthy.
      */
     public Set<StoreKey> unhealthyInShareDomain(LiveStore store, long nowNanos) {
         return Stream.concat(Stream.of(store.key()), requiredStores(store).keySet().stream())
@@ -106,20 +110,20 @@ public final class StoreRegistry {
         return types.contains(type) || index.byType().containsKey(type);
     }
 
-    /** Returns the store with this type and name; null if it is not served. */
+    /** Returns the store with this type and name; null if no such store is running. */
     public @Nullable LiveStore find(String type, String name) {
         Map<String, LiveStore> named = index.byType().get(type);
         return named == null ? null : named.get(name);
     }
 
-    /** Returns the store with this key; null if it is not served. */
+    /** Returns the store with this key; null if no such store is running. */
     public @Nullable LiveStore find(StoreKey store) {
         return find(store.type(), store.name());
     }
 
     /**
-     * Returns a store's latest state: an empty one if the store is configured but not served yet, and null if it is
-     * unknown.
+     * Returns a store's latest metric values. The state is empty if a reload has just added the store and its hosts are
+     * still being probed, and null if the store is not configured.
      */
     @Nullable StoreState latestState(String type, String name) {
         StoreState pendingStates = index.pendingStates().stream()
@@ -138,7 +142,7 @@ public final class StoreRegistry {
         return index.fallbacks().get(type);
     }
 
-    /** Returns all served stores, sorted by key. */
+    /** Returns all running stores, sorted by key. */
     public List<LiveStore> all() {
         return index.all();
     }
@@ -164,8 +168,8 @@ public final class StoreRegistry {
     }
 
     /**
-     * Returns the served stores that a store requires, directly or indirectly. One may be missing briefly after a
-     * reload.
+     * Returns the running stores that a store depends on, directly or indirectly. Just after a configuration reload, a
+     * store that is still starting may be missing from the result.
      */
     public Map<StoreKey, LiveStore> requiredStores(LiveStore store) {
         List<StoreKey> own = store.state().spec().policy().required();

@@ -53,7 +53,7 @@ public final class WaitingChecks implements AutoCloseable {
     private static final int RELEASE_BATCHES = 100;
 
     /**
-     * How often waiting checks are decided again if no new reading triggers that. The review notices expired throttle
+     * How often waiting checks are decided again when no new probe result arrives. Each pass notices expired throttle
      * rules, and renews the block on low-priority checks, which lasts twice as long as this interval.
      */
     public static final Duration REVIEW_INTERVAL = Duration.ofNanos(Decision.LOW_PRIORITY_MARK_NANOS / 2);
@@ -238,8 +238,8 @@ public final class WaitingChecks implements AutoCloseable {
         private final Runnable watcher = this::onNewState;
 
         /**
-         * A check request that each new state of the store is tested against. When the request would be allowed, the
-         * waiting checks are decided again. Null if no new reading could release a waiting check.
+         * A sample check that is evaluated after each new probe result of the store. Once the sample check would be
+         * allowed, the waiting checks are decided again. Null if no probe result could release a waiting check.
          */
         private volatile @Nullable CheckRequest wakeUpCheck;
 
@@ -311,8 +311,8 @@ public final class WaitingChecks implements AutoCloseable {
                 CheckRequest latest = checker.resolveStoreAgain(request);
                 boolean needsNewReadings = checker.needsNewReadings(latest);
                 Verdict verdict = checker.check(latest, now, first.draw);
-                // If a reload has configured the requested store, stop waiting for the fallback and return that store's
-                // answer.
+                // A check for an unknown store waits on the fallback store. If a reload has since added the requested
+                // store, end the wait and return the answer of the requested store.
                 if (latest.equals(request) && (needsNewReadings || checker.isWorthWaiting(request, verdict))) {
                     refused.add(request);
                     highestThreshold = Math.max(highestThreshold, awaitedThreshold(verdict));

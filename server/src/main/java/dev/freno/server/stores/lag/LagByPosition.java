@@ -131,15 +131,18 @@ public final class LagByPosition {
     }
 
     /**
-     * Returns whether freno is still waiting for a primary's position, after it requested an immediate probe of all
-     * servers.
+     * Returns whether a primary has yet to report its GTID set or LSN since freno last requested an immediate probe of
+     * all servers.
      */
     public boolean isPositionPending(InstanceKey primary, long lastProbeAllNanos) {
         PositionHistory clock = clocks.get(primary);
         return clock == null || clock.newestNanos() < lastProbeAllNanos;
     }
 
-    /** Inherits the state of the binlog reset detection from before a reload, so that a reset stays detected. */
+    /**
+     * Copies the state of the binlog reset detection from before a configuration reload, so that a primary's
+     * {@code RESET MASTER} is not forgotten.
+     */
     public void inheritFrom(LagByPosition before) {
         resetChecks.putAll(before.resetChecks);
     }

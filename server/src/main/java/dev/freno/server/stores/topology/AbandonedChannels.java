@@ -20,8 +20,9 @@ record AbandonedChannels(StoreFacts store) {
     private static final long STATUS_DELAY_NANOS = 2_000_000_000L;
 
     /**
-     * Returns whether all replication channels of a writable server are left over from before its promotion, or lead to
-     * a passive partner that is down, so that the server counts as a primary.
+     * Returns whether a writable server counts as a primary although it has replication channels. Each channel must be
+     * unused: either left over from before the server's promotion, or leading to the stopped passive server of a
+     * master-master pair.
      */
     boolean areAllChannelsAbandoned(ServerFacts server) {
         if (store.configuredPrimary() != null
@@ -89,8 +90,8 @@ record AbandonedChannels(StoreFacts store) {
                     ? hasReplicatedLocalWrites(server, replicas)
                     : store.hasChannelTo(source, server);
         }
-        // An operator has skipped the replication source. If freno has never reached that source, it may be just a
-        // relay, so further evidence is needed that this server is the primary.
+        // An operator has excluded the replication source with skip-host. If freno has never reached that source, the
+        // source may be a mere relay, so more evidence is needed that this server is the primary.
         return source.status() != null
                 || !channel.wasStarted()
                 || server.logsWithoutGtids()
@@ -99,8 +100,8 @@ record AbandonedChannels(StoreFacts store) {
     }
 
     /**
-     * Returns whether a replication source is not known to replicate from any server, other than its partner in a
-     * master-master pair.
+     * Returns whether a replication source is at the top of its replication chain, as far as freno has seen. A channel
+     * back to its partner in a master-master pair is ignored.
      */
     private boolean hasNoUpstreamSource(ServerFacts source, ServerFacts partner) {
         return !source.address().equals(partner.address())

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record ChannelHistory(long receivingNanos, long changedNanos, long repointedNanos, long removedNanos) {
     /**
-     * The time of an event that has never happened. The value is earlier than any real instant, and a duration can be
-     * subtracted from it without overflow.
+     * The timestamp for an event that has never happened. This value is earlier than any real timestamp, yet far enough
+     * from {@code Long.MIN_VALUE} that subtracting a duration does not overflow.
      */
     static final long NEVER = Long.MIN_VALUE / 2;
 

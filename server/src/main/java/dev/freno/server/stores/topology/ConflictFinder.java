@@ -59,8 +59,8 @@ final class ConflictFinder {
         for (InstanceKey replacedAddress : new TreeSet<>(claim.replaced())) {
             ServerFacts replaced = store.serverAt(replacedAddress);
             if (replaced != null && mayStillBePrimary(replaced, claimant)) {
-                // The replicas of the promoted server get all writes whichever of the two servers is the true primary,
-                // so their lag is measured as usual.
+                // The replicas of the promoted server receive all writes, whether the promoted server or the old
+                // primary is the true primary. So report the conflict only for the old primary and its other replicas.
                 PrimaryConflict conflict = splitBrainConflict(claimant, replaced);
                 store.servers().values().stream()
                         .filter(server -> isInSubtree(server, replaced) && !isInSubtree(server, claimant))
@@ -70,8 +70,8 @@ final class ConflictFinder {
     }
 
     /**
-     * Returns whether a primary that seems to have been replaced in a failover still looks like a working primary, and
-     * nothing proves the failover.
+     * Returns whether an apparent failover may really be a split brain: the old primary is writable, has its own writes
+     * or replicas, and neither the configuration nor an observed outage proves the failover.
      */
     private boolean mayStillBePrimary(ServerFacts replaced, ServerFacts claimant) {
         boolean isProven = store.isConfiguredPrimary(claimant)

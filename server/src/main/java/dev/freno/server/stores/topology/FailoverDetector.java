@@ -24,8 +24,9 @@ import java.util.stream.Collectors;
  */
 record FailoverDetector(StoreFacts store) {
     /**
-     * Two servers that wrote within this time of each other both count as writing. It is longer than the usual
-     * heartbeat interval of one second, so that the result does not alternate with each heartbeat.
+     * If the last writes of two servers are closer together than this, both servers count as actively writing, which
+     * suggests a split brain. The time exceeds the usual heartbeat interval of one second, so that the result does not
+     * alternate with each heartbeat.
      */
     private static final long CONCURRENT_WRITES_NANOS = 3_000_000_000L;
 
@@ -66,9 +67,8 @@ record FailoverDetector(StoreFacts store) {
     }
 
     /**
-     * Returns whether the evidence of promotions is still the same after a probe of one server. Only two things can
-     * have changed: the evidence for the probed server, and evidence that names it as a former or rival primary. New
-     * evidence for other servers is found when those servers are probed.
+     * Returns whether the failovers detected so far are unaffected by a new probe of one server. To save time, only the
+     * findings that involve the probed server are recomputed; other servers are examined when they are probed.
      */
     boolean isEvidenceUnchangedAfterProbe(Map<InstanceKey, PromotionEvidence> evidenceByServer, ServerFacts probed) {
         if (!promotionEvidenceOf(probed)
@@ -112,8 +112,8 @@ record FailoverDetector(StoreFacts store) {
                 }
             }
         }
-        // If an operator has skipped this candidate for primary, the operator has chosen the competing server as the
-        // primary, provided that the competing server is reachable.
+        // By running skip-host on one of two possible primaries, an operator chooses the other one. So do not treat the
+        // excluded server as promoted, provided that the other server is reachable.
         if (store.isSkipped(server) && (!rivals.isEmpty() || replaced.stream().anyMatch(store::isConnected))) {
             return PromotionEvidence.NONE;
         }
@@ -141,8 +141,8 @@ record FailoverDetector(StoreFacts store) {
                 server.writeHistory().lastWriteNanos() > other.writeHistory().lastWriteNanos();
         Relation relationByRecency = hasAllOfOther || wroteLast ? Relation.REPLACED : Relation.NONE;
         if (!other.isConnected() || other.isKnownReadOnly()) {
-            // A read-only server has written, and freno could not observe in which role. That is no evidence of a
-            // promotion if the other server is itself down or read-only.
+            // This server is read-only and has transactions of its own, but freno did not see whether it was a primary
+            // when it wrote them. Do not infer a failover from these transactions.
             boolean isUnexplained = server.isKnownReadOnly()
                     && server.writeHistory().localWrites().kind() == LocalWrites.WriteRole.UNOBSERVED;
             // When a primary becomes read-only for a switchover, a relay that writes a heartbeat also has the most
@@ -167,16 +167,16 @@ record FailoverDetector(StoreFacts store) {
                     : relationByRecency;
         }
         if (store.isDownstreamOf(server, other)) {
-            // If the promoted server has all transactions of its former source, its replicas get those too, so it can
-            // safely count as the primary. That needs a position of the source from after the channel stopped, which
-            // may be missing after freno itself was frozen.
+            // A promoted server that has all transactions of its former source can safely count as the primary, because
+            // its replicas miss nothing. The source's GTID set must have been read after replication stopped; an older
+            // set, as after a pause of the freno process, proves nothing.
             boolean isCurrent = other.writeHistory().probedNanos()
                     >= server.channelHistory().changedNanos();
             if (hasAllOfOther && isCurrent && !store.directReplicasOf(server).isEmpty()) {
                 return Relation.REPLACED;
             }
-            // A server that has written as a primary stays a rival while it is idle. Otherwise one stray write on the
-            // former source would decide which of the two is the primary.
+            // Keep reporting a split brain while a server that has written as a primary is idle. Otherwise one stray
+            // write on that server's former replication source would make the source the primary.
             boolean wroteAsPrimary = server.writeHistory().localWrites().kind() == LocalWrites.WriteRole.AS_PRIMARY;
             boolean mayBePrimary =
                     isListedOrHasReplicas(server) ? wroteAsPrimary || wroteRecently(server, other) : wroteLast;
@@ -186,8 +186,8 @@ record FailoverDetector(StoreFacts store) {
     }
 
     /**
-     * Treats a server as a rival, not the successor, of a writable upstream source whose transactions it lacks, because
-     * the server's replicas still need those transactions.
+     * Reports a split brain instead of a failover if the apparently promoted server lacks transactions of its writable
+     * replication source. The server's replicas still need those transactions.
      */
     private Relation treatSourceAsRival(
             ServerFacts server, ServerFacts other, boolean hasAllOfOther, Relation relationByRecency) {
@@ -197,9 +197,9 @@ record FailoverDetector(StoreFacts store) {
     }
 
     /**
-     * Returns whether an operator removed the replication channels of a server, as in a promotion, after the last write
-     * of a former primary. The former primary then does not count as the newer one, even if it has extra transactions
-     * that were lost in the failover.
+     * Returns whether a server's replication channels were removed ({@code RESET REPLICA ALL}) after the old primary's
+     * last write. If so, the server is the new primary, even if the old primary has extra transactions that were lost
+     * in the failover.
      */
     private static boolean wasPromotedAfter(ServerFacts promoted, ServerFacts former) {
         long removedNanos = promoted.channelHistory().removedNanos();
@@ -225,8 +225,8 @@ record FailoverDetector(StoreFacts store) {
     }
 
     /**
-     * Returns whether the store lists a server, or a replica replicates from it. Otherwise freno probes the server only
-     * because it appears to have been promoted.
+     * Returns whether a server is one of the store's hosts or has a replica. Any other server is probed only because it
+     * appears to have been promoted.
      */
     private boolean isListedOrHasReplicas(ServerFacts server) {
         return store.listed().contains(server.address())
@@ -239,9 +239,9 @@ record FailoverDetector(StoreFacts store) {
     }
 
     /**
-     * Returns whether a running replication channel delivers the writes of a primary. That is not the case if a
-     * promoted server's channel was never reset and has reconnected to the old primary, which has returned but has not
-     * written since.
+     * Returns whether a running replication channel delivers the writes of a current primary. For example, the result
+     * is false if a promoted server's leftover channel has reconnected to the old primary, which has restarted but
+     * receives no writes.
      */
     private boolean carriesWritesOfPrimary(SourceChannel channel, ServerFacts replica) {
         if (!channel.isReceiving()) {
@@ -257,9 +257,9 @@ record FailoverDetector(StoreFacts store) {
     }
 
     /**
-     * Returns whether a server was promoted while the former primary was unreachable. Writes during the outage are not
-     * enough if the server already wrote a heartbeat as a replica; then other replicas must also have been pointed at
-     * the server.
+     * Returns whether a server was promoted while the old primary was unreachable, judging by the server's writes
+     * during the outage. If the server already wrote as a replica, for example a heartbeat, writes prove nothing, so
+     * another replica must also have been repointed to the server.
      */
     private boolean wasPromotedDuringOutage(ServerFacts server, ServerFacts formerPrimary) {
         LocalWrites writes = server.writeHistory().localWrites();

@@ -49,7 +49,8 @@ record LastPromotion(
         if (primary == null || (last != null && primary.id().equals(last.id()))) {
             return new LastPromotion(last, previous);
         }
-        // If the last known primary is still a primary, as when the store lists two shards, no failover has happened.
+        // A second writable primary means a failover only if the previous primary has lost its role. A store with two
+        // shards has two primaries at once.
         boolean isReplaced = last != null
                 && (!roles.isPrimaryWithoutLag(last.address()) || last.address().equals(primary.address()));
         return new LastPromotion(PrimarySnapshot.of(primary), isReplaced ? last : null);

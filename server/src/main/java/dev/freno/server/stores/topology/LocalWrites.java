@@ -47,10 +47,11 @@ public record LocalWrites(
      * The server's replication state at the time of a probe, which decides whether a new write is an errant
      * transaction.
      *
-     * @param isReplicating whether the server is a replica with a running channel, below primaries that accept writes
-     * @param hasWritablePrimary whether the server's primaries answer and accept writes, so that no failover is due
-     * @param wasReadOnly {@code read_only} in the previous position probe; null if it is unknown
-     * @param isReadOnly {@code read_only} in this probe; null in a probe of the replication status, which lacks it
+     * @param isReplicating whether the server has a running replication channel, and its primaries accept writes
+     * @param hasWritablePrimary whether the server's primaries are reachable and writable, so that no failover is
+     *     expected
+     * @param wasReadOnly {@code read_only} in the previous probe; null if unknown
+     * @param isReadOnly {@code read_only} in this probe; null if the probe read only the replication status
      * @param isLate whether this probe came much later than planned, for example because freno's machine was frozen
      */
     public record ProbeContext(
@@ -103,8 +104,9 @@ public record LocalWrites(
     }
 
     /**
-     * Returns this record of a server's own transactions after freno has lost the connection. If the first observed
-     * write was waiting for a probe of {@code read_only}, the server's role during that write is now unknown.
+     * Returns an updated copy after freno has lost the connection to the server. If freno had just seen the server's
+     * first write and had not yet read {@code read_only}, it stays unknown whether the server wrote as a primary or as
+     * a replica.
      */
     LocalWrites recordOutage() {
         return needsReadOnlyCheck && kind == WriteRole.NOT_SEEN

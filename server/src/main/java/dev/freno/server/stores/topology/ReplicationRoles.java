@@ -109,8 +109,8 @@ public record ReplicationRoles(
                 .collect(Collectors.toUnmodifiableSet());
         InstanceKey readOnlyPrimary = writers.isEmpty()
                 ? primaries.keySet().stream()
-                        // Report the promoted server as the read-only primary, and not the primary that it replaced,
-                        // which is treated as read-only even if it is writable.
+                        // After a failover, name the promoted server as the read-only primary. The old primary is in
+                        // the read-only set too, even if it is writable, and must not be chosen.
                         .min(Comparator.comparing((InstanceKey primary) -> !replacedBy.containsKey(primary))
                                 .thenComparing(Comparator.naturalOrder()))
                         .orElse(null)
@@ -194,9 +194,9 @@ public record ReplicationRoles(
     }
 
     /**
-     * Returns the source addresses that lead freno to a different server than they lead the replicas, as after a
-     * virtual IP address has moved. Each address maps to the id of the server that the replicas are connected to. An
-     * address is not returned if freno reaches a replica there, because that replica's channel still leads to the right
+     * Finds virtual IP addresses that have moved: at such an address, freno's connection reaches a different server
+     * than the replicas' connections do. Each address maps to the id of the server that the replicas reach. If freno
+     * reaches a replica at the address, the address is left out, because that replica's channel leads on to the right
      * primary.
      */
     private static Map<InstanceKey, String> findMovedAddresses(Map<InstanceKey, ServerStatus> states) {
@@ -274,8 +274,8 @@ public record ReplicationRoles(
                 // server id.
                 sources.add(byId.getOrDefault(id, address));
             } else if (states.containsKey(address) || !anyConnected) {
-                // If the replica also has a channel in use, a channel that was never started counts only if freno can
-                // reach that channel's source.
+                // Ignore a replication channel that was never started if the replica uses another channel and freno has
+                // no status of the unused channel's source.
                 sources.add(address);
             }
         }
@@ -295,9 +295,9 @@ public record ReplicationRoles(
     }
 
     /**
-     * Returns the replication sources of all servers as they apply to the lag of one server. A node of a Galera cluster
-     * or replication group is compared directly with the other nodes, so the sources of those nodes are removed. An
-     * external source therefore counts only for the node that replicates from it.
+     * Returns the replication graph (each server's sources) for computing one server's lag. A Galera or Group
+     * Replication node is compared only with the other nodes and with its own external source, so the other nodes'
+     * sources are removed from the graph.
      */
     private static Map<InstanceKey, Set<InstanceKey>> sourceGraphFor(
             InstanceKey server, Map<InstanceKey, Set<InstanceKey>> sources, Map<InstanceKey, ServerStatus> states) {
@@ -375,7 +375,10 @@ public record ReplicationRoles(
         return primaries.containsKey(server);
     }
 
-    /** Returns whether a server is a primary that need not apply the writes of another primary. */
+    /**
+     * Returns whether a server is a primary that replicates from no other primary, and so cannot lag. The active
+     * servers of a master-master pair can lag.
+     */
     public boolean isPrimaryWithoutLag(InstanceKey server) {
         return isPrimary(server) && !primariesOf.containsKey(server);
     }
@@ -393,7 +396,10 @@ public record ReplicationRoles(
                         .allMatch(replica -> replica.getValue().equals(primariesOf.get(replica.getKey())));
     }
 
-    /** Returns whether a present primary is the same server as a primary of the earlier roles. */
+    /**
+     * Returns whether the primary at an address is the same server, judged by its server id, as the primary that an
+     * earlier topology had at a given address.
+     */
     public boolean isSamePrimary(InstanceKey old, ReplicationRoles before, InstanceKey primary) {
         String id = before.primaries.getOrDefault(old, "");
         return id.isEmpty() ? old.equals(primary) : id.equals(primaries.get(primary));

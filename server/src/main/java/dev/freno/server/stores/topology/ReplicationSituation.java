@@ -21,11 +21,11 @@ public enum ReplicationSituation {
     CHANNEL_NOT_RESET,
     /** A writable server has a channel to a source that is down or read-only, and nothing proves its promotion. */
     UNCONFIRMED_PROMOTION,
-    /** A replaced primary answers again, and does not replicate from the new primary. */
+    /** After a failover, the old primary is reachable again, but does not replicate from the new primary. */
     OLD_PRIMARY_RETURNS,
-    /** A replica still replicates from a replaced primary. */
+    /** After a failover, a replica still replicates from the old primary instead of the new one. */
     STRANDED_REPLICA,
-    /** A listed server has no replication source and is no primary, for example while it is restored from a dump. */
+    /** One of the store's hosts is neither a primary nor a replica, for example while it is restored from a dump. */
     DETACHED_REPLICA,
     /** The passive server of a master-master pair is down. */
     PASSIVE_PRIMARY_DOWN,

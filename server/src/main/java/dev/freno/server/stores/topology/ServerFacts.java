@@ -17,11 +17,15 @@ public interface ServerFacts {
     InstanceKey address();
 
     /**
-     * Returns the last replication status, which outlives the connection; null if the server has never reported one.
+     * Returns the server's last replication status, which is kept after the connection is lost; null if the server has
+     * never reported a status.
      */
     @Nullable ServerStatus status();
 
-    /** Returns {@code read_only} as of the last position probe; null if the server's position is not probed. */
+    /**
+     * Returns the server's {@code read_only} setting as last probed; null if freno does not read it, as on an ordinary
+     * replica.
+     */
     @Nullable Boolean isReadOnly();
 
     WriteHistory writeHistory();
@@ -98,8 +102,8 @@ public interface ServerFacts {
     }
 
     /**
-     * Returns whether this is a MySQL or MariaDB server outside of a cluster: only such servers need failover
-     * detection.
+     * Returns whether this is a MySQL or MariaDB server that uses neither Galera nor Group Replication. freno infers
+     * failovers from GTID sets only for such servers.
      */
     default boolean isNonClusterMySql() {
         ServerStatus state = status();

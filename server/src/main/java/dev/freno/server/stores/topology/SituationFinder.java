@@ -27,7 +27,7 @@ final class SituationFinder {
     /** All probed servers, sorted by address so that the same topology always produces the same message. */
     private final List<ServerFacts> servers;
 
-    /** The servers that the store lists and that no operator has skipped. */
+    /** The store's hosts, except those that an operator has excluded with {@code skip-host}. */
     private final List<ServerFacts> counted;
 
     SituationFinder(StoreFacts store, Topology topology, LastPromotion promotion) {

@@ -80,8 +80,9 @@ public record SplitBrainCheck(StoreFacts store, ReplicationRoles roles) {
                     return other;
                 }
             } else if (!hasStatus || clusterViewOf(other) != null || !isTogether) {
-                // Count this unreachable server as a possible member of another partition. That excludes servers that
-                // were last seen as ordinary replicas of this partition, because they accept no writes.
+                // An unreachable server may be accepting writes in another network partition, so count it. A server
+                // that was last seen as an ordinary replica of this partition is not counted, because it accepts no
+                // writes.
                 unreachable.add(other);
             }
         }
@@ -120,8 +121,8 @@ public record SplitBrainCheck(StoreFacts store, ReplicationRoles roles) {
     }
 
     /**
-     * Returns whether a host accounts for a Galera node that is missing among the reachable ones. That is so if the
-     * host is in {@code IgnoreHosts}, has left the cluster and accepts no writes, or is an unreachable node whose
+     * Returns whether a host explains why freno reaches fewer Galera nodes than {@code wsrep_cluster_size} reports.
+     * That is true for a host in {@code IgnoreHosts}, a node that has left the cluster, and an unreachable node, whose
      * failure refuses checks anyway.
      */
     private boolean accountsForMissingNode(InstanceKey host, String cluster) {

@@ -40,13 +40,15 @@ public record StoreFacts(
         return server != null && server.acceptsWrites();
     }
 
-    /** Returns whether an operator has skipped the server, at this address or at another one. */
+    /**
+     * Returns whether an operator has excluded the server with {@code skip-host}, under any of the server's addresses.
+     */
     boolean isSkipped(ServerFacts server) {
         return skipped.contains(server.address())
                 || skipped.stream().map(servers::get).anyMatch(other -> other != null && other.isSameServerAs(server));
     }
 
-    /** Returns whether {@code Primary} names the server, by this address or by another one. */
+    /** Returns whether the store's {@code Primary} setting names this server, under any of the server's addresses. */
     boolean isConfiguredPrimary(ServerFacts server) {
         ServerFacts primary = configuredPrimary == null ? null : servers.get(configuredPrimary);
         return server.address().equals(configuredPrimary) || (primary != null && primary.isSameServerAs(server));

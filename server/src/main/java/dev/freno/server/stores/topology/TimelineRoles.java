@@ -126,8 +126,8 @@ final class TimelineRoles {
                 candidates.values().stream().mapToLong(Timeline::number).max().orElse(Long.MIN_VALUE);
         candidates.values().removeIf(term -> term.number() < latest);
         if (!Collections.disjoint(candidates.keySet(), listed)) {
-            // If the store lists a primary on the latest timeline, drop the unlisted ones: an unlisted address is an
-            // alias that the standbys use, or a former address of the same primary.
+            // Prefer the primaries among the store's own hosts. Any other address on the same timeline is an alias that
+            // the standbys use, or a former address of the same primary.
             candidates.keySet().retainAll(listed);
         }
         return candidates.keySet();

@@ -36,7 +36,10 @@ public final class Topology {
 
     private final Map<InstanceKey, PromotionEvidence> promotionEvidence;
 
-    /** The former primaries and stopped replicas that lack the transactions of a promoted server. */
+    /**
+     * The servers that a failover has left behind: old primaries and stopped replicas that lack the new primary's
+     * transactions.
+     */
     private final Set<InstanceKey> replaced;
 
     /** The relays that accept writes, and on which freno has seen writes. */
@@ -167,9 +170,9 @@ public final class Topology {
     }
 
     /**
-     * Corrects the last replication status of an unreachable replica, which can be older than a move of the primary's
-     * virtual IP address. A channel no longer counts as connected if a reachable replica is now connected to another
-     * server at the same address.
+     * Marks an unreachable replica's channel as disconnected if the primary's virtual IP address has moved since that
+     * replica was last probed. The move shows in a reachable replica that is connected to a different server id at the
+     * same address.
      */
     private static ServerStatus withoutOutdatedConnections(StoreFacts store, ServerStatus last) {
         List<SourceChannel> current = store.servers().values().stream()
@@ -184,7 +187,10 @@ public final class Topology {
                 .toList());
     }
 
-    /** Returns whether an operator has skipped a PostgreSQL primary while another primary of its cluster answers. */
+    /**
+     * Returns whether a server is one of two PostgreSQL primaries of a cluster, and an operator has resolved that split
+     * brain by excluding this server with {@code skip-host}.
+     */
     private static boolean isSkippedRivalPrimary(StoreFacts store, ServerFacts server) {
         String cluster = systemIdIfPrimary(server);
         return cluster != null
@@ -247,8 +253,9 @@ public final class Topology {
     }
 
     /**
-     * Returns the servers that count as primaries although they still have replication channels. A server is left out
-     * if another promoted server, which is not its source, has replaced it or competes with it.
+     * Returns the promoted servers that count as primaries although their old replication channels were never reset. A
+     * server is left out if it has lost a later failover or is in a split brain, unless the other server is just its
+     * old replication source.
      */
     private static Set<InstanceKey> findPrimariesWithAbandonedChannels(
             StoreFacts store, Map<InstanceKey, PromotionEvidence> promotionEvidence) {
@@ -262,8 +269,8 @@ public final class Topology {
     }
 
     /**
-     * Returns, for each promoted server, the servers that it has replaced. An old primary never counts as having
-     * replaced a promoted server that still has a leftover channel to it.
+     * Returns, for each promoted server, the old primaries and stopped replicas that lack its transactions. The roles
+     * are never reversed just because a promoted server has a leftover replication channel to the old primary.
      */
     private static Map<InstanceKey, Set<InstanceKey>> findReplacedServers(
             StoreFacts store, Map<InstanceKey, PromotionEvidence> promotionEvidence, Set<InstanceKey> promoted) {
@@ -284,9 +291,9 @@ public final class Topology {
     }
 
     /**
-     * Returns the servers that are not receiving writes, so that no lag is measured against them while another primary
-     * is writable: read-only servers, stopped cluster nodes, and replaced primaries. A replaced primary is included
-     * only while it is reachable, because only then would freno notice new writes on it.
+     * Returns the servers that receive no writes: read-only servers, stopped cluster nodes, and old primaries after a
+     * failover. Lag is not measured against these servers while another primary is writable. An old primary is included
+     * only while it is reachable, so that freno would notice new writes on it.
      */
     private static Set<InstanceKey> serversThatDoNotWrite(StoreFacts store, Set<InstanceKey> replaced) {
         return store.servers().values().stream()
@@ -298,9 +305,9 @@ public final class Topology {
     }
 
     /**
-     * Returns the servers that freno must keep probing although they may be neither listed nor the source of a replica,
-     * because their state can change which server is the primary. An example is the old primary behind a promoted
-     * server's leftover channel.
+     * Returns the servers to probe in addition to the store's hosts and their replication sources, because their state
+     * can change which server is the primary. An example is the old primary to which a promoted server still has a
+     * replication channel.
      */
     private static Set<InstanceKey> findExtraServersToProbe(
             StoreFacts store, Map<InstanceKey, PromotionEvidence> promotionEvidence, Set<InstanceKey> promoted) {
@@ -309,9 +316,9 @@ public final class Topology {
                         systemIdIfPrimary(server) != null && store.skipped().contains(server.address()));
         Set<InstanceKey> extraServers = new HashSet<>();
         store.servers().forEach((address, server) -> {
-            // Keep probing the old sources of a promoted server. Also, if an operator has skipped a PostgreSQL primary,
-            // such as a standby that was promoted by mistake, probe the sources of the standbys to find the true
-            // primary.
+            // Keep probing the former replication sources of a promoted server. Also, if an operator has excluded a
+            // PostgreSQL primary with skip-host, such as a standby that was promoted by mistake, probe the sources of
+            // the standbys to find the true primary.
             if (promoted.contains(address)
                     || (isPostgresPrimarySkipped && store.listed().contains(address))) {
                 server.sources().forEach(source -> extraServers.add(source.address()));

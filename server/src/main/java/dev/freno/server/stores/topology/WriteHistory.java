@@ -144,7 +144,10 @@ public record WriteHistory(
         return unreachableNanos != NEVER_LOST && unreachableNanos > nanos;
     }
 
-    /** Returns whether this server has written since the other server became unreachable, and the other one has not. */
+    /**
+     * Returns whether this server has written since the other server became unreachable, while the other server has not
+     * written since. That suggests a failover to this server.
+     */
     boolean wroteAfterFailureOf(WriteHistory other) {
         return lastWriteNanos() > other.unreachableNanos && other.lastWriteNanos() <= other.unreachableNanos;
     }

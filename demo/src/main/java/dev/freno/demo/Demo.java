@@ -163,7 +163,8 @@ final class Demo {
                         "  curl -i " + url + "/check/my-job/" + scenario.storeName(),
                         "The configuration is " + node.configFile())
                 .forEach(terminal::printLine);
-        // Only for MariaDB: PostgreSQL has a process per connection, so one SIGSTOP would not freeze the server.
+        // Suggest freezing a replica with SIGSTOP only for MariaDB. PostgreSQL has a process per connection, so one
+        // SIGSTOP would not freeze the server.
         if (first instanceof MariaDbTestServer) {
             terminal.printLine("To freeze " + scenario.replica + " 1: kill -STOP " + first.pid() + "; then kill -CONT "
                     + first.pid());

@@ -26,7 +26,8 @@ public final class MariaDbTestServer extends DatabaseServer {
         this.command = mariaDb.commandLine(mariaDb.daemon(), data, cluster.files);
         command.addAll(List.of(
                 "--pid-file=" + data.resolve("pid"),
-                "--socket=", // no Unix socket: it is not needed, and its path is limited to 107 bytes
+                // Disable the Unix socket: tests do not need it, and its path is limited to 107 bytes.
+                "--socket=",
                 "--bind-address=" + LOCALHOST,
                 "--max-connections=500",
                 "--table-open-cache=400",
@@ -36,12 +37,14 @@ public final class MariaDbTestServer extends DatabaseServer {
                 "--performance-schema=OFF",
                 "--log-warnings=1",
                 "--server-id=" + id,
-                "--log-bin=binlog", // every server needs a binlog, because any replica may be promoted
+                // Every server needs a binary log, because any replica may be promoted.
+                "--log-bin=binlog",
                 "--relay-log=relay",
                 "--log-slave-updates",
                 "--binlog-format=ROW",
                 "--max-binlog-size=16M",
-                "--binlog-expire-logs-seconds=900", // the heartbeat alone writes 100 MB of binlog an hour
+                // Limit the size of the binary log, because the heartbeat alone writes 100 MB an hour.
+                "--binlog-expire-logs-seconds=900",
                 "--innodb-flush-log-at-trx-commit=2",
                 id == 1 ? "--read-only=OFF" : "--read-only=ON"));
         command.addAll(cluster.certificates()

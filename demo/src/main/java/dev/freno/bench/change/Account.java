@@ -11,7 +11,8 @@ enum Account {
     /** An account with read and write privileges on individual tables, which may not create {@code freno_jobs}. */
     GUEST,
     /**
-     * An account with the privileges of {@link #COLLEAGUE}, for the second tenant of a table with row-level security.
+     * A second account with table-level privileges, like {@link #COLLEAGUE}. Row-level security shows this account the
+     * rows of another tenant.
      */
     NEIGHBOUR;
 

@@ -24,7 +24,8 @@ record CommandGenerator(
 
     Command generate() {
         boolean hasOptions = action == Action.DELETE || action == Action.UPDATE || action == Action.MOVE;
-        // A move whose condition reads its own table is accepted only in the form with --move-to, so prefer that form.
+        // If the WHERE condition of an archiving job reads the table being archived, freno requires the option
+        // --move-to. So generate options more often than SQL for such jobs.
         boolean prefersOptions = action == Action.MOVE && reads == ConditionInput.ITS_OWN_TABLE && !dice.chanceOneIn(4);
         if (hasOptions && (dice.chanceOneIn(3) || prefersOptions)) {
             return commandExpectedToPass(optionArguments());
@@ -36,8 +37,8 @@ record CommandGenerator(
         // an item in between.
         boolean needsOneTransaction =
                 action == Action.DELETE_WITH_ITEMS && schema.items() == Schema.ForeignKey.RESTRICT;
-        // Plain SQL that selects its rows with a LIMIT is refused as the body of a batching loop, so prefer the {chunk}
-        // form.
+        // freno refuses plain SQL with a LIMIT, which looks like one iteration of a hand-written batching loop. So
+        // generate such jobs more often as SQL with the {chunk} placeholder.
         if (needsOneTransaction || dice.chanceOneIn(3) || (condition.contains(" limit ") && !dice.chanceOneIn(4))) {
             List<String> statements = statements(" where (" + conditionForServer() + ") and {chunk}");
             return commandExpectedToPass(

@@ -48,7 +48,8 @@ final class ConcurrentWriteGenerator {
     private String generateOrdersWrite(TablesSnapshot now) {
         Row target = pickOrder(now);
         String column = dice.pick(dice.chanceOneIn(5) ? COLUMNS : readColumns);
-        // Copying the value from another matching order keeps the row matching, but moves the row within an index.
+        // Copy the column value from another row that matches the job's WHERE condition. The updated row then moves
+        // within the index, but continues to match.
         Row changed =
                 target.withValue(column, dice.chanceOneIn(2) ? pickOrder(now).get(column) : rows.randomValue(column));
         return switch (dice.nextIntBetween(1, 8)) {

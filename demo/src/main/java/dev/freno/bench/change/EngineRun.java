@@ -91,7 +91,8 @@ final class EngineRun implements AutoCloseable {
                 case Step.Failed(SqlFailure failure) -> retryOrFail(failure);
             };
         } catch (SQLException failure) {
-            // The real command would exit here. Retrying simulates a user who runs the command again.
+            // After this error, a real "freno change" process would exit. The test retries, like a user who runs the
+            // command again.
             return retryOrFail(SqlFailure.of(failure));
         } catch (Refusal refusal) {
             return new ObservedStep.Refused(String.valueOf(refusal.getMessage()), refusal.advice());

@@ -4,7 +4,10 @@ package dev.freno.bench.change;
 enum Guarantee {
     /** If no other session writes, all tables end up as if the statements had run once, without chunks. */
     SAME_RESULT,
-    /** A row is changed only if it matches the condition, or would match had the job itself changed nothing. */
+    /**
+     * A job changes a row only if the row matches the WHERE condition at that moment, or would match without the job's
+     * own earlier changes.
+     */
     STILL_MATCHING,
     /** No row is changed twice, and a move copies exactly the rows that it deletes. */
     ONCE,

@@ -22,7 +22,10 @@ final class GuaranteeChecker {
     /** The factor by which a chunk may exceed its size, because chunk boundaries can be estimated from key density. */
     private static final int CHUNK_TOLERANCE = 2;
 
-    /** The number of parent and child rows that one transaction of {@code --children-first} may always delete. */
+    /**
+     * The test accepts a {@code --children-first} transaction that deletes up to this many parent and child rows,
+     * whatever the chunk size is.
+     */
     private static final int FAMILY_ROWS = 100;
 
     /** The maximum number of characters that one step may write to, or remove from, freno's checkpoint tables. */
@@ -85,8 +88,8 @@ final class GuaranteeChecker {
     }
 
     /**
-     * Records that the job must change the currently matching rows before it exits with status 0, unless those rows
-     * stop matching.
+     * Records the rows that match the job's WHERE condition now. A successful job must change each of these rows that
+     * continues to match.
      */
     void expectMatchingRows() {
         if (job.reads() != ConditionInput.CHANCE) {
@@ -177,7 +180,10 @@ final class GuaranteeChecker {
         return copied;
     }
 
-    /** Verifies that the step changed only items of matching orders, and returns the number of deleted items. */
+    /**
+     * Verifies that a step of the job changed child rows (table {@code items}) only if their parent row matches the
+     * WHERE condition. Returns the number of deleted child rows.
+     */
     private int checkItems(TablesSnapshot before, Set<Integer> orders, Set<Integer> allowed) {
         Set<Integer> deleted =
                 filter(before.items().keySet(), id -> !now.items().containsKey(id));
@@ -257,7 +263,7 @@ final class GuaranteeChecker {
         }
     }
 
-    /** Reports a violation of the property unless the set of wrong rows is empty. */
+    /** Fails the test case with a violation of the given guarantee if any wrong rows were found. */
     static void requireNoWrongRows(Set<Integer> wrongRows, Guarantee property, String what) {
         if (!wrongRows.isEmpty()) {
             throw property.violation(what, wrongRows);

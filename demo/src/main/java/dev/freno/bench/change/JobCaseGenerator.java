@@ -65,7 +65,10 @@ final class JobCaseGenerator {
             follows in (select n from orders where state = 'old')
             """;
 
-    /** Conditions that read the job's own table, match most of its 1,200 orders, and are fast without an index. */
+    /**
+     * WHERE conditions with a subquery on the table that the job changes. Each matches most of the 1,200 test rows, and
+     * is fast without an index.
+     */
     private static final String LARGE_CONDITIONS = """
             total < (select avg(total) + 40 from orders)
             n in (select n from (select n from orders order by created, n limit 11~) oldest)
@@ -133,11 +136,13 @@ final class JobCaseGenerator {
                 || schema.preventsSomeDeletes()) {
             return dice.pick(List.of(Action.MOVE, Action.MOVE, Action.DELETE, Action.UPDATE));
         }
-        // Avoid deletes: a cascade to an order that has items would violate the items' foreign key, even without freno.
+        // Avoid DELETE jobs for this schema: ON DELETE CASCADE could reach a row of "orders" that has child rows in
+        // "items", and violate their foreign key even without freno.
         if (schema.items() == ForeignKey.RESTRICT && schema.follows() == ForeignKey.CASCADE) {
             return dice.chanceOneIn(4) ? Action.COPY : Action.UPDATE;
         }
-        // freno must refuse a move whose delete cascades, so generate moves less often for such schemas.
+        // freno must refuse to archive rows if ON DELETE CASCADE would delete other rows with them. So generate fewer
+        // archiving jobs for such schemas.
         boolean cascades = schema.items() == ForeignKey.CASCADE || schema.follows() != ForeignKey.NONE;
         if (dice.chanceOneIn(cascades ? 8 : 3)) {
             return Action.MOVE;
@@ -158,10 +163,11 @@ final class JobCaseGenerator {
         if (schema.hasIndexes() && dice.chanceOneIn(4)) {
             return ConditionInput.AN_INDEX;
         }
-        // Copies and deletes with items get no condition that reads other orders. In a job with two plain statements,
-        // the second statement would evaluate such a condition against already changed rows.
+        // Jobs that copy rows or delete child rows get no WHERE condition that reads other rows of "orders". In a job
+        // with two SQL statements, the second would evaluate that condition against rows that the first has changed.
         boolean allowsOwnTable = action != Action.DELETE_WITH_ITEMS && action != Action.COPY;
-        // A table without a key allows no key list, so freno must refuse a condition that reads the job's own table.
+        // If the WHERE condition reads the table that the job changes, freno first collects the keys of all matching
+        // rows. freno must therefore refuse such a job on a table without a unique key.
         return allowsOwnTable && dice.nextIntBetween(1, schema.key() == Schema.Key.NONE ? 30 : 5) <= 2
                 ? ConditionInput.ITS_OWN_TABLE
                 : dice.pick(List.of(ConditionInput.THE_ROW, ConditionInput.OTHER_TABLES));
@@ -195,8 +201,8 @@ final class JobCaseGenerator {
         if (schema.hasTenants() || schema.quirk() == SpecialFeature.POLICY_KEEPS_ROWS) {
             return Account.COLLEAGUE;
         }
-        // MariaDB hides foreign keys from accounts with only table-level privileges, so freno must refuse their moves.
-        // Prefer the owner for moves.
+        // MariaDB hides foreign keys from accounts with only table-level privileges, so freno must refuse archiving
+        // jobs of these accounts. Run most archiving jobs as the owner of the database.
         if (action == Action.MOVE && schema.server() == ServerKind.MARIADB && !dice.chanceOneIn(3)) {
             return Account.OWNER;
         }

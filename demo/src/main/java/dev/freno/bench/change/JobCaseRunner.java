@@ -39,7 +39,8 @@ final class JobCaseRunner implements AutoCloseable {
     private final List<CommandRun> running = new ArrayList<>();
 
     /**
-     * Runs of the command that the simulated user has started, but that connect only after all other runs have ended.
+     * Simulated "freno change" processes that have been started, but connect to the database only after all other
+     * processes of the test case have ended.
      */
     private final Deque<CommandRun> waiting = new ArrayDeque<>();
 
@@ -126,7 +127,7 @@ final class JobCaseRunner implements AutoCloseable {
             server.controlDatabase().deleteAllRows();
             check = fillTables(server, job, rows);
             othersHaveWritten = false;
-            // Simulate the next night's run by dating the command an hour after the end of the first job.
+            // Simulate the next run of a nightly job: the same command starts an hour after the first job has ended.
             typedNanos = System.nanoTime() + Duration.ofHours(1).toNanos();
             runToEnd(Set.of());
         }
@@ -191,7 +192,8 @@ final class JobCaseRunner implements AutoCloseable {
             waiting.add(new CommandRun(second, Account.NEIGHBOUR.userName()));
         }
         if (events.contains(InjectedEvent.LOSE_CONNECTION) && dice.chanceOneIn(3)) {
-            // This fault hits the job's first write, or the checks before that write.
+            // Schedule the connection loss before the job starts, so that the loss hits the job's preparatory queries
+            // or its first write.
             scheduleConnectionLoss(running.getFirst(), false);
         }
         for (int step = 0; !running.isEmpty() || !waiting.isEmpty(); step++) {
@@ -330,8 +332,8 @@ final class JobCaseRunner implements AutoCloseable {
                     ? others.generateWrite(check.currentSnapshot())
                     : others.generateKeyUpdate(check.currentSnapshot());
             try {
-                // Write to the control database first. It still has the rows that the job has deleted, so any foreign
-                // key violation occurs there, before the job's database is changed.
+                // Write first to the control database, a copy that the job never changes. If the write violates a
+                // foreign key, it fails there, before the job's database is changed.
                 server.controlDatabase().execute(List.of(sql));
             } catch (SQLException refused) {
                 if (String.valueOf(refused.getSQLState()).startsWith(INTEGRITY_VIOLATION)) {
@@ -501,7 +503,8 @@ final class JobCaseRunner implements AutoCloseable {
                 if (!othersHaveWritten || !String.valueOf(refused.getSQLState()).startsWith("23")) {
                     throw refused;
                 }
-                // Another session has inserted a child row for a skipped row, so the foreign key prevents the delete.
+                // freno has left a parent row undeleted, and another session has since inserted a child row for that
+                // parent. The foreign key therefore prevents the DELETE.
                 return;
             }
             check.checkNoOrderChangedTwice();

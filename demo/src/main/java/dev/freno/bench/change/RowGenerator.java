@@ -20,7 +20,10 @@ final class RowGenerator {
     /** The modulus with which the keys are shuffled: a prime that is larger than the row count of any test table. */
     private static final int KEYS = 2_003;
 
-    /** An order with this many items does not fit into one transaction of {@code --children-first}. */
+    /**
+     * A number of child rows that is too large for {@code --children-first} to delete with their parent row in one
+     * transaction.
+     */
     private static final int LARGE_FAMILY = 130;
 
     private final SeededRandom dice;
@@ -30,8 +33,8 @@ final class RowGenerator {
     private int lastItem;
 
     /**
-     * The number {@code n} of the last order before the latest reload. Keys count from here, so each load has the same
-     * keys.
+     * The serial number (column {@code n}) of the last row generated before the test table was reloaded. Primary keys
+     * are computed relative to this number, so that each reload produces the same keys.
      */
     private int loadedAfter;
 
@@ -82,7 +85,9 @@ final class RowGenerator {
         return "(" + ++lastItem + ", " + order + ", " + (dice.chanceOneIn(3) ? "'late'" : "'sent'") + ")";
     }
 
-    /** Generates a row of {@code orders} whose column {@code follows} refers to no other order. */
+    /**
+     * Generates a row of the test table {@code orders} whose self-referencing foreign key, {@code follows}, is NULL.
+     */
     Row generateOrder() {
         int n = ++lastOrder;
         int place = n - loadedAfter;

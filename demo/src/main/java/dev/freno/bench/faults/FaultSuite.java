@@ -31,7 +31,10 @@ import java.util.concurrent.locks.LockSupport;
  * <p>Not thread-safe; {@link #run} blocks.
  */
 public final class FaultSuite implements AutoCloseable {
-    /** The name of the store whose only replica is never stalled or frozen, although a failover may promote it. */
+    /**
+     * The name of the test store (a group of monitored database hosts) that contains only the healthy replica. The
+     * fault suite never stalls that replica, but may promote it in a failover.
+     */
     public static final String STEADY = "steady";
 
     /** The name of the store that contains both the healthy replica and the replica that gets stalled or frozen. */
@@ -211,7 +214,8 @@ public final class FaultSuite implements AutoCloseable {
     }
 
     /**
-     * Returns the apps and hosts whose actual rule cannot result from the clients' commands.
+     * Returns the apps and hosts whose throttling rule on the freno nodes is not a possible result of the commands that
+     * the test clients sent.
      *
      * @param ratios the throttle ratio of each rule that the nodes list
      * @param possible the permitted states of each app or host; any other app or host must have no rule

@@ -133,8 +133,8 @@ final class RequestJournal implements AutoCloseable {
     }
 
     /**
-     * Returns, for each app or host that may still have a rule, the states in which its request history can have left
-     * that rule.
+     * Returns the possible final states (such as throttled or not throttled) of each app or host that may have a rule.
+     * Several states are possible if the outcome of a command is unknown.
      */
     synchronized Map<String, Set<RequestKind>> possibleRules() {
         return Map.copyOf(possibleRules);

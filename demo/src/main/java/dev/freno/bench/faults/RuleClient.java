@@ -86,7 +86,8 @@ final class RuleClient implements AutoCloseable {
                 String subject = (isHost ? RequestKind.HOST_PREFIX : "app-") + name + "-" + i;
                 List<RecordedRequest> calls = new CopyOnWriteArrayList<>();
                 Thread commanding = Thread.startVirtualThread(() -> sendRandomRequests(subject, isHost, calls));
-                // Only apps are checked concurrently, because a check does not reveal whether a host is skipped.
+                // Send concurrent checks only if the commands concern an app. For a host, checks do not reveal
+                // whether skip-host has taken effect.
                 while (commanding.isAlive() && !isHost) {
                     boolean steady = concurrentChecker.random.nextBoolean();
                     recordRequest(
@@ -126,7 +127,8 @@ final class RuleClient implements AutoCloseable {
             }
             recordRequest(caller.sendRequest(subject, action), calls);
         }
-        // Remove most rules again, because a node stores at most 10,000 rules.
+        // Remove most of the test's throttles and skip-host rules after use, because a freno node stores at most 10,000
+        // rules.
         if (random.nextInt(KEPT_ONE_IN) > 0) {
             recordRequest(caller.sendRequest(subject, RequestKind.LIFT), calls);
         }

@@ -36,13 +36,18 @@ final class AnswerVerifier {
     private final NeedlessRefusals needless = new NeedlessRefusals();
 
     private boolean expectsAllowed;
-    /** How many checks freno has allowed in the current healthy period, in which every check must be allowed. */
+    /**
+     * The number of checks that freno has answered with HTTP 200 since the simulation began to require that answer,
+     * after the latest repair.
+     */
     private int allowedChecks;
 
     private @Nullable String wrongAnswer;
     private int refusals;
 
-    /** Since when checks have been refused although all servers are healthy; {@link #NEVER} if they are not. */
+    /**
+     * The time since which freno has been refusing checks although all servers are healthy; otherwise {@link #NEVER}.
+     */
     private long needlessSinceNanos = NEVER;
 
     /** The instant of the latest promotion that freno has had time to notice. */
@@ -74,8 +79,8 @@ final class AnswerVerifier {
     }
 
     /**
-     * Sends the check of an ordinary job, which keeps the store from becoming dormant. Also measures for how long
-     * checks are refused although all servers are healthy.
+     * Sends a check as a bulk job would, so that freno keeps probing the servers at its normal rate. Also measures for
+     * how long freno refuses checks although all servers are healthy.
      */
     void sendCheck() {
         Verdict verdict = node.receivesChecks && !world.scheduler.isNodeFrozen() ? node.check() : null;
@@ -220,24 +225,25 @@ final class AnswerVerifier {
     }
 
     /**
-     * Returns whether freno may still mistake a server for a primary, so that the server's lag is excused. That is so
-     * for two seconds after a promotion. It is also so for a server that has been reachable for less than two seconds
-     * since the promotion, if freno may last have seen a replica of that server: the new primary, or a host that was
-     * skipped or unlisted.
+     * Returns whether freno may ignore a replica's lag because a recent failover makes the replica look like a primary.
+     * The simulation tolerates this for two seconds after the promotion. A replica that was unreachable at that time
+     * gets two seconds from its return, if freno may have outdated evidence that another host replicates from that
+     * replica. The other host can be the new primary, or a host that was excluded by {@code skip-host} or missing from
+     * host discovery.
      */
     private boolean mayBeMistakenForPrimary(SimulatedServer server) {
         long lastProbedNanos = world.scheduler.nowNanos() - STATUS_PROBE_NANOS;
         return server.reachedNanos > lastProbedNanos
                 && (world.promotedNanos > lastProbedNanos
-                        || world.hasMisleadingIncidents // the new primary may only just have lost its replication
-                                                        // channel
+                        // The new primary's replication channel may have been removed only a moment ago.
+                        || world.hasMisleadingIncidents
                         || world.primary.sourceAddress != null
                         || world.servers.stream().anyMatch(other -> other.leftOutNanos > lastProbedNanos));
     }
 
     /**
-     * Returns whether an operator has skipped the true primary while another server looks like a primary. freno then
-     * measures lag against that other server.
+     * Returns whether an operator has excluded the true primary with {@code skip-host} while another server looks like
+     * a primary. freno then measures lag against that other server.
      */
     private boolean hasOperatorChosenAnotherPrimary() {
         return isSkipped(world.primary)

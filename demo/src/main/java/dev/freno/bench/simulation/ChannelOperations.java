@@ -24,7 +24,10 @@ final class ChannelOperations {
         followUps.scheduleAfter(millis, () -> replica.isReplicationStopped &= replica == world.primary);
     }
 
-    /** Stops the replication of a relay, if there is one. The replicas below the relay stay connected to it. */
+    /**
+     * Stops replication on a relay (an intermediate replica), if the cluster has one. The relay's own replicas stay
+     * connected to the relay.
+     */
     void stopRelayReplication(int millis) {
         world.servers.stream()
                 .filter(server -> server != world.primary && hasReplica(server))
@@ -63,7 +66,10 @@ final class ChannelOperations {
         });
     }
 
-    /** Moves a replica below another replica. Half of these relays are writable, and write a heartbeat. */
+    /**
+     * Makes one replica replicate from another replica, which thereby becomes a relay. In half of the cases, the relay
+     * is writable and writes its own heartbeat.
+     */
     void moveBelowRelay(SimulatedServer replica) {
         List<SimulatedServer> relays = world.servers.stream()
                 .filter(other -> other != replica && other != world.primary && sourceOf(other) == world.primary)
@@ -136,7 +142,8 @@ final class ChannelOperations {
                 .toList();
         for (SimulatedServer replica : replicas) {
             if (replica.hasClonedUuid()) {
-                replica.restartWithNewUuid(); // MySQL refuses a replica that has the UUID of its source
+                // MySQL refuses a replica that has the same server_uuid as its replication source.
+                replica.restartWithNewUuid();
             }
             replica.isReplicationStopped = false;
             replica.isReadOnly = !staysWritable(replica);
@@ -160,8 +167,8 @@ final class ChannelOperations {
     }
 
     /**
-     * Returns whether the primary's replication channel leads to the server that is down for maintenance, and that
-     * server is not a relay.
+     * Returns whether the current primary is still configured to replicate from the old primary, which is down for
+     * maintenance. A relay under maintenance does not count as an old primary.
      */
     private boolean isOldPrimaryUnderMaintenance() {
         SimulatedServer down = world.underMaintenance;

@@ -124,7 +124,9 @@ final class FailoverOperations {
         world.logEvent(
                 next + " is promoted to replace " + world.primary + (keepsChannel ? ", and keeps its channel" : ""));
         if (next.hasClonedUuid()) {
-            next.restartWithNewUuid(); // otherwise two servers would give the same GTID to different transactions
+            // Give a cloned server a new server_uuid before its promotion, so that two servers do not assign the same
+            // GTID to different transactions.
+            next.restartWithNewUuid();
         }
         if (keepsChannel) {
             next.disconnectFromSource();

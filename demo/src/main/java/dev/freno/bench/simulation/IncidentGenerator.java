@@ -147,8 +147,9 @@ final class IncidentGenerator {
     }
 
     /**
-     * Ends all incidents, so that jobs must be allowed to write. Sometimes one server stays down and is skipped, and
-     * sometimes freno is restarted, so that it must recognise the situation without having seen how it came about.
+     * Ends all simulated incidents, after which freno must allow checks again. Sometimes one server stays down,
+     * excluded by {@code skip-host}. Sometimes freno is restarted, and must then work out the topology without its
+     * earlier probe results.
      */
     void repairEverything() {
         followUps.cancelAll();

@@ -109,8 +109,8 @@ final class NodeIncidents {
     }
 
     /**
-     * Undoes all incidents that affect the freno node or host discovery. Afterwards, only a server that is down for
-     * maintenance remains skipped.
+     * Undoes all simulated incidents that affect the freno node or host discovery. All {@code skip-host} rules are
+     * removed, except for a server that is down for maintenance.
      */
     void undoIncidents() {
         world.scheduler.freezeNode(0);

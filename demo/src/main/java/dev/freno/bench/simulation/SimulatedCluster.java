@@ -63,8 +63,8 @@ final class SimulatedCluster {
     boolean isApplicationPaused;
 
     /**
-     * The server that stays down for maintenance, and skipped, after all other incidents are repaired; null if there is
-     * none.
+     * The server that stays down for maintenance, excluded by {@code skip-host}, after all other incidents are
+     * repaired; null if there is none.
      */
     @Nullable SimulatedServer underMaintenance;
 
@@ -80,8 +80,8 @@ final class SimulatedCluster {
     private final RandomGenerator random;
 
     /**
-     * When each transaction that the primary got from another server, or had before its promotion, began to count as
-     * written on the primary. A replica that lacks the transaction lags from that instant.
+     * For each transaction that the primary received by replication, the time from which a replica without that
+     * transaction counts as lagging: the transaction's arrival on the primary, or the primary's promotion.
      */
     private final Map<SimulatedTransaction, Long> arrivalOnPrimaryNanos = new HashMap<>();
 
@@ -119,7 +119,8 @@ final class SimulatedCluster {
         if (hasMisleadingIncidents && randomInt(3) == 0) {
             addSecondCluster();
         }
-        writeOnPrimary(); // even an idle primary has at least one transaction, which created its tables
+        // Even an idle primary has at least one transaction: the one that created its tables.
+        writeOnPrimary();
         runStep();
     }
 
@@ -276,7 +277,8 @@ final class SimulatedCluster {
         isApplicationPaused = false;
         // Use a timeline that no server has used yet, as PostgreSQL does with a shared WAL archive.
         next.timeline = ++newestTimeline;
-        // Transactions that the old primary lacks count towards the other servers' lag only from now on.
+        // If the new primary has transactions that the old primary lacks, servers without these transactions count as
+        // lagging only from the time of the promotion.
         next.log.stream().filter(write -> !primary.hasExecuted(write)).forEach(this::recordArrivalOnPrimary);
         for (SimulatedServer server : servers) {
             server.verifiedPrefix = 0;
@@ -285,7 +287,8 @@ final class SimulatedCluster {
         primary = next;
         promotedNanos = scheduler.nowNanos();
         if (dialect instanceof PostgresDialect) {
-            writeOnPrimary(); // PostgreSQL writes an end-of-recovery record when it is promoted
+            // PostgreSQL writes an end-of-recovery record to the WAL when a standby is promoted.
+            writeOnPrimary();
         }
     }
 

@@ -20,8 +20,8 @@ final class SimulatedHostDiscovery implements HostDiscoverySource {
     static final long NEVER = Long.MAX_VALUE;
 
     /**
-     * freno drops a host that the proxy omits once the host has been unreachable for three seconds. This value adds one
-     * second as a margin.
+     * The time after which freno may stop monitoring an unreachable host that host discovery no longer lists: three
+     * seconds, plus one second as a margin.
      */
     private static final long DROP_AFTER_NANOS = 4_000_000_000L;
 
@@ -31,7 +31,10 @@ final class SimulatedHostDiscovery implements HostDiscoverySource {
      * servers.
      */
     private final @Nullable SimulatedServer neverListed;
-    /** The hosts that the proxy omits at present, and whether an operator has taken them out on purpose. */
+    /**
+     * The hosts that are currently missing from the simulated proxy's server list, each with whether an operator has
+     * removed the host on purpose.
+     */
     private final Map<SimulatedServer, Boolean> omitted = new HashMap<>();
 
     private final Map<SimulatedServer, DiscoveredHost> listings = new HashMap<>();
@@ -53,8 +56,9 @@ final class SimulatedHostDiscovery implements HostDiscoverySource {
 
     SimulatedHostDiscovery(SimulatedCluster world) {
         this.world = world;
-        // Only some stores may leave the primary unlisted. With two servers, a switchover would leave no replica in the
-        // list, and for PostgreSQL the manual requires listing all servers.
+        // Some simulation runs list only the replicas in host discovery. That needs MySQL or MariaDB with at least
+        // three servers: with two, no listed replica would remain after a switchover, and on PostgreSQL freno requires
+        // all servers to be listed.
         boolean mayListOnlyReplicas = world.servers.size() > 2 && !(world.dialect instanceof PostgresDialect);
         neverListed = mayListOnlyReplicas && world.randomInt(3) == 0 ? world.primary : null;
         if (neverListed != null) {
@@ -95,8 +99,8 @@ final class SimulatedHostDiscovery implements HostDiscoverySource {
     }
 
     /**
-     * Returns since when freno has had the server in the store, or {@link #NEVER} if freno need not have discovered the
-     * server.
+     * Returns the time since which host discovery has been reporting this server to freno, or {@link #NEVER} if the
+     * server may be undiscovered.
      */
     long discoveredSinceNanos(SimulatedServer server) {
         DiscoveredHost listing = listings.get(server);

@@ -107,12 +107,13 @@ final class SimulatedNode implements AutoCloseable {
         final HostInventory inventory;
         final RunningStores running;
 
-        /**
-         * Completes when the newer readings arrive for which the last check is waiting; null if no check is waiting.
-         */
+        /** Completes when the probe results arrive that a pending check is waiting for; null if no check is pending. */
         @Nullable CompletableFuture<Void> awaitedReadings;
 
-        /** The state of the store when the last verification check was refused; null if that check was not refused. */
+        /**
+         * The store's state at the simulation's last refused check, kept to avoid repeating the check while the state
+         * is unchanged; null if the last check was not refused.
+         */
         @Nullable StoreState refusedState;
 
         boolean wasLeading;
@@ -269,8 +270,8 @@ final class SimulatedNode implements AutoCloseable {
     }
 
     /**
-     * Like {@link #check}, but returns null without a check if the last one was refused and only the time has changed
-     * since. Time alone never turns a refusal into a 200.
+     * Sends a check like {@link #check}. To save time, returns null instead if the previous check was refused and the
+     * store's state is unchanged, because that check would be refused again.
      */
     @Nullable Verdict checkUnlessStillRefused() {
         LiveStore served = process.stores.find(key);

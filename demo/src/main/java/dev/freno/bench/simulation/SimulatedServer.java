@@ -74,8 +74,8 @@ final class SimulatedServer {
     /** The server's PostgreSQL timeline, which each promotion increases. */
     long timeline = 1;
     /**
-     * How many transactions at the start of the primary's log this server is known not to be missing. The search for
-     * the oldest missing transaction resumes there.
+     * The number of transactions at the start of the primary's log that need no further comparison with this server.
+     * The search for the server's oldest missing transaction resumes at this index.
      */
     int verifiedPrefix;
     /** The server's parsed GTID position, cached because probes are more frequent than writes; null after a write. */
@@ -118,7 +118,7 @@ final class SimulatedServer {
     long demotedNanos = Long.MIN_VALUE / 2;
     /** The last instant at which freno could not reach the server. */
     long unreachableNanos;
-    /** The last time at which the server was skipped, or omitted by host discovery. */
+    /** The last time at which this server was excluded by {@code skip-host}, or was missing from host discovery. */
     long leftOutNanos = Long.MIN_VALUE;
 
     SimulatedServer(int number) {

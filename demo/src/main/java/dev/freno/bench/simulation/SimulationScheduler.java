@@ -176,7 +176,9 @@ final class SimulationScheduler {
         blockedThreads--;
     }
 
-    /** Shortens a timeout, so that its thread wakes after this time at the latest. */
+    /**
+     * Shortens the timeout of a blocked thread, so that the thread wakes after the given simulated time at the latest.
+     */
     void shortenTimeout(ScheduledStep timeout, long nanos) {
         if (queue.remove(timeout)) {
             timeout.atNanos = Math.min(timeout.atNanos, nowNanos + nanos);

@@ -40,7 +40,7 @@ final class BulkJob {
                 lastChunk = Duration.ofNanos(System.nanoTime() - begin);
             }
         } catch (InterruptedException e) {
-            // stop() has interrupted the job during a pause.
+            // The interrupt comes from stop(), and ends the bulk job during a pause between two chunks.
         } catch (SQLException e) {
             throw new IllegalStateException("the job failed", e);
         }

@@ -34,7 +34,8 @@ public final class PostgresPrimary extends BenchPrimary {
                 .withSetting("wal_writer_delay", "10ms")
                 .withSetting("max_wal_size", "8GB")
                 .withSetting("checkpoint_timeout", "1h")
-                // Turn full_page_writes off: they follow each checkpoint, and so would slow down the start of each run.
+                // Turn off full_page_writes. Full-page images are written after each checkpoint, and would slow down
+                // the start of each benchmark run.
                 .withSetting("full_page_writes", "off")
                 .withSetting("autovacuum", "off")));
         primary.createTables(scenario);

@@ -30,7 +30,10 @@ final class ChangeRehearsal {
                "Clusters": {"train": {"StaticHostsSettings": {"Hosts": ["%1$s"]}}}}}
             """.formatted(NO_SERVER);
 
-    /** Identifies each jar whose classes a job loads after the database login, by one class file in that jar. */
+    /**
+     * Names one class file from each jar that a job needs after the database login. The training run finds the jars by
+     * these files, and preloads their classes.
+     */
     private static final List<String> JARS = List.of(
             "dev/freno/cli/Freno.class",
             "dev/freno/client/Freno.class",
@@ -78,7 +81,8 @@ final class ChangeRehearsal {
                 try {
                     Class.forName(entry.getName().replaceFirst("\\.class$", "").replace('/', '.'), false, loader);
                 } catch (ClassNotFoundException | LinkageError needsOptionalLibrary) {
-                    // This class needs an optional library that is not installed, so a real job cannot load it either.
+                    // Skip a class that needs an optional library which is not installed. A real job cannot load that
+                    // class either.
                 }
             }
         }

@@ -195,7 +195,8 @@ public final class Freno extends FrenoCommand {
         List<String> sections = new ArrayList<>(line.getHelpSectionKeys());
         sections.remove(UsageMessageSpec.SECTION_KEY_OPTION_LIST);
         sections.remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
-        // CommandLine.setHelpSectionKeys would remove the options from the help of all subcommands, too.
+        // Set the help sections on this command only: CommandLine.setHelpSectionKeys would also remove the options from
+        // the help of all subcommands.
         line.getCommandSpec().usageMessage().sectionKeys(sections);
     }
 
@@ -257,7 +258,8 @@ public final class Freno extends FrenoCommand {
         if (flags.loadConfig(spec.commandLine()) == null) {
             return EXIT_FAILED;
         }
-        spec.commandLine().usage(rawOut()); // the unfiltered stream keeps picocli's colours
+        // Print the help to the unfiltered output stream, so that its colours are kept.
+        spec.commandLine().usage(rawOut());
         return EXIT_OK;
     }
 

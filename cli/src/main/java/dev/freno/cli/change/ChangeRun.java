@@ -305,8 +305,8 @@ public final class ChangeRun {
     }
 
     /**
-     * Returns a sentence on whether repeating the command resumes or starts over. For a script, the riskiest case among
-     * its jobs applies.
+     * Returns a sentence that tells the user whether running the command again resumes the job or starts over. For a
+     * script with several jobs, the sentence describes the job that is least safe to repeat.
      */
     private static String describeRerun(List<ChunkLoop> loops, String opening) {
         List<RestartBehavior> answers =
@@ -335,7 +335,7 @@ public final class ChangeRun {
             }
             isFinished = true;
         } catch (InterruptedException stopped) {
-            // The dry run was stopped, which the message below reports.
+            // The user or the time limit has stopped the dry run. That is reported afterwards, and is not an error.
         } catch (SQLException | IllegalArgumentException failed) {
             if (!isCausedByStop(failed)) {
                 throw failed;

@@ -63,7 +63,9 @@ final class JobDryRun {
             MatchingRowCounter count = job.startRowCount();
             if (count != null) {
                 long rows = count.countRows();
-                run.stop().throwIfStopRequested(); // a cancelled count can return a wrong number on MySQL
+                // Do not print the row count after a stop request: on MySQL, a cancelled count can return a wrong
+                // number.
+                run.stop().throwIfStopRequested();
                 view.printLine((change.table().isEmpty() ? "" : change.table() + ": ")
                         + RowTotals.formatMatchingRows(rows)
                         + estimateDuration(trial, rows));

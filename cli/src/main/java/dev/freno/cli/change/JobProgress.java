@@ -15,7 +15,7 @@ final class JobProgress {
     private final CompletionForecast byRowsChanged = new CompletionForecast();
     private Step.@Nullable ChunkDone latest;
 
-    /** The number of matching rows that was printed to the user after the first count; negative before that. */
+    /** The number of matching rows that the first count found and printed; negative until that count is done. */
     private long announcedRows = -1;
 
     /** The number of rows that still matched the job's condition in the latest count. */
@@ -57,8 +57,8 @@ final class JobProgress {
     }
 
     /**
-     * Returns how many rows the job's first statement has changed in this run. Only the first statement is used,
-     * because the count of matching rows is made for that statement too.
+     * Returns how many rows the job has changed in this run. For a job with several statements, such as the INSERT and
+     * DELETE of a move, only the first statement counts, as in the count of matching rows.
      */
     long rowsChangedInThisRun() {
         return latest == null ? 0 : latest.changed() - start.changed();

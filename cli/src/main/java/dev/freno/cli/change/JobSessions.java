@@ -167,7 +167,8 @@ final class JobSessions implements SessionSource, AutoCloseable {
         try (Connection connection = database.connect()) {
             return Optional.of(database.rowSecurityHint(connection, table)).filter(why -> !why.isEmpty());
         } catch (SQLException unknown) {
-            return Optional.empty(); // a missing hint is no reason to report a finished job as failed
+            // If the query about row level security fails, omit the hint, and do not fail the finished job.
+            return Optional.empty();
         }
     }
 

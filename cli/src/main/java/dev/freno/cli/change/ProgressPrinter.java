@@ -42,7 +42,10 @@ final class ProgressPrinter implements ThrottleListener {
     private final List<JobProgress> jobs = new ArrayList<>();
     private final Set<String> printedNotes = new HashSet<>();
 
-    /** The verb for changed rows in messages, such as "deleted". It is used while no table has a row count yet. */
+    /**
+     * The verb for changed rows in messages, such as "deleted", until the first chunk reports what it did to each
+     * table.
+     */
     private String verb;
 
     private String table = "";
@@ -56,7 +59,10 @@ final class ProgressPrinter implements ThrottleListener {
     private Duration held = Duration.ZERO;
     private Duration slowed = Duration.ZERO;
 
-    /** The run's working time, without throttling, at the end of the previous pause for {@code --gentle}. */
+    /**
+     * How long the run had worked, not counting throttled time, when the last {@code --gentle} pause ended. The
+     * duration of the next chunk is measured from this value.
+     */
     private Duration workedAtLastRest = Duration.ZERO;
 
     /** Starts timing the run, with a clock that returns epoch milliseconds. */

@@ -30,7 +30,8 @@ record RunContext(
     void pauseBeforeRetry(RetryPolicy retries, SqlFailure failure, String warning)
             throws SQLException, InterruptedException {
         if (failure.kind() == SqlFailure.Kind.FINAL) {
-            // Thrown even after a stop request, because the error may report that a commit's outcome is unknown.
+            // Throw a permanent error even if the user has stopped the run, because the error may report that a
+            // commit's outcome is unknown.
             throw failure.cause();
         }
         sessions.onChunkFailed(failure);

@@ -101,7 +101,8 @@ final class RunMonitor implements AutoCloseable {
                 }
                 lastCommitWait = wait;
             } catch (SQLException unreachable) {
-                // A database failure also affects the job's own connection, and is reported there.
+                // Ignore a failed poll for waiting commits. If the database is down, the job's own connection reports
+                // the error.
             }
         });
     }

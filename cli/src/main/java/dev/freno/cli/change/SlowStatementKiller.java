@@ -46,7 +46,8 @@ final class SlowStatementKiller implements AutoCloseable {
     private void pollProcessList() {
         try {
             while (true) {
-                TimeUnit.SECONDS.sleep(POLL_SECONDS); // sleep first, so that a short job needs no second connection
+                // Sleep before the first poll, so that a short job never opens the polling connection.
+                TimeUnit.SECONDS.sleep(POLL_SECONDS);
                 pollWhileConnected();
             }
         } catch (InterruptedException closed) {
@@ -59,7 +60,9 @@ final class SlowStatementKiller implements AutoCloseable {
             while (true) {
                 WatchedSession watched = session();
                 if (watched == null || !Sql.queryString(connection, SERVER).equals(watched.server)) {
-                    return; // after a failover, the host name leads to another server
+                    // Kill nothing if the job has no session on this server. After a failover, the same connection id
+                    // could belong to another application.
+                    return;
                 }
                 if (exceedsTimeout(connection, watched)) {
                     Sql.execute(connection, "KILL QUERY " + watched.id);

@@ -70,7 +70,7 @@ final class StatementCanceller {
                     Thread.sleep(REPEAT);
                 }
             } catch (InterruptedException exiting) {
-                // Only the end of the process interrupts this thread.
+                // The cancelling thread is only interrupted when the process exits, so there is nothing to clean up.
             }
         });
     }
@@ -106,8 +106,9 @@ final class StatementCanceller {
                 other.setNetworkTimeout(Runnable::run, Math.toIntExact(GIVE_UP.toMillis()));
                 other.setAutoCommit(false);
                 while (!findOpenSessions(isDue).isEmpty() && System.nanoTime() <= giveUpNanos) {
-                    // Behind PgBouncer, make this connection obtain a server connection first. During cancel() the job
-                    // cannot release its own, so waiting for a free one there could hang.
+                    // Run a trivial query first, so that PgBouncer assigns a server connection for cancelling. During
+                    // cancel(), the job cannot return its own server connection to the pool, so waiting for a free one
+                    // then could hang.
                     Sql.queryString(other, "SELECT 1");
                     for (CancellableSession session : findOpenSessions(isDue)) {
                         session.cancel(other);

@@ -20,9 +20,9 @@ final class StopSwitch {
         DEADLINE,
         /** The user pressed Ctrl-C, or the process received SIGTERM. */
         SIGNAL,
-        /** A replica joined that this run does not watch. */
+        /** A new replica has connected to the primary, and this run does not measure that replica's lag. */
         NEW_REPLICA,
-        /** The job reached its end, but had to leave some rows unchanged that matched at the start. */
+        /** The job has finished, but had to leave some of the matching rows unchanged. */
         KEPT_ROWS,
         /** freno rejected the job's statement, or the job failed with an error. */
         ERROR
@@ -49,7 +49,10 @@ final class StopSwitch {
         return cause.isDone() ? cause.join() : null;
     }
 
-    /** Registers an action, which must not block, to run when a stop is requested. Runs it now after such a request. */
+    /**
+     * Registers an action to run when a stop is requested, or runs the action now if a stop was already requested. The
+     * action must not block.
+     */
     void onStopRequested(Runnable action) {
         var _ = cause.thenRun(action);
     }
@@ -70,7 +73,8 @@ final class StopSwitch {
             synchronized (this) {
                 waitingThread = null;
                 if (cause.isDone()) {
-                    var _ = Thread.interrupted(); // clear an interrupt that arrived after the action had ended
+                    // Clear the thread's interrupt flag, in case the stop request came just after the action ended.
+                    var _ = Thread.interrupted();
                 }
             }
         }

@@ -151,8 +151,8 @@ final class WatchedDatabase implements AutoCloseable {
     private static StoreConfig defineStore(
             Database database, Change.ThrottleOptions guard, List<InstanceKey> replicas) {
         boolean isMySql = database.url().kind() == DatabaseUrl.Kind.MYSQL;
-        // On MySQL, the primary goes into the key Primary instead of the hosts, because a primary can itself replicate
-        // from another primary, and that lag must not count.
+        // On MySQL, configure the primary with the key Primary, and do not list it among the probed hosts. The primary
+        // may itself replicate from another server, and that lag must not throttle the job.
         List<InstanceKey> hosts = isMySql && !replicas.isEmpty()
                 ? replicas
                 : Stream.concat(Stream.of(database.url().server()), replicas.stream())
@@ -166,7 +166,8 @@ final class WatchedDatabase implements AutoCloseable {
                 store.withMetric("lag");
             }
         } else if (guard.ignoresReplicas()) {
-            // Only record the lag; without any metric, the store would get the default metric "standbys".
+            // With --ignore-replicas, record the lag but never throttle on it. A store without any metric would get the
+            // default metric "standbys", and wait for the standbys after all.
             store.withMetric("lag", "Watch", true);
         } else if (replicas.isEmpty()) {
             store.withMetric("standbys");
@@ -186,7 +187,8 @@ final class WatchedDatabase implements AutoCloseable {
         if (guard.ignoresReplicas()
                 || !guard.replicas().isEmpty()
                 || database.url().kind() == DatabaseUrl.Kind.POSTGRESQL) {
-            // Replicas were chosen by flags, or PostgreSQL's primary reports the lag of new standbys itself.
+            // There is no need to look for new replicas if the user chose the replicas with flags, or on PostgreSQL,
+            // whose primary also reports the lag of new standbys.
             return null;
         }
         try (Connection connection = database.connect()) {

@@ -32,7 +32,8 @@ public final class Configurations {
     private static final String SERVICE_CGROUP = "/freno.service";
 
     /**
-     * This variable is left out when the service's environment is compared, because the launcher script may change it.
+     * An environment variable that the launcher script may change. It is ignored when the running service's environment
+     * is compared with /etc/default/freno.
      */
     private static final String LOCALE = "LC_ALL";
 
@@ -63,7 +64,8 @@ public final class Configurations {
     public static @Nullable Path stateDirectory(Map<String, String> environment, String user) {
         Path state = Path.of(environment.getOrDefault("XDG_STATE_HOME", ""));
         Path home = Path.of(environment.getOrDefault("HOME", ""));
-        if (state.isAbsolute()) { // XDG requires ignoring a relative path.
+        // The XDG Base Directory Specification requires that a relative path in its variables is ignored.
+        if (state.isAbsolute()) {
             return state.resolve("freno");
         }
         if (user.equals("root")) {
@@ -136,7 +138,8 @@ public final class Configurations {
                     .sorted()
                     .toList();
         } catch (IOException e) {
-            return List.of(); // the process belongs to another user, or has exited
+            // The node's environment is unreadable if its process belongs to another user, or has exited.
+            return List.of();
         }
     }
 

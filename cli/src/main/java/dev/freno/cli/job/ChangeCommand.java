@@ -214,7 +214,8 @@ public final class ChangeCommand extends FrenoCommand {
                             quiet,
                             work -> SuggestedCommand.of(spec.commandLine().getParseResult(), work)));
             try {
-                // Before the signal handlers, so that Ctrl-C at the password prompt ends the process as usual.
+                // Log in before installing the signal handlers, so that Ctrl-C at the password prompt ends the process
+                // as usual.
                 run.logIn();
                 AtomicBoolean isInterrupted = stopOnSignals(run);
                 return !run.run() && isInterrupted.get() ? INTERRUPTED : EXIT_OK;

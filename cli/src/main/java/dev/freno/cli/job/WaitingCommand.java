@@ -51,7 +51,8 @@ abstract class WaitingCommand extends NodeCommand {
             CheckResponse check = CheckResponse.read(answer.fields());
             String reason = DisplayFormat.orEmpty(check.reason());
             if (answer.status() == HttpURLConnection.HTTP_NOT_FOUND) {
-                node.switchToNextNode(); // this node may have lost its leader
+                // Send the next check to another node, because HTTP 404 can mean that this node has no leader.
+                node.switchToNextNode();
             }
             boolean isWrong = exitCodeFor(answer) == EXIT_USAGE || WRONG_NAME.contains(reason);
             wasCheckAccepted |= answer.isOk()

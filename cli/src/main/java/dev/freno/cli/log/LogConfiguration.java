@@ -35,7 +35,8 @@ public final class LogConfiguration extends ContextAwareBase implements Configur
             // dnsjava warns about every unusual DNS response. freno logs the result of a lookup itself, once.
             "org.xbill.DNS",
             Level.ERROR,
-            // Netty logs this only if an event loop stops with pending work, which is normal during shutdown.
+            // Silence a Netty logger that reports tasks rejected by a stopped event loop, which is normal during
+            // shutdown.
             "io.netty.util.concurrent.DefaultPromise.rejectedExecution",
             Level.OFF);
 

@@ -32,7 +32,8 @@ final class LogSanitizer {
         registerConverter(PlainRootCauseConverter::new, "rEx", "rootException");
     }
 
-    @SuppressWarnings("rawtypes") // Logback's map of converters uses the raw type
+    // The raw type cannot be avoided, because Logback declares its map of converters with it.
+    @SuppressWarnings("rawtypes")
     private static void registerConverter(Supplier<DynamicConverter> converter, String... words) {
         for (String word : words) {
             PatternLayout.DEFAULT_CONVERTER_SUPPLIER_MAP.put(word, converter);

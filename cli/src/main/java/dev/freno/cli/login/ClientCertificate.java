@@ -100,7 +100,8 @@ final class ClientCertificate extends X509ExtendedKeyManager {
         }
         byte[] content = Files.readAllBytes(file);
         Matcher pem = PEM_KEY.matcher(new String(content, StandardCharsets.ISO_8859_1));
-        if (!pem.find()) { // a binary DER key, such as the postgresql.pk8 of PostgreSQL's driver
+        // A key file without a PEM header is in binary DER format, like the postgresql.pk8 of PostgreSQL's driver.
+        if (!pem.find()) {
             return passphrase.isEmpty() ? new PKCS8EncodedKeySpec(content) : decrypt(content, passphrase, file);
         }
         if (pem.group("body").contains("Proc-Type:")) {

@@ -62,7 +62,8 @@ public record Database(DatabaseUrl url) implements ServerLoginProvider {
 
     private static Connection open(DatabaseUrl server) throws SQLException {
         try {
-            buildLogin(server); // load the TLS files first, because the drivers' errors would not name an unusable file
+            // Load the TLS files before connecting, because the JDBC drivers' errors do not name an unusable file.
+            buildLogin(server);
         } catch (IOException unusableFile) {
             throw new SQLException(unusableFile.getMessage(), unusableFile);
         }
@@ -92,7 +93,8 @@ public record Database(DatabaseUrl url) implements ServerLoginProvider {
     }
 
     /**
-     * Returns a copy of the store that logs in like this command, instead of with its own user, password and TLS keys.
+     * Returns a copy of a store's configuration whose probes use this command's database user, password and TLS
+     * settings.
      */
     public StoreConfig withLogins(StoreConfig store) {
         return new StoreConfig(
@@ -159,7 +161,7 @@ public record Database(DatabaseUrl url) implements ServerLoginProvider {
      * Logs in to verify the account, and returns the database with the server and transport (socket or TCP) that
      * worked. Prompts in the terminal for a password or a key's passphrase that is needed and was not found.
      */
-    @SuppressWarnings("SystemConsoleNull") // in JDK 25, System.console() is null without a terminal
+    @SuppressWarnings("SystemConsoleNull") // In JDK 25, System.console() returns null if there is no terminal.
     public Database verifyLogin() throws SQLException {
         try {
             return new Database(ServerSearch.find(url));

@@ -45,8 +45,8 @@ final class DriverOptions {
             socketfactoryarg sslfactory sslfactoryarg targetservertype tlssockettype""");
 
     /**
-     * Connection options that freno accepts because it behaves that way anyway: it writes to the primary, and does not
-     * encrypt with Kerberos.
+     * Connection options that freno accepts and ignores, because they ask for what freno always does: connect to the
+     * primary, and use no Kerberos encryption.
      */
     private static final Set<String> FULFILLED = Set.of(
             "targetsessionattrs=any",

@@ -169,7 +169,8 @@ final class MySqlDefaults {
             throw new IllegalArgumentException("freno has no protocol '" + protocol + "': use tcp or socket");
         }
         if (!address.setting("socket").isEmpty()) {
-            return complete.withSetting("host", "localhost"); // a socket in the URL overrides an option file's host
+            // A Unix socket in the URL takes precedence over a host from an option file such as ~/.my.cnf.
+            return complete.withSetting("host", "localhost");
         }
         if (!complete.setting("host").matches("(?i)|localhost") || protocol.equals("tcp")) {
             return complete.withSetting("socket", "").withTransport(Transport.TCP);

@@ -61,7 +61,8 @@ final class MySqlSessions {
         options.setProperty("connectTimeout", Long.toString(Database.CONNECT_TIMEOUT.toMillis()));
         options.setProperty("allowPublicKeyRetrieval", "true");
         options.setProperty("connectionAttributes", "program_name:" + url.programName());
-        options.setProperty("jdbcCompliantTruncation", "false"); // true would add STRICT_TRANS_TABLES to sql_mode
+        // Keep the driver from adding STRICT_TRANS_TABLES to the session's sql_mode.
+        options.setProperty("jdbcCompliantTruncation", "false");
         options.putAll(url.driverOptions());
         options.setProperty("socketFactory", DriverSocketFactory.class.getName());
         options.setProperty("tlsSocketType", TLS_PLUGIN);

@@ -131,7 +131,8 @@ final class PostgresDefaults {
     /** Adds the default Unix socket to an address without a host, as libpq does. */
     private DatabaseUrl withDefaultSocket(DatabaseUrl url) {
         if (!url.setting("host").isEmpty()) {
-            return url.withTransport(Transport.TCP); // perServer() turns a host such as /tmp into a socket later
+            // A host that is a directory, such as /tmp, becomes a Unix socket later, in splitByServer().
+            return url.withTransport(Transport.TCP);
         }
         List<Path> sockets = login.system().postgresSocketDirectories().stream()
                 .map(directory -> DatabaseUrl.postgresSocket(

@@ -87,7 +87,8 @@ final class ServerSearch {
                 }
                 int refusals = failures.size();
                 ListeningPort listener = hasSocket ? logIn(bySocket) : null;
-                // Drop the socket's login errors, because the socket may belong to another server.
+                // Do not report failed logins by Unix socket, because the socket may belong to another server than the
+                // one on the requested TCP port.
                 failures.subList(refusals, failures.size()).clear();
                 yield listener != null && listener.port == url.server().port() ? bySocket : null;
             }
@@ -129,8 +130,8 @@ final class ServerSearch {
     private @Nullable ListeningPort logIn(DatabaseUrl url) {
         try (Connection connection = new Database(url).connect()) {
             if (url.kind() == Kind.POSTGRESQL || url.socket() == null) {
-                return new ListeningPort(
-                        url.server().port(), true); // the name of PostgreSQL's socket includes the port
+                // PostgreSQL needs no query for its port, because the socket's name (.s.PGSQL.5432) includes the port.
+                return new ListeningPort(url.server().port(), true);
             }
             return new ListeningPort(
                     Integer.parseInt(Sql.queryString(connection, "SELECT @@port")),
@@ -151,7 +152,10 @@ final class ServerSearch {
     private enum DatabaseLookup {
         NO_SERVER,
         NO_SUCH_DATABASE,
-        /** The server has the database, or refused the login, so that it may have the database. */
+        /**
+         * The server may have the requested database: either the login to that database succeeded, or the account was
+         * refused.
+         */
         POSSIBLE
     }
 

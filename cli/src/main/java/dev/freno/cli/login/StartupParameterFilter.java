@@ -64,7 +64,8 @@ final class StartupParameterFilter {
         public void flush() throws IOException {
             if (message.size() > 0) {
                 byte[] written = message.toByteArray();
-                isPastStartup = written[VERSION_AT] == VERSION; // an SSLRequest has no protocol version 3
+                // The startup message has the protocol version 3. An SSLRequest does not, and is sent unchanged.
+                isPastStartup = written[VERSION_AT] == VERSION;
                 server.write(isPastStartup ? removeTimeZoneAndDateStyle(written) : written);
                 message.reset();
             }

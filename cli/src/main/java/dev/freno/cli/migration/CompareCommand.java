@@ -36,7 +36,10 @@ import picocli.CommandLine.Option;
             "3:one node does not answer"
         })
 public final class CompareCommand extends NodeCommand {
-    /** The app name for checks that no app-specific throttle should match. */
+    /**
+     * A neutral app name, with which {@code freno compare} checks a store without being affected by the throttle of a
+     * real app.
+     */
     private static final String ANY_APP = "freno-compare";
 
     /** The maximum number of recently seen apps for which the two nodes' throttles are compared. */

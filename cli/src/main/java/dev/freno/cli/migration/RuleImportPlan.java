@@ -115,7 +115,10 @@ record RuleImportPlan(boolean isOriginal, boolean replaces, long now) {
         return steps;
     }
 
-    /** Picks the stricter of two rules for different spellings of one name, so that a throttled app stays throttled. */
+    /**
+     * Picks the stricter of two rules whose names are different spellings of the same app or host. The import then
+     * never releases an app that was throttled.
+     */
     private ListedRule pickStricter(ListedRule one, ListedRule other) {
         Comparator<ListedRule> order = Comparator.<ListedRule, Boolean>comparing(
                         rule -> reasonNotToImport(rule) == null)

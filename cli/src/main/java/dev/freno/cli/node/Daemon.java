@@ -67,7 +67,9 @@ final class Daemon {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
-            failed = true; // also after a bug or a JVM error, which a supervisor must not take for a clean stop
+            // Record the failure even after a bug or a JVM error, so that a supervisor such as systemd does not see a
+            // clean stop.
+            failed = true;
         }
         return FAILED;
     }

@@ -24,7 +24,8 @@ public final class HealthCommand extends NodeCommand {
             group.warnings().forEach(warning -> out().println(warning + "."));
             notInForce = ReloadMessages.summaryLine(group.configuration());
         } catch (NoAnswerException unsupported) {
-            // An old node has no /group route. The node is still healthy, because /lb-check succeeded.
+            // A node of an older freno version has no /group route. Such a node is healthy, because /lb-check
+            // succeeded.
         }
         if (!notInForce.isEmpty()) {
             out().println(notInForce + ".");

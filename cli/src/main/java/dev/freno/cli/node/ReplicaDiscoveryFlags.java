@@ -97,7 +97,8 @@ final class ReplicaDiscoveryFlags {
             ReplicaFlag.passwordWarning(replicas, kind).ifPresent(line.getErr()::println);
             Database database = address.logInToMonitor(replicas);
             DiscoveredDatabase store = DiscoveredDatabase.discover(database, new Options(maxLag, named, ignored));
-            var _ = store.storeConfig(); // throws if the database's name is not a valid store name
+            // Build the store's configuration now, to fail early if the database's name is not a valid store name.
+            var _ = store.storeConfig();
             return new DiscoveredStore(database, store);
         } catch (IllegalArgumentException wrong) {
             throw new ParameterException(line, String.valueOf(wrong.getMessage()), wrong);

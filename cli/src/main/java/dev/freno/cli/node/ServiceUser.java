@@ -234,7 +234,9 @@ record ServiceUser(UserPrincipal user, GroupPrincipal group) {
             }
             return true;
         } catch (UncheckedIOException e) {
-            return true; // the running node deleted a file during the walk
+            // The running node can delete a file while its data directory is being listed. That is no permission
+            // problem.
+            return true;
         }
     }
 

@@ -90,7 +90,8 @@ final class SystemdWatchdog {
             LOG.warn("this node does not answer its own request");
             return false;
         } catch (IOException e) {
-            return true; // the node closed the connection, so it is not hanging
+            // A node that closes the connection has responded, and so does not count as hanging.
+            return true;
         }
     }
 

@@ -153,7 +153,8 @@ public final class ConnectionFlags {
             return inUrl == null ? null : basicAuthorization(inUrl);
         }
         String bearer = secret.strip();
-        if (!bearer.matches("[!-~]+")) { // the JDK's own error for an invalid header would print the token
+        // Validate the token here, because the JDK's error for an invalid HTTP header would print the token.
+        if (!bearer.matches("[!-~]+")) {
             throw new IllegalArgumentException("the token contains blanks, control characters or letters beyond ASCII");
         }
         return "Bearer " + bearer;

@@ -41,8 +41,8 @@ public record LocalNodeAddress(
     private static final List<String> USUAL = List.of("http://localhost:9777", "http://localhost:8087");
 
     /**
-     * Where the installed service keeps its data without {@code RaftDataDir}, relative to the service's home. That home
-     * is {@code /var/lib/freno}, which is also root's state directory, so commands search this subdirectory too.
+     * The subdirectory of {@code /var/lib/freno} in which the installed service keeps its data if {@code RaftDataDir}
+     * is not set. Commands also search this subdirectory for the local node's address.
      */
     private static final String STATE_DIRECTORY_IN_HOME = ".local/state/freno";
 
@@ -136,7 +136,8 @@ public record LocalNodeAddress(
                 connection.setHostnameVerifier((name, session) -> true);
             };
         } catch (GeneralSecurityException | PemException e) {
-            return _ -> {}; // fall back to the JDK's trusted CA certificates
+            // If the node's certificate cannot be loaded, the client uses the JDK's trusted CA certificates.
+            return _ -> {};
         }
     }
 }

@@ -150,7 +150,9 @@ public final class NodeClient {
                     throw new IOException("what listens there is no freno node: it answers with status " + status);
                 }
                 if (status == HttpURLConnection.HTTP_NOT_FOUND) {
-                    connection.disconnect(); // a load balancer may send the next request to a node with a leader
+                    // Close the connection, so that a load balancer can send the next request to a node that has a
+                    // leader.
+                    connection.disconnect();
                 }
                 return new NodeResponse(status, text, fields);
             }
@@ -239,7 +241,8 @@ public final class NodeClient {
         HttpURLConnection connection =
                 (HttpURLConnection) URI.create(baseUrl + target).toURL().openConnection();
         connection.setRequestMethod(method);
-        connection.setInstanceFollowRedirects(false); // the credentials must not be sent to another host
+        // Do not follow HTTP redirects, because the credentials must not be sent to another host.
+        connection.setInstanceFollowRedirects(false);
         connection.setConnectTimeout((int) Math.min(CONNECT_TIMEOUT.toMillis(), limit.toMillis()));
         connection.setReadTimeout((int) limit.toMillis());
         if (connection instanceof HttpsURLConnection secured) {

@@ -198,7 +198,10 @@ public final class NodeStatus {
             return status.reason().equals("OK");
         }
 
-        /** Whether the store's metric is back within its threshold, but not yet for long enough to allow writes. */
+        /**
+         * Whether the store's metric has fallen back below its threshold, but must stay there for longer before writes
+         * are allowed.
+         */
         private boolean isRecovering() {
             return status.reason().equals("RECOVERING");
         }

@@ -160,9 +160,9 @@ public final class QueryCommands {
             if (waitingApps.size() > MAX_LISTED_APPS) {
                 out.println("and " + (waitingApps.size() - MAX_LISTED_APPS) + " more");
             }
-            // An app counts as waiting until a check is recorded as allowed, and an unreachable node may hold that
-            // record.
-            // A node that recorded nothing was down and allowed no check, so its gap needs no warning.
+            // Warn if a node is unreachable: an app is shown as waiting until an allowed check is recorded, and the
+            // unreachable node may have that record. A node that was down allowed no checks, so a gap in its history
+            // needs no warning.
             lastHour.missing().stream()
                     .filter(missing -> !missing.why().equals(MissingRange.NOT_RECORDED))
                     .map(missing -> missing.node() + " " + missing.why())

@@ -131,7 +131,9 @@ public final class WatchCommand extends NodeCommand {
                                     : why);
                 }
                 if (disconnectReason == null) {
-                    lastPrinted.clear(); // so that every store is printed again when the group has a leader
+                    // Forget the printed store states, so that every store is printed again once the group has a
+                    // leader.
+                    lastPrinted.clear();
                 }
                 lastPrinted.put("", why);
             }

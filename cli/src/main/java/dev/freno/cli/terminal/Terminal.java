@@ -51,7 +51,7 @@ public final class Terminal implements AutoCloseable {
         Terminal terminal = new Terminal(
                 System.out, live, environment.getOrDefault("NO_COLOR", "").isEmpty(), WindowSize::current);
         if (live) {
-            // The hook also runs after Ctrl-C.
+            // Restore the cursor in a shutdown hook, which also runs after Ctrl-C.
             Runtime.getRuntime().addShutdownHook(new Thread(terminal::restoreCursor));
         }
         return terminal;

@@ -130,7 +130,8 @@ public final class DiscoveredDatabase implements AutoCloseable {
     public StoreConfig storeConfig() {
         StoreHosts hosts = served;
         if (hosts.lonePrimary() != null) {
-            // Without replicas, report a constant lag of 0, because clients read the Value of a check as seconds.
+            // If the primary has no replicas, the store reports a constant lag of 0, because clients interpret the
+            // field Value of a check's answer as seconds of lag.
             return defineStoreWithoutReplicas(hosts.lonePrimary())
                     .withMetric("lag", "MetricQuery", "select 0")
                     .withLoadMetric()

@@ -104,7 +104,9 @@ final class ReplicaTracker implements AutoCloseable {
                     answeringIds.add(server.serverId());
                 }
             } catch (SQLException failed) {
-                server.reconnectLater(); // print no warning, because the node's own probes report an unreachable server
+                // Print no warning if listing a server's replicas fails, because the node's probes already report an
+                // unreachable server.
+                server.reconnectLater();
             }
         }
         unwatchable.keySet().removeAll(answeringIds);
@@ -124,8 +126,9 @@ final class ReplicaTracker implements AutoCloseable {
         ReplicaListing listing = ReplicaListing.read(database, connection);
         boolean isPrimary = server == primary;
         String galera = isPrimary ? findGaleraProblem(connection) : "";
-        // If MySQL denies SHOW REPLICAS, that blocks jobs only on the primary. A replica may use an account with fewer
-        // privileges, and seldom has replicas of its own.
+        // Jobs must wait if a server has replicas that freno cannot list, or if the primary may have such replicas. A
+        // replica that merely denies SHOW REPLICAS blocks no job: its account may have fewer privileges, and a replica
+        // seldom has replicas of its own.
         boolean isRefused =
                 listing.outcome() == Outcome.REFUSED || (isPrimary && listing.outcome() == Outcome.MAYBE_REPLICAS);
         if (isRefused || !galera.isEmpty()) {
@@ -145,9 +148,9 @@ final class ReplicaTracker implements AutoCloseable {
 
     private void readRole(TrackedServer server, Connection connection) throws SQLException {
         if (server == primary) {
-            // Test again on each new session, because the privilege to read the replication status can be granted
-            // later. Never reset the flag: the node must keep following failovers when the old primary becomes a
-            // replica.
+            // On each new session, test whether the node can detect the primary, because the privilege to read the
+            // replication status can be granted later. Once true, the result stays true, so that the node keeps
+            // following failovers after the old primary has become a replica.
             isPrimaryRecognizable = isPrimaryRecognizable
                     || (server.isNewSession() && ServerRoles.isRecognizableAsPrimary(connection, options));
         } else if (ServerRoles.isWritableWithoutSource(connection)) {
@@ -208,13 +211,15 @@ final class ReplicaTracker implements AutoCloseable {
             perhapsIgnored.forEach(notFound::remove);
             perhapsIgnored.forEach(replica -> unwatchable.remove(replica.serverId()));
         }
-        // An unwatchable replica keeps its first name, because an operator may have used that name in skip-host.
+        // A replica that freno cannot watch keeps the name under which it was first reported, because an operator may
+        // have used that name with "freno skip-host".
         notFound.forEach((replica, failure) -> unwatchable.merge(
                 replica.serverId(),
                 failure,
                 (earlier, latest) -> new UnwatchableReplica(earlier.name(), latest.reason())));
         if (!notFound.isEmpty()) {
-            source.close(); // reconnect for the next search, because a global GRANT only affects new sessions
+            // Open a new connection for the next search for replicas, because a global GRANT only affects new sessions.
+            source.close();
         }
     }
 
@@ -285,8 +290,8 @@ final class ReplicaTracker implements AutoCloseable {
     private DiscoveredReplicas snapshot() {
         Map<InstanceKey, String> reasons = new TreeMap<>();
         unwatchable.forEach((serverId, replica) -> {
-            // An unwatchable replica is named by a guessed address. If that address is another replica's, use its
-            // server_id.
+            // A replica that freno cannot watch is named after its probable address. If another replica has that
+            // address, the name is built from the server_id instead.
             boolean isTaken = servers.containsKey(replica.name()) || reasons.containsKey(replica.name());
             reasons.put(
                     isTaken ? placeholderAddress(ListedReplica.placeholderName(serverId)) : replica.name(),

@@ -84,7 +84,7 @@ public record Replicas(Set<String> connected, List<String> names, List<InstanceK
         return names.stream().filter(name -> !before.names.contains(name)).toList();
     }
 
-    /** Whether a replica has connected since the earlier listing, while some replica cannot be watched. */
+    /** Whether a new replica has connected since the earlier listing, and freno cannot watch all connected replicas. */
     public boolean hasNewUnwatchableReplica(Replicas before) {
         return !problem.isEmpty() && !before.connected.containsAll(connected);
     }

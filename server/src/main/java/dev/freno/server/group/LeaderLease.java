@@ -21,7 +21,8 @@ public final class LeaderLease {
 
     /** Returns whether the leader lease is valid at the given time. Cheap enough to call for every check. */
     public boolean isValidAt(long nowNanos) {
-        long until = validUntilNanos; // Read the expiry first, because it is written after the lease's start time.
+        // Read the lease's expiry time before its start time: writers set them in the opposite order.
+        long until = validUntilNanos;
         return nowNanos < until && nowNanos >= notBeforeNanos;
     }
 

@@ -153,7 +153,9 @@ public final class HttpApi {
         }
     }
 
-    /** Returns the route table, to which features can add routes before the server starts. */
+    /**
+     * Returns the table of HTTP routes. Optional features of freno add their own routes to it before the server starts.
+     */
     public RouteTable routes() {
         return routes;
     }
@@ -180,7 +182,7 @@ public final class HttpApi {
     public Future<Void> close() {
         waitingChecks.close();
         forwarder.beginShutdown();
-        // Requests that are still being forwarded to the leader after the drain period are abandoned.
+        // Abandon the requests that are still being forwarded to the leader when the graceful shutdown period ends.
         return Future.join(loops.stream().map(HttpEventLoop::stopGracefully).toList())
                 .onComplete(drained -> {
                     forwarder.close();

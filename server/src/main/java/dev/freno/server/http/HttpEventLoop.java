@@ -179,7 +179,8 @@ final class HttpEventLoop extends VerticleBase {
         RequestContext context = new RequestContext(
                 request, body, client, api.parts.access().identities().anonymousCaller(), proxies);
         if (request.response().writeQueueFull()) {
-            // The client sends requests without reading the responses, so wait until it has read them.
+            // This client pipelines HTTP requests without reading the responses. Delay its next request until it has
+            // read them.
             request.response().drainHandler(drained -> authenticateAndAnswer(context));
         } else {
             authenticateAndAnswer(context);
@@ -197,7 +198,7 @@ final class HttpEventLoop extends VerticleBase {
                 throw RequestRejectedException.badRequest("a request of HTTP/1.1 needs one Host header");
             }
             String target = RequestTarget.pathAndQuery(request.uri());
-            // Checks skip the route lookup, because all /check paths need the same access level.
+            // Requests to /check need no lookup in the route table, because they all require the same access level.
             AccessLevel requiredLevel = target.startsWith(CheckUrlParser.PATH_PREFIX)
                     ? AccessLevel.ASK
                     : api.routes.requiredAccessLevel(target);

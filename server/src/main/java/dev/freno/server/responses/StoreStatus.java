@@ -98,7 +98,10 @@ public record StoreStatus(
         }
     }
 
-    /** A host of a metric that does not currently decide the store's checks, with that metric's threshold and unit. */
+    /**
+     * A database server as measured by one of the store's other metrics, such as a replication slot's retained WAL
+     * while the lag decides the checks. Includes that metric's threshold and unit.
+     */
     public record OtherHostRow(
             HostRow host, double threshold, @Nullable String unit) implements JsonRecord {
         static OtherHostRow read(JsonFields json) {

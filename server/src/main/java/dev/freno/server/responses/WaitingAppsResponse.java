@@ -12,7 +12,7 @@ import java.util.List;
  */
 public record WaitingAppsResponse(String from, String to, List<WaitingApp> apps, List<MissingRange> missing)
         implements JsonRecord {
-    /** How long an app had to wait for a store, which is named as {@code type/name}. */
+    /** How long one app was refused permission to write to one store. The store is named as {@code type/name}. */
     public record WaitingApp(String app, String store, WaitingTime time) implements JsonRecord {
         static WaitingApp read(JsonFields json) {
             return new WaitingApp(json.getString("App"), json.getString("Store"), WaitingTime.read(json));

@@ -4,9 +4,9 @@
  *
  * <p>For example, the route {@code /rules} builds a {@link dev.freno.server.responses.RulesResponse} and calls its
  * {@code write} method, which produces {@code {"Throttles":[{"App":"archiver","Ratio":0.5,…}],…}}. The command
- * {@code freno throttled} passes the parsed JSON to {@code RulesResponse.read}, and prints {@code throttles()}.
+ * {@code freno throttled} passes the parsed JSON to {@code RulesResponse.fromJson}, and prints {@code throttles()}.
  *
- * <p>The node may be older or newer than the command line, or be the original Go freno. So a {@code read} method never
+ * <p>The node may be older or newer than the command line, or be the original Go freno. So {@code fromJson} never
  * fails: it ignores unknown fields, and reads a missing field as null if the component is nullable, and otherwise as
  * empty, 0 or false. For the same reason, enum constants and ISO 8601 times stay strings.
  *

@@ -226,7 +226,8 @@ final class BackendRuleStore {
         }
         RuleTable table = RuleTable.of(command);
         if (table == null) {
-            // DropExpired needs no statement: expired rows have no effect, and the periodic purge deletes them.
+            // The command that deletes expired rules needs no SQL statement: expired rows have no effect, and a
+            // periodic purge deletes them.
             return CompletableFuture.completedFuture(new CommandResult.Committed());
         }
         String refusalReason = findRefusalReason(command);

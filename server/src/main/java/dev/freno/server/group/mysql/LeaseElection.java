@@ -206,7 +206,7 @@ final class LeaseElection {
         if (lease.isValidAt(nowNanos())) {
             lease.extendUntil(epoch, sentNanos + CLAIM_DURATION.toNanos());
         } else if (!isReloadingRules && sentNanos >= claimFromNanos) {
-            // Reload the rules before claiming leadership, because another leader may have changed them.
+            // Reload the rules from MySQL before acting as leader, because the previous leader may have changed them.
             isReloadingRules = true;
             var _ = readRules.get().whenComplete((isRead, bug) -> {
                 isReloadingRules = false;

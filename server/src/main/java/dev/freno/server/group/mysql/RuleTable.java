@@ -143,7 +143,8 @@ enum RuleTable {
      * throttle without an app or an exemption without an expiry.
      */
     Optional<Rule> toRule(String key, double ratio, Expiry expiry, RuleOrigin origin) {
-        int slash = key.indexOf('/'); // App names never contain a slash.
+        // A rule's name is "app" or "app/store". Splitting it at the slash is safe, because app names contain none.
+        int slash = key.indexOf('/');
         String app = slash < 0 ? key : key.substring(0, slash);
         String store = slash < 0 ? null : key.substring(slash + 1);
         boolean isRule =

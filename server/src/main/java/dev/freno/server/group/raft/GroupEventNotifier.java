@@ -23,7 +23,7 @@ final class GroupEventNotifier {
      */
     private static final Duration LEASE_GAP_TOLERANCE = Duration.ofSeconds(1);
 
-    /** Within this period, the listener is not notified twice in a row that the same member is unreachable. */
+    /** The minimum time between two consecutive notifications that the same raft member is unreachable. */
     private static final Duration REPEAT_INTERVAL = Duration.ofMinutes(1);
 
     private final GroupListener listener;

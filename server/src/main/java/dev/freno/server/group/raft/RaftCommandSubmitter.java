@@ -138,7 +138,8 @@ final class RaftCommandSubmitter {
     }
 
     private void sendToRatis(byte[] entry, CompletableFuture<CommandResult> outcome) {
-        if (outcome.isDone()) { // The command timed out while queued.
+        // Do not send a command to Ratis if it has already timed out while waiting in the queue.
+        if (outcome.isDone()) {
             inFlightPermits.release();
             return;
         }

@@ -215,7 +215,8 @@ public final class RaftGroup implements Group {
     /** Renews the lease, announces this node if it is the leader, and notifies the listener. Runs every 50 ms. */
     private void runTick() {
         if (!started) {
-            return; // A single node can be elected before its start is complete.
+            // The node of a single-node raft group can win its election before its startup has finished.
+            return;
         }
         Moment now = moments.now();
         try {
@@ -266,7 +267,9 @@ public final class RaftGroup implements Group {
         if (!closed.get() && fatalError == null) {
             fatalError = why;
             leadership.endPermanently();
-            if (started) { // During the start, the error either fails the start or is reported after it.
+            // If this node is still starting, the startup code handles the fatal error: it fails, or reports the error
+            // once it has finished.
+            if (started) {
                 reportFatalError(why);
             }
         }
@@ -303,7 +306,8 @@ public final class RaftGroup implements Group {
         boolean alive = !closed.get() && fatalError == null && node.isAlive();
         String leader = alive ? node.leaderName() : null;
         if (members.ownName().equals(leader) && !hasLease) {
-            leader = null; // Ratis may still name this node after its lease has expired.
+            // Ratis may report this node as the leader even after its leader lease has expired.
+            leader = null;
         }
         String state = alive && hasLease ? "Leader" : !alive || node.isFollower() ? "Follower" : "Candidate";
         return new GroupStatus(

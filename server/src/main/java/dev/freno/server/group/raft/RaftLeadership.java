@@ -38,7 +38,8 @@ import org.slf4j.LoggerFactory;
  *       results.
  * </ol>
  *
- * <p>A leader that stops gracefully writes a {@code Released} entry to the log, so that its successor need not wait.
+ * <p>A leader that stops gracefully writes a {@code LeaseRelease} entry to the log, so that its successor need not
+ * wait.
  *
  * <p>Thread-safe. Ratis calls this class on its own threads and under its locks, so only {@link #handOverBeforeStop} blocks.
  */
@@ -147,7 +148,8 @@ final class RaftLeadership implements QuorumTracker.Listener {
             scheduleRenewal.accept(Duration.ofNanos(from - now));
         }
         scheduleRenewal.accept(Duration.ZERO);
-        if (lease.hasEndedPermanently()) { // This node was elected while stopping.
+        // This node won the election while it was shutting down, so it must not remain the leader.
+        if (lease.hasEndedPermanently()) {
             RaftPeerClient.THREADS.newThread(this::handOverBeforeStop).start();
         }
     }
@@ -162,7 +164,9 @@ final class RaftLeadership implements QuorumTracker.Listener {
 
     /** Requests a lease renewal from the followers. A single-node group renews its lease directly. */
     void renewLease(Moment now) {
-        int epoch = lease.epoch(); // Read the epoch first, so that shortening the lease voids this renewal.
+        // Read the lease's epoch counter first. If another thread then shortens the lease, the counter changes and this
+        // renewal is ignored.
+        int epoch = lease.epoch();
         boolean sole = node.isOnlyMember();
         if (!isElectedLeader()) {
             return;

@@ -81,8 +81,8 @@ public class RulesStateMachine extends BaseStateMachine {
     private volatile Rules activeRules = Rules.NONE;
 
     /**
-     * The rules that result from the whole raft log on disk, including uncommitted entries. A node with
-     * {@code ForceLeadership} uses them until the group has a leader. Null in all other cases.
+     * The rules from replaying the whole raft log on disk, including uncommitted entries. Set only on a node with
+     * {@code ForceLeadership}, until its group has a leader; otherwise null.
      */
     private volatile @Nullable Rules uncommittedRules;
 
@@ -277,7 +277,7 @@ public class RulesStateMachine extends BaseStateMachine {
 
     /** Applies a committed log entry. Every node applies the same entries in order, and so gets the same rules. */
     @Override
-    @SuppressWarnings("ReferenceEquality") // Unchanged rules are the same instance.
+    @SuppressWarnings("ReferenceEquality") // A command that changes nothing returns the same Rules object.
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         LogEntryProto entry = transaction.getLogEntry();
         Rules.ApplyResult change = new Rules.ApplyResult(storedRules, null);

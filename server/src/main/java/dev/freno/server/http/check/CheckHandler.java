@@ -101,8 +101,8 @@ public final class CheckHandler {
             }
             long nowNanos = checker.now().nanos();
             Duration remainingWait = Duration.ofNanos(Math.max(0, untilNanos - nowNanos));
-            // A check is forwarded a second time only if this node gained and lost leadership in the meantime, and only
-            // if at least half of the time allowed for finding a leader remains.
+            // This node may have gained and lost leadership since it first forwarded the check. Forward the check again
+            // only if at least half of the timeout for finding a leader remains.
             boolean isLate = nowNanos >= untilNanos + LeaderForwarder.LEADER_SEARCH_TIMEOUT.toNanos() / 2;
             if (!(verdict instanceof Verdict.NoLeader) || !forwarder.mayForward(request) || (wasForwarded && isLate)) {
                 return Future.succeededFuture(recordAndRespond(check, verdict, context));
@@ -151,8 +151,8 @@ public final class CheckHandler {
         if (wantsLoad && verdict instanceof Verdict.ByMetrics measured && measured.hasLoad()) {
             headers.put(NodeProtocol.LOAD, Double.toString(measured.load()));
         } else if (wantsLoad && verdict instanceof Verdict.Exempt) {
-            // An app that is exempt from throttling need not slow down, so the load header reports 0, as the JSON body
-            // does.
+            // Report a load of 0 to an app that is exempt from throttling, because clients slow down as the reported
+            // load rises. The JSON body also reports 0.
             headers.put(NodeProtocol.LOAD, "0.0");
         }
         int status = VerdictFormatter.httpStatus(verdict).code();

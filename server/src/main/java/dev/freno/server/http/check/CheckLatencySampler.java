@@ -33,8 +33,8 @@ final class CheckLatencySampler {
     }
 
     /**
-     * Cancels the latency measurement of a request that is not a check or is handed over to Vert.x. If that request was
-     * being sampled, the next one is sampled instead.
+     * Cancels the latency measurement of a request that turns out not to be a check, or that is passed on to Vert.x.
+     * The next request is then measured in its place.
      */
     void cancelSample(long startNanos) {
         if (startNanos != NOT_TIMED) {

@@ -45,8 +45,8 @@ public final class CheckResponseCache {
     private record HeaderKey(HttpResponseStatus status, int retryAfter) {}
 
     /**
-     * The most recently encoded response to a GET check, kept so that identical checks can reuse its bytes. Only
-     * responses for a store with one metric and no required stores are cached. The age in {@code finding} is in
+     * The most recently encoded response to a GET check, kept so that identical checks can reuse its bytes. A response
+     * is cached only if its store has one metric and depends on no other store. The age in {@code finding} is in
      * milliseconds.
      */
     private record CachedResponse(
@@ -108,7 +108,7 @@ public final class CheckResponseCache {
 
     private static ByteBuf appendBody(ByteBuf head, Buffer body, ByteBufAllocator buffers) {
         String length = "content-length: " + body.length() + "\r\n\r\n";
-        // Content-Length replaces the empty line at the end of the cached headers.
+        // The cached headers end with an empty line. Overwrite that line with the Content-Length header.
         int headers = head.readableBytes() - 2;
         int size = headers + length.length() + body.length();
         return buffers.directBuffer(size, size)

@@ -288,7 +288,8 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
                                 case "host" -> ++hosts == 1;
                                 case "connection" -> value.equalsIgnoreCase("keep-alive");
                                 case "authorization" -> authorization == null;
-                                // These headers announce a body or a protocol upgrade.
+                                // A request with one of these headers may have a body or upgrade the protocol, so leave
+                                // it to Vert.x.
                                 case "content-length",
                                         "transfer-encoding",
                                         "trailer",

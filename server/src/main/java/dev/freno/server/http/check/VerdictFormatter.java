@@ -29,8 +29,8 @@ public final class VerdictFormatter {
     private final JsonWriter json = JsonWriter.startObject();
 
     /**
-     * The stores whose required stores are already listed in the JSON body. If many stores require the same store, its
-     * dependencies are listed only once.
+     * The stores whose dependencies (the other stores that must also allow a write) are already in the JSON body. If
+     * many stores depend on the same store, its dependencies are listed only once.
      */
     private final Set<StoreKey> expandedStores = new HashSet<>();
 
@@ -142,8 +142,8 @@ public final class VerdictFormatter {
         }
         json.putIfNotNull("BlockingMetricName", namesStore ? blocking : null).put("Reason", verdict.reason());
         if (found != null) {
-            // Report the deciding host and metric, unless the check was refused because of a required store or another
-            // freno group in the share domain. In that case, no host of this store is the cause.
+            // Report the host and metric that decided the check. Omit both if the check was refused because of another
+            // store or another freno group, because then no host of the checked store is the cause.
             if (status == HttpResponseStatus.OK.code()
                     || found.reason() == found.decisive().reason()) {
                 putHostAndMetric(topLevelFinding(found, status));
@@ -164,7 +164,8 @@ public final class VerdictFormatter {
         switch (verdict) {
             case Verdict.ByMetrics measured when measured.hasLoad() -> json.put("Load", measured.load());
             case Verdict.Exempt(Exemption rule, Verdict.ByMetrics _) ->
-                // Report a load of 0, or an exempt client that paces itself by the load would still pause.
+                // Report a load of 0 to an app that is exempt from throttling. Clients pause longer as the reported
+                // load rises, and an exempt app should not pause.
                 json.put("Load", 0)
                         .put("Rule", rule.name())
                         .putIfNotNull("RuleReason", rule.origin().reason())
@@ -198,8 +199,8 @@ public final class VerdictFormatter {
     }
 
     /**
-     * Returns a verdict without the details of the stores that its store requires. The verdict's reason is unchanged,
-     * even if one of those stores caused it.
+     * Returns a copy of a check's result without the results of the other stores on which the checked store depends.
+     * The reason code is unchanged, even if one of those stores caused the refusal.
      */
     private static Verdict withoutDependencies(Verdict verdict) {
         return switch (verdict) {
@@ -224,9 +225,9 @@ public final class VerdictFormatter {
     }
 
     /**
-     * Returns the metric result that best explains a check's verdict to an operator. A failed probe is preferred to
-     * "not collected yet", because the failure is often the cause: a primary that refuses the login leaves its other
-     * metrics uncollected.
+     * Returns the metric result that best explains a check's outcome to an operator. For example, if the primary
+     * refuses the login, the failed probe is returned rather than the other metrics that are "not collected yet" as a
+     * result.
      */
     public static MetricFinding mostRelevantFinding(Verdict.ByMetrics verdict) {
         MetricFinding decisive = verdict.decisive();

@@ -66,7 +66,8 @@ public record ForwardRequest(
         HttpMethod method = client.request().method();
         return new ForwardRequest(
                 level,
-                // Except for a check, a response to HEAD needs the length of the body, so fetch the body with GET.
+                // The response to a HEAD request needs the Content-Length of the body, so forward the request as GET.
+                // Checks do not need that length and stay HEAD requests.
                 HttpMethod.HEAD.equals(method) && level != AccessLevel.ASK ? HttpMethod.GET : method,
                 target,
                 level == AccessLevel.ASK ? client.clientAddresses() : client.proxyChain(),

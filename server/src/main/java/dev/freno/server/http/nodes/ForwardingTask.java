@@ -110,8 +110,8 @@ final class ForwardingTask {
         }
 
         /**
-         * Handles status 103 (Early Hints), which the leader sends while it holds a waiting check. It proves that the
-         * leader is alive, so other requests need not wait for the outcome of this one.
+         * Handles HTTP status 103 (Early Hints), which the leader sends when it delays a check that has a {@code wait}
+         * parameter. That status proves that the leader is alive, so other requests can be forwarded at once.
          */
         @Override
         public void onEarlyHints() {
@@ -134,7 +134,8 @@ final class ForwardingTask {
         if (Context.isOnEventLoopThread()) {
             runOrFail(this::poll);
         } else {
-            // Commands arrive on a worker thread. Run on the event loop, or the timer could send the command twice.
+            // Start forwarding on the event loop. Commands arrive on a worker thread, which could race with the event
+            // loop's timer and send a command twice.
             shared.vertx().runOnContext(first -> runOrFail(this::poll));
         }
     }

@@ -100,7 +100,7 @@ public final class LeaderForwarder {
          */
         record OutcomeUnknown(String why) implements Result {}
 
-        /** Returns the outcome under which this result is counted in the metrics. */
+        /** Returns the label under which this forwarding result is counted in freno's metrics. */
         default ForwardOutcome outcome() {
             return switch (this) {
                 case Answered answered -> ForwardOutcome.ANSWERED;

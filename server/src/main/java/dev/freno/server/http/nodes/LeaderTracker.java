@@ -17,9 +17,9 @@ import org.slf4j.LoggerFactory;
  */
 final class LeaderTracker {
     /**
-     * For how long after the last working leader was seen, or after this node started, requests wait for a new leader.
-     * After this period, requests are refused at once until there is a leader. A leader that failed to respond counts
-     * as failing for the same period.
+     * How long requests wait for a new leader, counted from when a leader last worked or this node started. Afterwards,
+     * requests are refused at once until a leader exists. A leader that fails to respond is also marked as failing for
+     * this long.
      */
     private static final Duration LEADER_WAIT_PERIOD = Duration.ofSeconds(10);
 
@@ -106,7 +106,10 @@ final class LeaderTracker {
                 && nowNanos() - last.atNanos() < LEADER_WAIT_PERIOD.toNanos();
     }
 
-    /** Lets another request retry a leader that has failed to respond, if the given request held that permit. */
+    /**
+     * Releases the permit to retry an unresponsive leader, if the given request holds it. Only one request at a time
+     * may hold that permit.
+     */
     void releaseRetryPermit(ForwardingTask request) {
         retryingRequest.compareAndSet(request, null);
     }
@@ -120,7 +123,10 @@ final class LeaderTracker {
         }
     }
 
-    /** Records a failed attempt to reach the leader, unless the leader has answered another request since it began. */
+    /**
+     * Records that a request could not reach the leader. The failure is ignored if the leader has answered another
+     * request since the failed one was sent.
+     */
     void recordFailure(Leader leader, long startNanos, String why) {
         if (answeredNanos <= startNanos) {
             failure = new Failure(leader, why, nowNanos());

@@ -47,8 +47,8 @@ public final class NodeProtocol {
     /** The response header that names the leader, which answered the request or could answer it. */
     public static final CharSequence LEADER = HttpHeaders.createOptimized("x-freno-leader");
     /**
-     * The response header with the store's load, by which a client can pace its writes. It is sent if the check has the
-     * {@code load} parameter.
+     * The response header that reports the store's load: its metric, such as the lag, divided by the threshold. Clients
+     * request it with the {@code load} parameter to pace their writes.
      */
     public static final CharSequence LOAD = HttpHeaders.createOptimized("x-freno-load");
     /** The request header in which proxies report the client's address. */

@@ -137,13 +137,13 @@ record CommandEffect(NodeComponents node, RuleCommand command, Rules before, Rul
     }
 
     /**
-     * Lists the throttles that still refuse an app's checks on the command's store, or on any store if the command has
-     * none. Throttles that the app inherits, such as that of {@code all}, are always listed; the app's own throttles
-     * only if {@code includeOwn} is set.
+     * Lists the throttles that refuse an app's checks after a command, such as a throttle of {@code all} that remains
+     * after {@code unthrottle-app}. If the command names a store, only that store is considered. The app's own
+     * throttles are listed only if {@code includeOwn} is set.
      */
     private String describeRemainingThrottles(RuleCommand.AppCommand command, boolean includeOwn) {
         String app = AppName.normalize(command.app());
-        // The empty store name finds the throttles that apply to all stores, because no real store has that name.
+        // To find the throttles that apply to all stores, look up the empty store name, which no real store has.
         Stream<String> stores = command.store() == null
                 ? Stream.concat(
                         Stream.of(""),
@@ -163,7 +163,10 @@ record CommandEffect(NodeComponents node, RuleCommand command, Rules before, Rul
         return rule.app() + (rule.store() == null ? "" : " on " + rule.store());
     }
 
-    /** Describes another throttle or an alert that refuses more checks than the ratio that an operator has just set. */
+    /**
+     * Warns that a newly set throttle ratio is overridden, because another throttle or an alert refuses a larger share
+     * of the app's checks.
+     */
     private String describeStricterThrottle(RuleCommand.ThrottleApp command, double ratio) {
         Throttle effective = findThrottle(command.app(), command.store());
         return effective == null || effective.ratio() <= ratio ? "" : EventText.describeStricterThrottle(effective);
@@ -280,8 +283,8 @@ record CommandEffect(NodeComponents node, RuleCommand command, Rules before, Rul
     }
 
     /**
-     * Warns about an unknown app only if its name resembles a known one, because an app may be throttled before its
-     * first check.
+     * Returns a warning if an unknown app name looks like a misspelling of a known one. Other unknown names are
+     * accepted silently, because operators may throttle an app before its first check.
      */
     private @Nullable String unknownAppWarning(String app) {
         Map<String, Long> recentApps = node.counters().recentApps().lastCheckSecondsByApp();

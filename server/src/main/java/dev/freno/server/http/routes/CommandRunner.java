@@ -140,10 +140,10 @@ public final class CommandRunner {
         return new CommandResult.Committed();
     }
 
-    /** Converts the result of a forwarded command that the leader did not confirm. */
+    /** Converts a forwarding failure, such as "no leader" or "outcome unknown", into the result of the rule command. */
     private static CommandResult toCommandResult(Result forwardResult, RuleCommand command) {
         return switch (forwardResult) {
-            // Report a failure (503), because Alertmanager retries after that but not after a refusal (400).
+            // Answer an alert with HTTP 503 rather than 400, because Alertmanager retries only after a server error.
             case Result.Answered _
             when isFromAlert(command) -> new CommandResult.Failed("the leader runs an older freno: upgrade it first");
             case Result.Answered _ ->

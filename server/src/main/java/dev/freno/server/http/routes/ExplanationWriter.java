@@ -275,7 +275,7 @@ record ExplanationWriter(
                         && latest.kind() == failure
                 ? parenthesize(latest.detail())
                 : "";
-        // The metric named "default" is the store's only one, so its name is omitted.
+        // Omit the metric's name if it is "default", which is the name of a store's only metric.
         String ofMetric = finding.metric().equals(MetricSpec.DEFAULT_NAME) ? "" : " of " + finding.metric();
         String threshold = ", the threshold" + ofMetric + " is "
                 + EventText.formatWithUnit(finding.threshold(), metric == null ? null : metric.unit());

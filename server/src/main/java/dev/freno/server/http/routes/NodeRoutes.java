@@ -146,7 +146,8 @@ public final class NodeRoutes {
                 node.config().identity().domain(),
                 node.config().identity().shareDomain(),
                 leaders,
-                // The list of the share domain's leaders includes this node, as in the original freno.
+                // The original freno includes the responding node in the list of other domains' leaders, so do the
+                // same.
                 leaders == null
                         ? null
                         : Stream.concat(Stream.of(status.serviceId()), leaders.values().stream())
@@ -169,8 +170,8 @@ public final class NodeRoutes {
                                 .setScale(decimals, RoundingMode.HALF_EVEN)
                                 .toPlainString()
                         : "error: " + VerdictFormatter.messageFor(finding.reason(), finding);
-                // The first metric is listed under the store's name, as in the original freno, and others as
-                // store/metric.
+                // List a store's first metric under the store's name, as the original freno does, and each further
+                // metric as store/metric.
                 values.put(values.containsKey(name) ? name + "/" + finding.metric() : name, text);
             }
         }

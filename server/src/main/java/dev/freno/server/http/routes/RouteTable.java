@@ -214,8 +214,8 @@ public final class RouteTable {
     }
 
     /**
-     * Adds a GET route whose response grows with the number of stores, rules or apps, such as {@code /stores}. The
-     * handler runs on the single report thread, so that it does not delay checks on the event loop.
+     * Adds a GET route whose response can be large, such as {@code /stores}. All such routes share one background
+     * thread, so that they do not delay checks on the event loop.
      */
     public void addReportRoute(String pattern, AccessLevel access, SyncHandler reply) {
         addRoute(

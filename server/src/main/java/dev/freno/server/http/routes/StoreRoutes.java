@@ -89,8 +89,8 @@ final class StoreRoutes {
         if (!node.group().isLeading() && forwarder.mayForward(request)) {
             Result forwardResult = RouteTable.await(forwarder.forward(
                     AccessLevel.OBSERVE, RequestTarget.pathAndQuery(request.uri()), Duration.ZERO, call.context()));
-            // A local token is valid only on this node, so in a group without a secret the leader responds with 401. In
-            // that case, explain the check from this node's own measurements.
+            // Without a GroupSecret, the leader responds with 401 to a token that only this node accepts. In that case,
+            // explain the check from this node's own measurements.
             if (forwardResult instanceof Result.Answered answered
                     && (answered.answer().status() != HttpResponseStatus.UNAUTHORIZED.code()
                             || call.context().caller().source() != Caller.AuthenticationSource.LOCAL_TOKEN)) {

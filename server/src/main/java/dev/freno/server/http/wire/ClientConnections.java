@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientConnections {
     /**
-     * When the connection limit is exceeded, one in this many connections is closed in a single batch, so that the list
-     * need not be sorted again for each new connection.
+     * The fraction of connections (1 / this value) that are closed together when the connection limit is exceeded.
+     * Closing a batch avoids sorting all connections again for each new one.
      */
     private static final int CLOSE_ONE_IN = 64;
     /**

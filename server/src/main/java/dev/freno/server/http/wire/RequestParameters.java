@@ -235,8 +235,8 @@ public final class RequestParameters {
         String name = text.startsWith("[") && text.endsWith("]") ? text.substring(1, text.length() - 1) : text;
         try {
             InstanceKey key = InstanceKey.parse(name, 1);
-            // If the parsed host is the whole name, the name had no port. Strip the name for this comparison, or a name
-            // with surrounding blanks would be mistaken for one with a port.
+            // Detect a host name without a port by comparing the parsed host with the input. Strip the input first, or
+            // surrounding blanks would be mistaken for a port.
             return key.host().equals(name.strip()) ? key.host() : key.toString();
         } catch (IllegalArgumentException e) {
             throw RequestRejectedException.badRequest(

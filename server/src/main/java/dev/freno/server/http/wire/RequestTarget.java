@@ -129,7 +129,7 @@ public final class RequestTarget {
                 return text;
             }
         } catch (CharacterCodingException e) {
-            // Invalid UTF-8 is rejected below, like control characters.
+            // Treat invalid UTF-8 like a control character, so that the parameter is rejected.
         }
         throw RequestRejectedException.badRequest(RequestRejectedException.quote(raw) + " is not printable UTF-8 text");
     }

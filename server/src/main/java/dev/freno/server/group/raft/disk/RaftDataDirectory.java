@@ -139,7 +139,8 @@ public final class RaftDataDirectory implements AutoCloseable {
         try {
             return lock.tryLock();
         } catch (OverlappingFileLockException e) {
-            return null; // Another group in this JVM holds the lock.
+            // Another freno node in the same JVM has locked the data directory.
+            return null;
         }
     }
 

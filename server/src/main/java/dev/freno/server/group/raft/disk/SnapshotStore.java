@@ -62,7 +62,8 @@ public record SnapshotStore(Path directory) {
         SnapshotFile newest = newestFirst.getFirst();
         RaftDataDirectory.fsync(newest.file());
         RaftDataDirectory.fsync(directory);
-        RaftDataDirectory.fsync(directory.resolve("..")); // Ratis has renamed the directory, so sync its parent too.
+        // Ratis renames the snapshot directory when it installs a snapshot, so fsync the parent directory too.
+        RaftDataDirectory.fsync(directory.resolve(".."));
         return read(newest);
     }
 

@@ -44,7 +44,8 @@ public final class StoredStateException extends IOException {
         try {
             Set<InstanceKey> members = RaftDataReader.readCommittedMembers(group);
             return members.size();
-        } catch (IOException | RuntimeException e) { // The membership file may be damaged too.
+        } catch (IOException | RuntimeException e) {
+            // The file that lists the raft members may be damaged, like the rest of the raft data.
             return 0;
         }
     }

@@ -33,8 +33,8 @@ import java.util.Set;
  */
 final class JoinPlanner {
     /**
-     * If a majority of the nodes have no raft data and the rest are unreachable, the number of consecutive polls after
-     * which the majority bootstraps a new group without the rest.
+     * How many consecutive polls to wait for unreachable nodes before bootstrapping a new raft group without them. This
+     * applies only if a majority of the nodes is reachable and has no raft data.
      */
     static final int ROUNDS_FOR_UNREACHABLE = 40;
 

@@ -170,7 +170,8 @@ public final class MemberInfoCache {
                     boolean self = address.equals(configured.self());
                     boolean leads = name.equals(leader);
                     QuorumTracker.FollowerProgress follower = followers.get(name);
-                    // The leader is reachable, because Ratis names a leader only while its heartbeats arrive.
+                    // A known leader counts as reachable, because Ratis reports a leader only while its heartbeats
+                    // arrive.
                     Boolean isReachable = (self || leads) ? Boolean.TRUE : null;
                     return new MemberStatus(
                             name,

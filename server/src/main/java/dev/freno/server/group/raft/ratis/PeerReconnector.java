@@ -35,7 +35,9 @@ public final class PeerReconnector {
         unresponsive = new HashSet<>();
         boolean leads = node.isLeaderReady();
         if (!leads && node.leaderName() != null) {
-            return; // A follower that has a leader needs no other connections.
+            // A raft follower communicates only with its leader, so while it has one, it need not reconnect to other
+            // members.
+            return;
         }
         Map<String, QuorumTracker.FollowerProgress> followers = quorum.progress();
         for (InstanceKey member : node.members()) {

@@ -208,7 +208,8 @@ public final class QuorumTracker {
         synchronized (this) {
             Follower follower = followers.get(appender.getFollowerId());
             if (follower == null || !follower.appender.equals(appender)) {
-                return; // The reply belongs to an earlier term.
+                // Ignore a follower's reply that belongs to an earlier raft term.
+                return;
             }
             var request =
                     follower.renewalRequests.floorEntry(answer.getServerReply().getCallId());

@@ -60,7 +60,8 @@ public final class RaftNode implements AutoCloseable {
     private static final int HANDSHAKE_SECONDS = 20;
     private static final long SNAPSHOT_TIMEOUT_MILLIS = 30_000;
 
-    // The wait for Ratis to close its files is long, because a write may be waiting for a slow disk.
+    // How long to wait at shutdown for Ratis to close its files. It is long because a write may be waiting for a slow
+    // disk.
     private static final Duration CLOSE_FILES = Duration.ofSeconds(10);
     private static final Duration CLOSE_CONNECTIONS = Duration.ofMillis(500);
     private static final Duration POLL = Duration.ofMillis(5);
@@ -126,7 +127,8 @@ public final class RaftNode implements AutoCloseable {
             QuorumTracker quorum,
             Consumer<Object> onMessage)
             throws IOException {
-        // Supply one event loop. Ratis' default would start several threads, and take two seconds to shut down.
+        // Give Ratis a single Netty event loop. By default it starts several threads, and takes two seconds to shut
+        // down.
         EventLoopGroup loop =
                 new NioEventLoopGroup(1, new DefaultThreadFactory("freno-raft-net", true, Thread.NORM_PRIORITY));
         eventLoop = loop;

@@ -84,7 +84,8 @@ final class RaftPortInterceptor implements ServerInterceptor {
                 if (message instanceof InstallSnapshotRequestProto snapshot && hasUnsafePath(snapshot)) {
                     refused = true;
                     answers.close(Status.INVALID_ARGUMENT.withDescription("no name of a snapshot"), new Metadata());
-                    // Log only once, because an attacker could repeat the request.
+                    // Log a rejected snapshot path only once, because an attacker could flood the log by repeating the
+                    // request.
                     if (refusedBefore.compareAndSet(false, true)) {
                         LOG.warn("refused a snapshot whose files would not lie where snapshots do: somebody attacks the"
                                 + " raft port");
@@ -140,7 +141,7 @@ final class RaftPortInterceptor implements ServerInterceptor {
         }
 
         @Override
-        @SuppressWarnings("unchecked") // The rebuilt reply has the same type as the original.
+        @SuppressWarnings("unchecked") // The rebuilt AppendEntries reply has the type of the original.
         public synchronized void sendMessage(A message) {
             if (isClosed) {
                 return;

@@ -43,7 +43,8 @@ public final class RatisSettings {
     public static Parameters tlsParameters(GroupSettings.Raft settings) throws GroupStartException {
         Parameters parameters = new Parameters();
         GrpcTlsConfig.Builder tls = GrpcTlsConfig.newBuilder();
-        tls.setSslProvider(SslProvider.JDK); // A few messages per second do not justify native OpenSSL.
+        // Use the JDK's TLS implementation: raft sends too few messages to benefit from native OpenSSL.
+        tls.setSslProvider(SslProvider.JDK);
         GroupSettings.RaftTls files = settings.tls();
         if (files != null) {
             try {
@@ -76,7 +77,8 @@ public final class RatisSettings {
                         ? ""
                         : members.listen().host());
         GrpcConfigKeys.Server.setPort(properties, members.listen().port());
-        GrpcConfigKeys.setUseEpoll(properties, false); // A few messages per second do not justify native epoll.
+        // Use Java NIO: raft sends too few messages to benefit from native epoll.
+        GrpcConfigKeys.setUseEpoll(properties, false);
         RaftServerConfigKeys.ThreadPool.setProxySize(properties, 1);
         RaftServerConfigKeys.ThreadPool.setServerSize(properties, 1);
         // Two threads for client requests, so that a blocked command does not block reads.
@@ -118,7 +120,8 @@ public final class RatisSettings {
         // while it runs.
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
                 properties, toTimeDuration(Duration.ofSeconds(sole ? 30 : 1)));
-        // By default, a JVM pause of one minute closes the raft server but leaves the process running.
+        // Keep the raft server running after a long JVM pause. By default, Ratis closes it after a pause of one minute,
+        // but leaves the process running.
         RaftServerConfigKeys.setCloseThreshold(properties, toTimeDuration(Duration.ofDays(3650)));
         // Linearizable reads serve only administrative requests, which must reach the current leader.
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);

@@ -56,7 +56,7 @@ public final class Answer {
                 return new Answer(checkRequest, status == OK, status, body);
             }
         } catch (IllegalArgumentException notJson) {
-            // Treat a body that is not JSON like JSON that does not come from freno.
+            // Ignore the parse error. The code below handles every response that does not come from freno.
         }
         if (WRONG_REQUEST.contains(status)) {
             return new Answer(checkRequest, false, status, Map.of("Message", "a server answers " + status + NOT_FRENO));
@@ -136,7 +136,10 @@ public final class Answer {
         return textField("Metric", "");
     }
 
-    /** Returns the value of the store's first metric, even if another metric decided the check. */
+    /**
+     * Returns the value of the first metric that is configured for the store, usually the replication lag, even if
+     * another metric, such as CPU load, caused the refusal.
+     */
     OptionalDouble firstMetricValue() {
         if (hasValue() && body.get("Metrics") instanceof List<?> metrics && !metrics.isEmpty()) {
             return metrics.get(0) instanceof Map<?, ?> first && first.get("Value") instanceof Double value

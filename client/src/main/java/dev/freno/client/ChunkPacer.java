@@ -14,8 +14,8 @@ final class ChunkPacer {
     private static final double MIN_SPEED = 0.1;
 
     /**
-     * The maximum chunk duration from which a pause is computed. A longer chunk probably included work other than
-     * writes.
+     * The pause after a chunk grows with the chunk's duration, but only up to this duration. A job that takes longer
+     * between two checks has probably done other work besides writing.
      */
     private static final long LONGEST_CHUNK_NANOS = Duration.ofSeconds(5).toNanos();
 

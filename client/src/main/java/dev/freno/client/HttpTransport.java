@@ -48,7 +48,10 @@ final class HttpTransport implements CheckTransport {
     /** The number of consecutive checks to which no freno node responded. */
     private final AtomicInteger unanswered = new AtomicInteger();
 
-    /** The number of failed requests for each server, which selects the next IP address to try for that server. */
+    /**
+     * The number of failed requests to each freno server. If a server's host name has several IP addresses, each
+     * failure makes the client try the next address.
+     */
     private final AtomicIntegerArray failures;
 
     HttpTransport(ClientSettings settings) {
@@ -135,8 +138,8 @@ final class HttpTransport implements CheckTransport {
     }
 
     /**
-     * Keeps sending trial checks in the background until an outage ends. A job may work for minutes between two checks,
-     * and the client only continues to fail open if it has observed that the outage lasted all that time.
+     * During an outage of freno, sends a check every second in the background. Without these checks, a job that works
+     * for minutes between two checks could not know that freno was down all that time, and would stop failing open.
      */
     private static void retryInBackground(WeakReference<HttpTransport> servers, CheckRequest checkRequest) {
         CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(() -> {

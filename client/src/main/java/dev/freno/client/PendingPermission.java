@@ -22,7 +22,7 @@ final class PendingPermission extends CompletableFuture<Void> {
     private final long chunkNanos;
     private final long longestWaitNanos;
     private final long askedNanos = System.nanoTime();
-    /** The start of the pause between chunks. The pause starts over while a store's load is above 1. */
+    /** The time at which the job's pause between two chunks began. Reset while a store is overloaded (load above 1). */
     private volatile long restingNanos = askedNanos;
 
     private volatile @Nullable CompletableFuture<?> pendingWait;

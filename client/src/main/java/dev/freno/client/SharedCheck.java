@@ -24,7 +24,10 @@ final class SharedCheck {
 
     private static final double BUSY_LOAD = 0.05;
 
-    /** Each additional thread that shares a response delays the next request to freno by this time, up to 100 ms. */
+    /**
+     * To reduce the request rate of many threads, the next request to freno is delayed by this time for each additional
+     * thread that shared the last response, by at most 100 ms in total.
+     */
     private static final long GAP_PER_THREAD_NANOS = Duration.ofMillis(10).toNanos();
 
     private static final long GAP_NANOS = Duration.ofMillis(100).toNanos();
@@ -134,8 +137,9 @@ final class SharedCheck {
     }
 
     /**
-     * Waits until the app may write. One waiting thread receives the permission itself. The other threads receive an
-     * empty result, one after another, and must check again. Cancel the future to stop waiting.
+     * Waits until freno allows the app to write. If several threads are waiting, one thread receives freno's answer.
+     * The other threads receive an empty result, one after another, and must send a new check. Cancel the future to
+     * stop waiting.
      */
     synchronized CompletableFuture<Optional<Answer>> awaitWritable() {
         if (wait == null || wait.isOver()) {

@@ -31,7 +31,10 @@ final class SharedWait {
     private static final long FIRST_PAUSE_NANOS = Duration.ofMillis(250).toNanos();
     private static final long LONGEST_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
-    /** Waiting threads are released {@link #GAP_NANOS} apart, or faster if needed to release all within this time. */
+    /**
+     * The maximum time for waking all waiting threads once freno allows writes. The threads are woken one after
+     * another, normally {@link #GAP_NANOS} apart.
+     */
     private static final long RELEASE_NANOS = Duration.ofSeconds(1).toNanos();
 
     private static final long GAP_NANOS = Duration.ofMillis(10).toNanos();

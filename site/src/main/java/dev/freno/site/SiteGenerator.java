@@ -101,7 +101,8 @@ public final class SiteGenerator {
             String text = html.renderPage(page, document);
             write(isStart ? "index.html" : page.urlName() + ".html", text, "../");
             if (isStart) {
-                // A copy for /docs without a trailing slash, where browsers resolve relative links one level higher.
+                // Write a second copy of the start page for the URL /docs without a trailing slash. Browsers resolve
+                // that page's relative links one directory higher.
                 write("above/index.html", text, "./");
             }
         }

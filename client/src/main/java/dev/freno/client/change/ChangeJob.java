@@ -154,7 +154,8 @@ public final class ChangeJob implements AutoCloseable {
                     open -> ResumeCheck.withCheckpointKey(
                             open, planned, opened.store().read(open)));
         }
-        // A job that can start over rereads the table's first rows anyway, so it need not detect a reloaded table.
+        // Detect whether the table was truncated and reloaded between two runs. A job that can safely restart from the
+        // first row, such as a DELETE, needs no such detection.
         if (options.name() != null && !planned.canStartOver() && plan().key().isUnique()) {
             connection.setAutoCommit(true);
             detector = new ReloadDetector(connection, transactions.dialect(), plan());

@@ -52,8 +52,8 @@ final class ResumeCheck {
                 return checkpoint;
             }
             case REPORTED -> {
-                // A command that was started before the job's end was reported is a concurrent run of that job, and
-                // must not start a new job.
+                // The job is finished, and its result was printed. Start a new job only if the user started this
+                // command after that. A command that was started earlier is a concurrent run of the same job.
                 return typedNanos != null && wasStartedAfterReport(connection, dialect, checkpoint, typedNanos)
                         ? null
                         : checkpoint;
@@ -62,13 +62,13 @@ final class ResumeCheck {
             default -> problem = findResumeProblem(connection, dialect, plan, detector, store, checkpoint);
         }
         if (problem.isEmpty()) {
-            // Release 1.1 used no key list, even for a condition that reads what the job changes. Such a delete starts
-            // over, with a key list.
+            // A DELETE whose condition reads data that the job changes must list the matching keys first. Release 1.1
+            // saved no such key list, so a job from that release restarts from the beginning.
             boolean needsList = !plan.keyListReason().isEmpty() && plan.isDelete() && checkpoint.list() == null;
             return needsList ? null : checkpoint;
         }
-        // An idempotent job can start over. So can a delete whose key list has expired, such as a nightly purge, which
-        // would also have evaluated its condition again after a normal end.
+        // The checkpoint is unusable, so restart from the first row if that is safe. It is safe for an idempotent job,
+        // and for a DELETE whose saved key list has expired, such as a nightly purge.
         if (plan.isIdempotent() || (plan.isDelete() && checkpoint.state() == Checkpoint.State.EXPIRED)) {
             return null;
         }

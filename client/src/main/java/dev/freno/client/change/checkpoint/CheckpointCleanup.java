@@ -85,7 +85,7 @@ public final class CheckpointCleanup {
             while (result.next()) {
                 Row row = TableCheckpointStore.readRow(result);
                 if (row.endsAt().isEmpty()) {
-                    continue; // a row with a script's variables, not a checkpoint
+                    continue; // This row holds a script's user variables, not a checkpoint.
                 }
                 Checkpoint checkpoint = CheckpointFormat.decode(row);
                 KeyList list = checkpoint.list();
@@ -106,7 +106,10 @@ public final class CheckpointCleanup {
         return listsInUse;
     }
 
-    /** Schedules an old checkpoint to be removed or marked as expired. Returns false if it must stay unchanged. */
+    /**
+     * Schedules an old checkpoint to be removed or marked as expired. Returns false if the checkpoint must be kept as
+     * it is.
+     */
     private boolean scheduleCheckpointRemoval(Row row, Checkpoint checkpoint) {
         String unchanged = " WHERE name = ? AND ends_at = ? AND chunks = ?";
         boolean isNeeded = checkpoint.state() == State.FINISHED

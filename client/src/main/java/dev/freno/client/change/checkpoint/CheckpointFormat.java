@@ -32,11 +32,15 @@ final class CheckpointFormat {
 
     private static final String FIRST_VALUE = "state=";
 
-    /** In {@code done_to}, releases 1.1 and 1.2 marked a reported job with this prefix, followed by the time. */
+    /**
+     * The prefix with which releases 1.1 and 1.2 recorded in the column {@code done_to} that a job's result had been
+     * printed. A timestamp follows the prefix.
+     */
     private static final String OLD_REPORTED = "!";
 
     /**
-     * In {@code ends_at}, release 1.2 marked a job with a key list by this prefix and the number of the list's parts.
+     * The prefix with which release 1.2 recorded in the column {@code ends_at} that a job has a saved list of keys. The
+     * number of parts of that list follows the prefix.
      */
     private static final String OLD_LIST = "=";
 

@@ -63,7 +63,7 @@ public final class JobsTable {
             WHERE NOT has_table_privilege(role, jobs.oid, CASE WHEN writes THEN 'UPDATE' ELSE 'SELECT' END)
             GROUP BY writes""";
 
-    /** PostgreSQL's SQLSTATE for an object that is not in the required state. */
+    /** PostgreSQL's SQLSTATE {@code object_not_in_prerequisite_state}. */
     private static final String NOT_READY = "55000";
 
     private JobsTable() {}

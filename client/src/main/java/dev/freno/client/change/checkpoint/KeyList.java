@@ -37,7 +37,8 @@ public record KeyList(
     }
 
     /**
-     * Returns the key list after a chunk, with the new checksum, and one more part of skipped keys if there are any.
+     * Returns this key list's metadata after a chunk. Updates the checksum, and, if the chunk has skipped rows, counts
+     * one more part in the list of skipped rows.
      */
     public KeyList afterChunk(@Nullable BigInteger otherChecksum, boolean hasKeptRows) {
         return new KeyList(name, parts, writtenParts, keptParts + (hasKeptRows ? 1 : 0), otherChecksum);

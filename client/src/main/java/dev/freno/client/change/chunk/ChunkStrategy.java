@@ -23,7 +23,10 @@ import java.util.List;
  * separate transactions.
  */
 public final class ChunkStrategy {
-    /** An index is used only if it selects at most one in this many rows of the table, since its reads are random. */
+    /**
+     * An index is used only if the table has at least this many rows for each row that the index finds. With more
+     * matches, a table scan is cheaper than the index's random reads.
+     */
     private static final int TABLE_ROWS_PER_MATCH = 4;
 
     private final TransactionRunner transactions;
@@ -98,8 +101,8 @@ public final class ChunkStrategy {
         }
         long rows = access.estimatedRows();
         List<Column> indexColumns = matching.deletesRows() ? indexColumns(access) : List.of();
-        // If pages are sorted by the table's key, each page rereads all rows that the index finds. That must cost less
-        // than one scan of the table.
+        // Keys are read in pages. If the pages are sorted by the table's key instead of the index, the query for each
+        // page rereads all matching index entries. Use the index only if that costs less than one table scan.
         boolean isCheaper = !indexColumns.isEmpty() || (double) rows * (rows / pageSize + 1) <= tableRows;
         return isCheaper ? createIndexChunker(matching, indexColumns, false, pageSize, rows) : keysetChunker;
     }

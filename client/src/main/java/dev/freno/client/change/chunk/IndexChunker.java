@@ -126,7 +126,8 @@ public final class IndexChunker implements Chunker {
             rowsInPass = page.keys().size();
         }
         int end = Math.min(page.keys().size(), offset + rows);
-        // With PostgreSQL's table inheritance, several rows can have one key. Two chunks would both update all of them.
+        // Keep rows with the same key in one chunk, because two chunks would each update all of those rows. Duplicate
+        // keys can occur with PostgreSQL's table inheritance.
         while (end < page.keys().size()
                 && page.keys().get(end).equals(page.keys().get(end - 1))) {
             end++;

@@ -43,8 +43,9 @@ public final class KeyListWriter implements ChunkWriter {
     }
 
     /**
-     * Also requires one snapshot if the checksum scans whole tables before and after the change, so that the two scans
-     * differ only by the job's own changes.
+     * Returns whether a chunk needs {@code REPEATABLE READ}. Besides the cases of the underlying writer, that applies
+     * if whole tables are checksummed before and after the chunk: the two checksums must differ only by the job's own
+     * changes.
      */
     @Override
     public boolean needsRepeatableRead() {

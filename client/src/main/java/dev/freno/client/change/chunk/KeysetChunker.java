@@ -38,8 +38,8 @@ public final class KeysetChunker implements Chunker {
     private final boolean canStartOver;
 
     /**
-     * The key at which a stopped delete was resumed. Earlier rows may have begun to match since, so the job processes
-     * them again after reaching the end of the table.
+     * The key at which an interrupted {@code DELETE} job was resumed. Rows with lower keys may have begun to match
+     * while the job was stopped, so the job rescans those rows after reaching the end of the table.
      */
     private @Nullable String resumedAt;
 

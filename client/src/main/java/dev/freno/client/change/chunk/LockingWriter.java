@@ -104,7 +104,8 @@ public final class LockingWriter implements ChunkWriter {
         }
         Result result = statements.write(connection, new Request(rows, Long.MAX_VALUE, keys.size(), null));
         long affected = result.tables().get(result.tables().size() - 1).rows();
-        // The statements select by key alone, and on PostgreSQL a primary key does not cover inheriting tables.
+        // Fail if the statement changed more rows than there are keys. On PostgreSQL, a table that inherits from the
+        // job's table can contain rows with the same primary key values.
         if (affected > (move == null ? Set.copyOf(keys).size() : keys.size())) {
             throw new IllegalStateException(
                     "rolled back, because several rows of " + plan.key().table()

@@ -32,12 +32,12 @@ public final class ReloadDetector {
     private static final int SAMPLE_SIZE = 16;
     private static final int ROWS_PER_CHUNK = 4;
 
-    /** Once the sample of changed rows is full, the sample is partly renewed at this interval, in chunks. */
+    /** The number of chunks after which some rows in a full sample of changed rows are replaced by newer rows. */
     private static final int CHUNKS_PER_RENEWAL = 32;
 
     /**
-     * The number of rows that are read from a chunk for the sample if the job's condition is too expensive to evaluate
-     * twice. Some of these rows are likely to match.
+     * The number of rows to read from a chunk when sampling changed rows, if the job's {@code WHERE} condition is too
+     * expensive to evaluate twice. The rows are read without the condition, and some are likely to match.
      */
     private static final int CANDIDATES = 200;
 
@@ -103,7 +103,8 @@ public final class ReloadDetector {
                 (row.before().equals(row.after()) ? unchanged : changed).add(row);
             }
         });
-        // INSERT … SELECT does not change its source rows. Sampling them still reveals a reload with different rows.
+        // An INSERT … SELECT does not change its source rows, so sample unchanged rows. If the table is later reloaded
+        // with different data, the hashes of those rows differ.
         boolean isCopy = !plan.isDelete() && !plan.tables().contains(plan.key().table());
         List<TableSample.Row> rows = new ArrayList<>(sample.rows());
         (isCopy ? unchanged : changed).stream().limit(ROWS_PER_CHUNK).forEach(rows::add);
@@ -128,8 +129,8 @@ public final class ReloadDetector {
             intact += row.after().equals(value) ? 1 : 0;
             reverted += row.before().equals(value) && !row.after().equals(value) ? 1 : 0;
         }
-        // Reverted rows suggest a reload. A missing row, or a row with neither its old nor its new hash, may just have
-        // been changed by the application, and only counts if no sampled row is intact.
+        // Assume that the table was reloaded if no sampled row still has the job's change, or if more rows are back at
+        // their old values than have the change. Other differences may come from the application.
         return !sample.rows().isEmpty() && (intact == 0 || reverted > intact);
     }
 

@@ -53,7 +53,8 @@ public final class ChildrenFirstDeleter {
     private final String where;
 
     /**
-     * For each table, how many rows the last transaction had to delete per row of that table, including descendants.
+     * For each table, the number of rows that the last transaction deleted per parent row, including descendants. Used
+     * to estimate how many parent rows fit into the next transaction.
      */
     private final Map<String, Double> rowsPerParentByTable = new HashMap<>();
 
@@ -174,8 +175,8 @@ public final class ChildrenFirstDeleter {
                 return new DeletedRows(counts, batch.parents.size() == keys.size());
             }
             ParentRow parent = parents.get(0);
-            // A row from a key list is deleted even if earlier chunks have made its condition false, so it may not
-            // match now.
+            // Roll back only if the parent row matches the condition before its children are deleted, and not
+            // afterwards. A row from a saved key list may have stopped matching earlier, and is deleted anyway.
             boolean hasMatched = matches(parent);
             deleteSomeDescendants(root, parent);
             if (hasMatched && !matches(parent)) {
@@ -190,7 +191,8 @@ public final class ChildrenFirstDeleter {
         }
 
         /**
-         * Reads the first parent rows in key order, so that the next transaction continues with a half-deleted parent.
+         * Reads the first parent rows in key order. If a transaction has deleted only some children of a parent, the
+         * next transaction thus continues with the same parent.
          */
         private List<ParentRow> readFirstParents(List<Key> keys, int limit) throws SQLException {
             TableKey aliased = key.of("p.");
@@ -284,7 +286,7 @@ public final class ChildrenFirstDeleter {
             }
         }
 
-        /** Deletes at least one and at most a chunk of the descendants of a row. */
+        /** Deletes some descendants of a parent row that has too many descendants for one transaction. */
         private void deleteSomeDescendants(TableTree table, ParentRow parent) throws SQLException {
             for (int i = 0; i < table.childReferences().size(); i++) {
                 Condition children = childRowsCondition(table, i, List.of(parent));
@@ -307,8 +309,8 @@ public final class ChildrenFirstDeleter {
                 return false;
             }
             if (parents.stream().anyMatch(ChildrenFirstDeleter::hasOnlyNullKeys)) {
-                // Rows with NULL in their referenced columns have no children and cannot be told apart, so a LIMIT
-                // selects them.
+                // A row whose referenced columns are NULL has no children, and no key that identifies the row. So
+                // delete such rows with a LIMIT instead of by key.
                 return deleteUpToBudget(table, rows.and(nullKeysCondition(table))) > 0;
             }
             Batch batch = largestBatch(table, parents);
@@ -346,8 +348,9 @@ public final class ChildrenFirstDeleter {
         }
 
         /**
-         * Rolls the transaction back if a row still exists after its {@code DELETE}, so that the row keeps its
-         * children. A low row count alone is no error: a row with two parents may have been deleted earlier.
+         * Verifies that the parent rows are gone after their {@code DELETE}. If a row remains, the transaction must
+         * roll back to restore that row's children. The affected-row count cannot show this, because a row with two
+         * foreign keys may already have been deleted through the other foreign key.
          */
         private void requireDeleted(TableTree table, List<ParentRow> parents) throws SQLException {
             List<ParentRow> rowsWithKeys =

@@ -102,7 +102,7 @@ public record TableTree(
         private final Catalog catalog;
         private final Map<String, TableTree> tablesByName = new HashMap<>();
 
-        /** The tables from the job's table down to the one that is being read. */
+        /** The chain of tables that leads through foreign keys from the job's table to the table that is being read. */
         private final List<String> path = new ArrayList<>();
 
         Reader(Connection connection, Dialect dialect) {

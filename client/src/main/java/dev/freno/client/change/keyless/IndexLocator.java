@@ -30,11 +30,11 @@ final class IndexLocator implements RowLocator {
     private final MatchingRows matching;
     private final List<Index> indexes;
 
-    /** All columns of the table if the job is a move; empty for a delete. */
+    /** The columns to copy if the job moves rows to an archive table; empty for a plain {@code DELETE}. */
     private final List<String> movedColumns;
 
     /**
-     * Uses the first of the indexes for a new job.
+     * Creates a locator that finds rows through a non-unique index. A new job uses the first of the given indexes.
      *
      * @param indexes the {@link IndexScan#usableIndexes}; can be empty
      */
@@ -62,8 +62,8 @@ final class IndexLocator implements RowLocator {
         if (pass == null || last == null) {
             return null;
         }
-        // A range includes all rows with its last index value, so a quarter of the chunk is reserved for those
-        // duplicates.
+        // Aim for three quarters of the chunk size. The index is not unique, so the range also includes all further
+        // rows that have the same index value as the range's last row.
         int rows = Math.max(1, size * 3 / 4);
         Key from = after == null ? null : Key.decode(after);
         Key next = pass.key().queryKeyAtOffset(connection, from, last, rows);

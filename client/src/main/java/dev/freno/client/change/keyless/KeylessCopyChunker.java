@@ -29,7 +29,7 @@ final class KeylessCopyChunker implements Chunker {
     private final List<Index> indexes;
 
     /**
-     * Prepares the copy without querying the database.
+     * Creates a chunker for an {@code INSERT … SELECT}, without querying the database.
      *
      * @param indexes the {@link IndexScan#usableIndexes}
      */

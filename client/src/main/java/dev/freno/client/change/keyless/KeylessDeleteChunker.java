@@ -26,14 +26,14 @@ final class KeylessDeleteChunker implements Chunker {
     private static final int MAX_LISTED_ROWS = 50_000;
 
     /**
-     * After this many searches whose rows could not all be deleted, the job ends and reports the remaining rows as
-     * kept.
+     * The maximum number of times that the job searches for matching rows and then fails to delete all of them. The job
+     * then ends, and reports the remaining rows to the user.
      */
     private static final int MAX_FAILED_SEARCHES = 8;
 
     /**
-     * The prefix of a checkpoint's {@code end} field during the search phase. During the pass, that field has no
-     * spaces.
+     * Marks the {@code end} field of a checkpoint that was saved after the table scan, during the final search for
+     * remaining rows. The values that are saved during the table scan contain no space, and so never begin this way.
      */
     private static final String SEARCH_PHASE_PREFIX = "search ";
 
@@ -46,8 +46,8 @@ final class KeylessDeleteChunker implements Chunker {
     private SearchResult listing = new SearchResult(-1, List.of(), 0);
 
     /**
-     * Whether this run has already repeated a search whose rows it had all deleted. One matching row count is weak
-     * evidence: a new matching row can have taken the location of a row that an update has moved.
+     * Whether this run has already searched a second time to confirm that no matching row is left. Deleting as many
+     * rows as a search found is no proof: an update may have moved a row, and a new row taken its location.
      */
     private boolean hasSearchedAgain;
 
@@ -171,8 +171,8 @@ final class KeylessDeleteChunker implements Chunker {
         if (rows.isEmpty()) {
             return after.asFinished();
         }
-        // After too many failed attempts, the rows are reported as kept: a trigger cancels their deletion, or updates
-        // keep moving them.
+        // After too many failed attempts, finish the job and report the remaining rows. Probably a trigger cancels
+        // their deletion, or concurrent updates keep moving those rows.
         return failedSearches < MAX_FAILED_SEARCHES
                 ? after
                 : after.plusChunkCounts(0, List.of(), rows.size()).asFinished();

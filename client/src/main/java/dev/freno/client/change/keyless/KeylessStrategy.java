@@ -17,7 +17,10 @@ import java.util.List;
 
 /** The chunker and the writer for a table without a unique key. Confined to a thread. */
 public record KeylessStrategy(Chunker chunker, ChunkWriter writer) {
-    /** The range-by-range scan is skipped if the table has at least this many times as many rows as an index finds. */
+    /**
+     * If an index finds the matching rows, and the table has at least this many rows per matching row, the job uses
+     * that index instead of scanning the whole table.
+     */
     private static final int MIN_INDEX_SELECTIVITY = 4;
 
     /** Chooses how to find and change the rows, using the table's indexes and the query plan of the condition. */

@@ -49,7 +49,8 @@ final class KeylessWriter implements ChunkWriter {
         }
         Request exact = new Request(chosen, Long.MAX_VALUE, request.size(), null);
         Result result = matching.move() == null ? statements.write(connection, exact) : move(connection, exact);
-        // If a trigger cancels all deletes, repeating the range would never end. The final search reports those rows.
+        // Also count a range as complete if no row was deleted. Otherwise a trigger that cancels all deletes would
+        // cause an endless loop. The job reports the remaining rows at its end.
         boolean isComplete = portion.coversAllMatches() || result.changed() == 0 || result.changed() < chosen.limit();
         return new Result(result.changed(), result.tables(), System.nanoTime() - began, 0, List.of(), null, isComplete);
     }

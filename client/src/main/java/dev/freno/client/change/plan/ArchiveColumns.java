@@ -70,7 +70,8 @@ final class ArchiveColumns {
                 copied.add(column);
                 String target = findColumn(dialect, archiveTypes.keySet(), column);
                 checkPrecision(archive, column, types.get(column), target == null ? null : archiveTypes.get(target));
-            } else if (findColumn(dialect, stored, column) != null) { // a generated column can be computed again
+            } else if (findColumn(dialect, stored, column) != null) {
+                // Report only stored columns as missing from the archive. A generated column can be computed again.
                 missing.add(unquote(column));
             }
         }

@@ -219,8 +219,8 @@ public record ChangePlan(
     }
 
     /**
-     * Returns the tables that subqueries in an {@code UPDATE}'s {@code SET} clause read, except for reads that earlier
-     * chunks cannot affect.
+     * Returns the tables that the subqueries of an {@code UPDATE} read to compute the new values. Omits a subquery
+     * whose result is unaffected by earlier chunks, such as one that reads only the row being updated.
      */
     private static List<String> tablesOfNewValues(
             Connection connection, Dialect dialect, SqlTemplate update, TableKey key) throws SQLException {
@@ -253,7 +253,7 @@ public record ChangePlan(
         return mentions > update.assignedColumnIndexes().size() || SqlTextSearch.isNondeterministic(update.toString());
     }
 
-    /** Refuses statements that copy and delete rows if deleting a row changes other rows of its table. */
+    /** Refuses a move (copy and delete) if deleting a row changes other rows of the same table, as a trigger can. */
     public static void checkCopies(Connection connection, Dialect dialect, String table) throws SQLException {
         new MoveCheck(connection, dialect, new DependencyAnalyzer(connection, dialect)).refuseChangesToOwnTable(table);
     }

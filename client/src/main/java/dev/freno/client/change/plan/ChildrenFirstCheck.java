@@ -107,8 +107,9 @@ final class ChildrenFirstCheck {
     }
 
     /**
-     * With the plain statement, a row's delete trigger runs while the row's children still exist, and an error in the
-     * trigger restores the whole family. Returns why a trigger depends on that; empty if it does not.
+     * Returns why a delete trigger makes {@code --children-first} unsafe; empty if the trigger is harmless. For
+     * example, the trigger may read child rows that are already deleted, or raise an error after earlier transactions
+     * have committed the deletion of some children.
      */
     private String findTriggerProblem(TableTree table, Catalog.Routine trigger) throws SQLException {
         List<TableTree> descendants = table.tables().subList(1, table.tables().size());
@@ -119,7 +120,7 @@ final class ChildrenFirstCheck {
         if (RAISE_ERROR_PATTERN.matcher(source).find()) {
             return "can raise an error when a family is already half deleted";
         }
-        // A trigger that only deletes the children has the same result if they are gone already.
+        // Ignore the trigger's DELETE statements: deleting child rows that are already gone does no harm.
         String withoutDeletes = source.replaceAll("(?i)\\bDELETE\\s+FROM(\\s+ONLY)?\\b", "");
         Set<String> names = new HashSet<>(SqlTextSearch.findReadTables(withoutDeletes));
         SqlTextSearch.findWrites(withoutDeletes).forEach(write -> names.add(write.table()));

@@ -50,7 +50,8 @@ final class ChunkExplainer {
      */
     boolean readsRows(SqlTemplate statement, int chunk) throws SQLException {
         AtomicInteger next = new AtomicInteger();
-        // The key's columns are named so that the database reports an ambiguous or unknown one.
+        // Include the key columns in the replacement for {chunk}, so that EXPLAIN fails if a key column is ambiguous or
+        // unknown.
         String sql = statement.replacePlaceholders(alias -> key.of(alias).columnNames().stream()
                 .map(name -> name + " = " + name)
                 .collect(Collectors.joining(

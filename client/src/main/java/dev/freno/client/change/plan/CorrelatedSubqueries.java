@@ -85,8 +85,8 @@ final class CorrelatedSubqueries {
     }
 
     /**
-     * Whether a subquery's {@code WHERE} or {@code ON} clause equates {@code columns} with the outer row's {@code
-     * rowColumns}.
+     * Whether a subquery is correlated with the outer row by equalities on the given columns, as in {@code WHERE
+     * orders.cart_id = carts.id}. The equalities can be in the {@code WHERE} or {@code ON} clause.
      */
     boolean isJoinedTo(TableReference use, List<String> columns, List<String> rowColumns) {
         if (subqueryHasKeyword(use, UNSUPPORTED_KEYWORDS)) {
@@ -116,7 +116,10 @@ final class CorrelatedSubqueries {
                                         || equalities.contains(outer + "=" + inner))));
     }
 
-    /** Whether the condition is {@code rowColumns [NOT] IN (SELECT columns FROM table …)}. */
+    /**
+     * Whether the condition is an {@code IN} or {@code NOT IN} subquery on the given columns, such as {@code id NOT IN
+     * (SELECT cart_id FROM orders)}.
+     */
     boolean isInSubqueryOn(TableReference use, List<String> columns, List<String> rowColumns) {
         int open = condition.tokens.get(use.enclosingQueryStart()).group();
         boolean isOuterSide = !subqueryHasKeyword(use, Set.of("LEFT"))

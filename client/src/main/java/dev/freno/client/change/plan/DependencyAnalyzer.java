@@ -33,8 +33,8 @@ public final class DependencyAnalyzer {
             + " WHERE routine_type = 'FUNCTION' AND FIND_IN_SET(LOWER(routine_name), ?)";
 
     /**
-     * If a function's body is hidden, the job checksums all tables of the schema, provided that there are at most this
-     * many.
+     * The maximum number of tables to checksum. If the condition calls a function whose body the account cannot read,
+     * the function could read any table, so the job checksums all tables of the schema.
      */
     private static final int MAX_CHECKSUMMED_TABLES = 100;
 
@@ -190,7 +190,8 @@ public final class DependencyAnalyzer {
                 if (SqlFailure.of(refused).kind() != SqlFailure.Kind.FINAL) {
                     throw refused;
                 }
-                return List.of(); // for example, a view reads a table that the account may not read
+                // The table cannot be checksummed, for example a view on a table that the account may not read.
+                return List.of();
             }
             List<String> named = all.stream()
                     .filter(column -> words.contains(SqlTextSearch.normalizeName(column)))

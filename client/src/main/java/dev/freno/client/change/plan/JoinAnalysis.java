@@ -45,8 +45,8 @@ final class JoinAnalysis {
     }
 
     /**
-     * Returns null unless the statement is a {@code DELETE} or {@code UPDATE} with exactly one {@code {chunk}}, for one
-     * of its joined tables.
+     * Creates the join analysis for a {@code DELETE} or {@code UPDATE} that has exactly one {@code {chunk}}
+     * placeholder, for one of its joined tables. Returns null for any other statement.
      */
     static @Nullable JoinAnalysis of(Connection connection, Dialect dialect, SqlTemplate statement, TableKey key) {
         List<Integer> chunks = statement.chunkPlaceholderIndexes();
@@ -159,8 +159,8 @@ final class JoinAnalysis {
     }
 
     /**
-     * Whether a second reference to the changed table is unaffected by earlier chunks, because the statement reads
-     * through it only the row being changed, or only columns that the {@code UPDATE} does not assign.
+     * Whether a self-join or subquery on the changed table reads the same values regardless of earlier chunks. That
+     * holds if only the row being changed is read, or only columns that the {@code UPDATE} does not assign.
      */
     boolean isUnaffectedByEarlierChunks(SqlTemplate.TableReference use) throws SQLException {
         return query.changedTables().equals(List.of(chunkedTable))
@@ -238,7 +238,8 @@ final class JoinAnalysis {
                 continue;
             }
             for (ColumnEquality equality : query.columnEqualities(source)) {
-                // With a third table, the bare name from USING (column) can be the column of that table.
+                // JOIN … USING (id) does not name the table on its left side. Assume the chunked table only if the
+                // query joins exactly two tables.
                 if ((equality.left().size() > 1 || query.sources.size() == 2)
                         && query.refersToColumn(equality.left(), chunkedTable, driverColumn)
                         && query.refersToColumn(equality.right(), source, label.get(0))) {
@@ -254,13 +255,15 @@ final class JoinAnalysis {
      * by a grouping column. Otherwise the database would compute all groups again for each chunk.
      */
     SqlTemplate restrictGroupsToChunk() {
-        // MySQL can group a text column by one collation and join it by another, so only integer keys are safe there.
+        // On MySQL, rewrite the subquery only for an integer key. For a text key, GROUP BY and the join could use
+        // different collations, and the rewrite could change the result.
         if (!key.isUnique() || key.columnNames().size() != 1 || !(sql.isPostgres() || key.isSingleIntegerColumn())) {
             return sql;
         }
         String keyColumn = key.columnNames().get(0);
         SqlTemplate limited = sql;
-        for (int i = query.sources.size() - 1; i >= 0; i--) { // from the end, so that earlier positions stay valid
+        // Rewrite the last subquery first, so that the indexes of earlier tokens stay valid.
+        for (int i = query.sources.size() - 1; i >= 0; i--) {
             FromItem source = query.sources.get(i);
             Query inner = query.subquery(source);
             if (inner == null || !hasIndependentGroups(inner)) {

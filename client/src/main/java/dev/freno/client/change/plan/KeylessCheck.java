@@ -21,7 +21,8 @@ final class KeylessCheck {
     private static final int MAX_ROWS_WITHOUT_INDEX = 100_000;
 
     /**
-     * On MySQL, a move accepts an index with up to this many rows per value, since each chunk reads those rows again.
+     * The maximum number of rows per index value for moving rows out of a MySQL table without a unique key. Each chunk
+     * rereads all rows that share its index value, so more duplicates would make the job slow.
      */
     private static final int MAX_ROWS_PER_INDEX_VALUE = 10_000;
 
@@ -40,7 +41,7 @@ final class KeylessCheck {
     }
 
     /**
-     * Checks the plan.
+     * Checks that the job can run safely on a table without a unique key.
      *
      * @throws IllegalArgumentException if the job is unsafe; the message names the key or index that would make it
      *     possible

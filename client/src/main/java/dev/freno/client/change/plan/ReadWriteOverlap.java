@@ -50,7 +50,7 @@ final class ReadWriteOverlap {
         this.catalog = dependencies.catalog();
     }
 
-    /** Adds the rows that a statement updates or deletes. Inserted rows are not compared with any read. */
+    /** Records the updates and deletes of a statement, for the comparison with the job's reads. Inserts are ignored. */
     void addWrites(SqlTemplate statement) throws SQLException {
         for (SqlTemplate.TableReference target : statement.changedTables()) {
             TriggerEvent event = statement.isTokenAt(target.enclosingQueryStart(), "DELETE")
@@ -70,18 +70,18 @@ final class ReadWriteOverlap {
     }
 
     /**
-     * Adds a table or view of which a statement can read rows outside of its chunk. Cascades do not count against this
-     * read, because a join with a child table is how a job copies the children of its chunk before deleting them.
+     * Records that a statement can read rows of a table or view outside of its chunk. Changes by foreign key cascades
+     * are no conflict for such a read, because a job may join a child table to copy child rows before their deletion.
      */
     void addTableRead(String table) throws SQLException {
         String fullName = catalog.canonicalName(table);
         if (fullName.isEmpty()) {
-            return; // the name of a WITH query
+            return; // The name is not in the catalog, so it refers to a WITH query instead of a table.
         }
         TableReads tables = TableReads.ofTable(catalog, fullName);
         Predicate<Write> isAffectedBy = write -> !write.effect().isCausedByForeignKey()
-                // MySQL can hide a trigger's body from the account, which is no sign that the trigger changes this
-                // table.
+                // On MySQL, ignore a trigger whose body the account may not read, instead of assuming that the trigger
+                // changes this table.
                 && (write.effect().rootTable() != null || write.statement().isPostgres());
         if (!tables.areAllTablesKnown()) {
             reads.add(new Read(table, null, isAffectedBy, STORE_VALUES_ADVICE));
@@ -106,8 +106,8 @@ final class ReadWriteOverlap {
     }
 
     /**
-     * Adds the subqueries of a statement's conditions, which must not read what cascades change. The exception is a
-     * subquery that reads only the children of the tested row.
+     * Records the tables that the subqueries in a statement's conditions read, to detect conflicts with foreign key
+     * cascades. A subquery that reads only the child rows of the row being tested is safe.
      */
     void addConditionReads(SqlTemplate statement, Set<SqlTemplate.TableReference> chunkTables) throws SQLException {
         if (statement.isTokenAt(0, "DELETE")) {
@@ -161,7 +161,7 @@ final class ReadWriteOverlap {
         }
     }
 
-    /** @throws IllegalArgumentException if one of the writes can change the result of one of the reads */
+    /** Throws an {@link IllegalArgumentException} if a chunk's writes can change what a later chunk reads. */
     void check() {
         for (Read read : reads) {
             for (Write write : writes) {

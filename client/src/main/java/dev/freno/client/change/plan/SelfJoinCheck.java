@@ -18,7 +18,10 @@ import java.util.Set;
  * in {@code UPDATE t SET parent_name = p.name FROM t p WHERE p.id = t.parent}. In case of doubt, the result is false.
  */
 final class SelfJoinCheck {
-    /** Selects a table's generated columns, and an empty name for each update trigger, which can change any column. */
+    /**
+     * Selects the columns that an {@code UPDATE} can change without assigning them: the generated columns, and an empty
+     * name, which stands for any column, if the table has an update trigger.
+     */
     private static final String IMPLICIT_CHANGES = """
             SELECT '' FROM pg_trigger WHERE tgrelid = to_regclass(?) AND NOT tgisinternal AND tgtype & 16 <> 0
             UNION ALL SELECT attname FROM pg_attribute WHERE attrelid = to_regclass(?) AND attgenerated <> ''""";
@@ -58,7 +61,7 @@ final class SelfJoinCheck {
                 boolean isJoinInParentheses = sql.isTokenAt(source.start(), "(")
                         && !sql.isKeyword(source.start() + 1, Set.of("SELECT", "VALUES", "WITH"));
                 if (isJoinInParentheses || (isUpdatedTable && !source.isBare())) {
-                    return false; // its columns can have other names
+                    return false; // This FROM item can rename columns, so the columns that it reads are unknown.
                 }
                 if (isUpdatedTable && !source.equals(target)) {
                     selfJoins.add(source);
@@ -87,7 +90,8 @@ final class SelfJoinCheck {
         }
         for (ForeignKey key : dependencies.catalog().foreignKeysTo(table)) {
             if (!Collections.disjoint(changed, SqlTextSearch.normalizeNames(key.parentColumns()))) {
-                changed.add(""); // ON UPDATE CASCADE
+                // A foreign key references a changed column, so ON UPDATE CASCADE may change any other column.
+                changed.add("");
             }
         }
         return changed;

@@ -54,7 +54,7 @@ final class SideEffects {
     /** The changes and routines already visited, so that cycles of foreign keys or triggers end the search. */
     private final Set<String> visited = new HashSet<>();
 
-    /** Whether the job itself deletes the children of foreign keys without {@code ON DELETE CASCADE}. */
+    /** Whether the job runs with {@code --children-first}, and so deletes child rows even without a cascade. */
     private final boolean deletesChildren;
 
     private SideEffects(Catalog catalog, boolean deletesChildren) {

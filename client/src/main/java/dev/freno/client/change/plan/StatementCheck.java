@@ -22,7 +22,9 @@ import org.jspecify.annotations.Nullable;
  * {@link ReadWriteOverlap} do parts of this check.
  */
 final class StatementCheck {
-    /** The tokens before a subquery that only filters the rows of its outer query. */
+    /**
+     * The tokens, such as {@code IN} and {@code EXISTS}, that introduce a subquery which only filters the outer rows.
+     */
     private static final Set<String> TOKENS_BEFORE_FILTER_SUBQUERY =
             Set.of("IN", "EXISTS", "ANY", "SOME", "ALL", "ARRAY", "AS", "MATERIALIZED", "=", "<", ">");
 
@@ -81,8 +83,8 @@ final class StatementCheck {
         if (parts.isEmpty()) {
             throw new IllegalArgumentException("a job needs a statement");
         }
-        // The condition of a move is not compared with the job's writes here: if they overlap, the move gets a key
-        // list.
+        // A move (INSERT … SELECT and DELETE) may have a condition that reads data which the job changes. Such a job is
+        // not refused here, because it collects the keys of all matching rows before the first chunk.
         boolean isMove = statements.size() == 2
                 && SingleTableChange.isMove(statements.get(0), statements.get(1))
                 && new Query(statements.get(1), 0).sources.size() == 1
@@ -128,7 +130,9 @@ final class StatementCheck {
         return rows;
     }
 
-    /** The tables of which a statement can read rows that belong to other chunks. */
+    /**
+     * Returns the tables that a statement reads without restricting them to the current chunk, such as joined tables.
+     */
     private List<TableReference> tablesOutsideOfChunk(SqlTemplate statement, Set<TableReference> chunkedReferences) {
         Set<TableReference> changed = statement.changedTables();
         return statement.tableReferences().stream()
@@ -152,7 +156,8 @@ final class StatementCheck {
         if (explainer.readsRows(statement, -1)) {
             throw refusal(statement + rewriteAdvice(statement), "this would change rows outside of the chunk");
         }
-        // A branch that reads no table, such as SELECT 0, 'unknown', leaves no trace in the query plan.
+        // Verify by counting that each UNION branch has a {chunk} placeholder. EXPLAIN cannot reveal a branch that
+        // reads no table, such as SELECT 0, 'unknown'.
         long unions = IntStream.range(0, statement.tokens.size())
                 .filter(i -> statement.isKeyword(i, Set.of("UNION"))
                         && enclosesChunk(statement, statement.tokens.get(i).group()))
@@ -168,7 +173,10 @@ final class StatementCheck {
         }
     }
 
-    /** Whether a {@code {chunk}} is within a pair of parentheses; -1 stands for the whole statement. */
+    /**
+     * Whether the parentheses that open at a token contain a {@code {chunk}} placeholder. Always true for the index -1,
+     * which stands for the whole statement.
+     */
     private static boolean enclosesChunk(SqlTemplate statement, int open) {
         return open < 0
                 || statement.chunkPlaceholderIndexes().stream()
@@ -200,7 +208,8 @@ final class StatementCheck {
                 check(List.of(other));
                 return "\nWrite " + other;
             } catch (SQLException | IllegalArgumentException refused) {
-                // For example, the outermost query has no table with the job's key.
+                // The rewritten statement is refused too, for example because its outermost query has no table with the
+                // job's key. Fall back to the general advice below.
             } finally {
                 isCheckingRewrite = false;
             }

@@ -105,7 +105,10 @@ final class StatementPlanner {
         return statement.changedTables().size() > 1 ? key.table() : StatementCheck.changedTable(statement);
     }
 
-    /** Rewrites two kinds of statements for which the database would read a whole table in each chunk. */
+    /**
+     * Rewrites a statement so that each chunk avoids a full table scan. Restricts a joined {@code GROUP BY} subquery to
+     * the chunk, or converts a MySQL or MariaDB {@code DELETE} to the multi-table syntax.
+     */
     private static SqlTemplate withoutFullScans(
             Connection connection, Dialect dialect, SqlTemplate statement, TableKey key) {
         JoinAnalysis joins = JoinAnalysis.of(connection, dialect, statement, key);
@@ -115,7 +118,8 @@ final class StatementPlanner {
         if (statement.isPostgres() || !statement.isTokenAt(0, "DELETE") || !statement.isTokenAt(1, "FROM")) {
             return statement;
         }
-        // MariaDB before 11.1 turns IN (SELECT …) into a join only in the syntax for several tables.
+        // Rewrite DELETE FROM t as DELETE t FROM t. MariaDB before 11.1 optimizes IN (SELECT …) into a join only in
+        // that multi-table syntax.
         Query delete = new Query(statement, 0);
         Query.FromItem target = delete.sources.get(0);
         boolean isSimple =

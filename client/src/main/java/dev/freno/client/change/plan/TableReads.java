@@ -38,7 +38,8 @@ public final class TableReads {
     public static TableReads of(Catalog catalog, SqlTemplate expression) throws SQLException {
         TableReads found = new TableReads(catalog);
         for (SqlTemplate.TableReference use : expression.tableReferences()) {
-            // Not a table: the name of a WITH query, or the column in EXTRACT(YEAR FROM created).
+            // Skip names that only look like tables, such as the name of a WITH query, or the column in EXTRACT(YEAR
+            // FROM created).
             String table = use.enclosingQueryStart() < 0 ? "" : catalog.canonicalName(use.table());
             if (!table.isEmpty()) {
                 found.addTableOrView(table, use);

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  * becomes false for some rows, and stays true for others.
  */
 public final class UpdateMarker {
-    /** Any other word that is not the name of a function is assumed to be a column. */
+    /** The SQL keywords that can occur in an expression. Any other word, except a function name, counts as a column. */
     private static final Set<String> KEYWORDS = Set.of(
             "AND",
             "BETWEEN",
@@ -59,8 +59,8 @@ public final class UpdateMarker {
     }
 
     /**
-     * Whether an {@code UPDATE} assigns one value to a column in all rows. Random values count as one value if {@code
-     * tested} is {@code IS NULL}.
+     * Whether an {@code UPDATE} sets a column to the same value in all rows, as in {@code SET state = 'new'}. A random
+     * value also qualifies if the condition only tests the column with {@code IS NULL}.
      */
     private static boolean assignsConstant(
             SqlTemplate update, String column, SqlTemplate tested, List<SqlTemplate> conjuncts) {

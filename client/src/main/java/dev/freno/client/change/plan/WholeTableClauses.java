@@ -37,7 +37,7 @@ final class WholeTableClauses {
 
     private WholeTableClauses() {}
 
-    /** Refuses a statement that applies such a clause to the rows of its chunk. */
+    /** Refuses a statement that applies {@code GROUP BY}, {@code DISTINCT}, {@code LIMIT} or the like to a chunk. */
     static void check(SqlTemplate statement, TableKey key) {
         List<String> wholeTableKeywords = IntStream.range(0, statement.tokens.size())
                 .filter(i -> needsWholeTable(statement, i)

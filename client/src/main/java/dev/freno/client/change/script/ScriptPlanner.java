@@ -182,8 +182,8 @@ final class ScriptPlanner {
             requireCheckpoint(split.plan());
             warnings = new TableScanCheck(connection()).warnings(split.plan(), null);
         } catch (ChildrenWithoutCopy children) {
-            // Accept the move if an earlier statement of the script deletes from the child table. The job checks for
-            // child rows again when it starts.
+            // Moving these parent rows would delete child rows by a cascade, without a copy. Accept the move anyway if
+            // an earlier statement of the script deletes from the child table. The job checks again when it starts.
             if (!purgedTables.contains(unqualifiedName(children.childTable()))) {
                 throw children;
             }
@@ -294,8 +294,8 @@ final class ScriptPlanner {
      * script.
      */
     private void requireCheckpoint(ChangePlan plan) throws SQLException {
-        // Such an UPDATE can still run without a checkpoint, if the updated rows turn out to no longer match its
-        // condition.
+        // An UPDATE such as SET state = 'new' WHERE state = 'old' can run without a checkpoint, because the updated
+        // rows no longer match its condition.
         boolean mayBeAccepted = !UpdateMarker.doneMarkerCondition(plan).isEmpty();
         if (plan.isDelete() || plan.isIdempotent() || !(isAdvice || (!jobs.isEmpty() && !mayBeAccepted))) {
             return;

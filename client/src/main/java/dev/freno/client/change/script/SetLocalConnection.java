@@ -46,7 +46,8 @@ final class SetLocalConnection implements InvocationHandler {
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // a connection is equal only to itself
+    // Comparing references is intended, because a connection is equal only to itself.
+    @SuppressWarnings("ReferenceEquality")
     public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
         switch (method.getName()) {
             case "equals" -> {
@@ -81,7 +82,7 @@ final class SetLocalConnection implements InvocationHandler {
             SessionSettings.execute(connection, settings);
             statement.setFetchSize(0); // Fetch all rows at once, because a cursor would be closed by the commit below.
             Object result = invokeOnTarget(statement, method, arguments);
-            connection.setAutoCommit(true); // turning auto-commit on commits the transaction
+            connection.setAutoCommit(true); // Turning auto-commit on commits the transaction.
             return result;
         } catch (SQLException failure) {
             try {

@@ -364,7 +364,7 @@ final class StatementSplitter {
             } else {
                 List<String> name = sql.qualifiedNameAt(item.start());
                 int end = item.start() + 2 * name.size() - 1;
-                // a plain column, with or without an alias
+                // Check whether this SELECT item is a plain column, with or without an alias.
                 boolean isPlain = end == item.end() || !sql.qualifiedNameAt(end).isEmpty();
                 values.add(isPlain ? name : List.of());
             }

@@ -58,7 +58,7 @@ public interface Dialect {
     /** Whether {@code ORDER BY} returns {@code NULL} before all other values. */
     boolean sortsNullsFirst();
 
-    /** The condition that is true exactly if a column is {@code NULL}. */
+    /** Builds the SQL condition that tests whether a column is {@code NULL}. */
     default String isNull(String column) {
         return column + " IS NULL";
     }

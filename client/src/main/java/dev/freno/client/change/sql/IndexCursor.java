@@ -87,8 +87,8 @@ public final class IndexCursor {
     }
 
     /**
-     * Returns the index ranges that follow a row at one sort column: the rows with the same values in all earlier sort
-     * columns, and a later value in this column.
+     * Builds the conditions for the rows that sort after a given row because of one sort column. For the column
+     * {@code b} of {@code (a, b)}, such a condition is {@code a = ? AND b > ?}.
      */
     private List<Condition> rangesAfter(List<@Nullable String> row, int column) {
         Condition same = Condition.TRUE;

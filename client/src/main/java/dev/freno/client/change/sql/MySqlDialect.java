@@ -219,7 +219,8 @@ final class MySqlDialect implements Dialect {
                         "SELECT COALESCE(MAX(cardinality), 0) FROM information_schema.statistics"
                                 + " WHERE table_schema = ? AND table_name = ? AND non_unique = 0",
                         table));
-        if (rows.equals("0")) { // the table has no unique index, or no statistics for it
+        if (rows.equals("0")) {
+            // The table has no unique index with statistics, so use the estimate in information_schema.tables.
             rows = String.join(
                     "",
                     queryForTable(

@@ -352,7 +352,7 @@ public final class Query {
             } else if (holds
                     && joined.end() < joined.conditionEnd()
                     && !joined.qualifier().isEmpty()) {
-                // each column of USING (a, b) is an equality
+                // JOIN … USING (a, b) implies one equality for each listed column.
                 for (int i = joined.end() + 2; i < joined.conditionEnd(); i += 2) {
                     List<String> column = sql.qualifiedNameAt(i);
                     addInBothDirections(

@@ -129,7 +129,8 @@ public final class SqlTokenizer {
             }
             Token word = new Token(kind(next), text, next.start(), next.end(), group);
             if (continuesLiteralList(tokens, word)) {
-                tokens.remove(tokens.size() - 1); // remove the comma between the two literals
+                // Remove the comma, and merge this literal into the token of the previous literal.
+                tokens.remove(tokens.size() - 1);
                 Token first = tokens.remove(tokens.size() - 1);
                 tokens.add(new Token(first.kind(), first.text(), first.start(), word.end(), group));
             } else {

@@ -137,8 +137,8 @@ public final class TableKey {
         if (names.isEmpty()) {
             throw new IllegalArgumentException("there is no table " + table + dialect.quotingAdvice(table));
         }
-        // The table has no usable key. Keep one column anyway, which the validation of a statement uses to determine
-        // the table that a {chunk} placeholder refers to.
+        // The table has no usable key. Use its first column as a stand-in, so that statements with a {chunk}
+        // placeholder can still be validated.
         Column any = new Column(names.get(0), "%s", "", Types.VARCHAR, Map.of(), false, false);
         return new TableKey(dialect, quoted, List.of(any), false);
     }

@@ -84,7 +84,7 @@ public final class CertificateExpiryMonitor {
                                     ? " expires on " + day + ". After that, " + consequence
                                     : " expired on " + day + ", so " + consequence);
         } catch (PemException e) {
-            // An unusable certificate file causes a warning at the next TLS handshake.
+            // An unusable certificate file needs no warning here, because the next TLS handshake logs one.
             LOG.debug("{} cannot be used", certificate, e);
             return null;
         }

@@ -89,7 +89,7 @@ public final class FrenoServer implements AutoCloseable {
         return start(config, onFatal, DormancySettings.DEFAULT, new SystemTimeSource());
     }
 
-    /** Starts a node for a test, with custom dormancy timeouts and a clock that the test can advance. */
+    /** Starts a node for a test, which controls the clock and how soon unchecked stores are probed less often. */
     static FrenoServer start(NodeConfig config, Consumer<String> onFatal, DormancySettings dormancy, TimeSource moments)
             throws StartException {
         FrenoServer server = new FrenoServer();
@@ -226,7 +226,7 @@ public final class FrenoServer implements AutoCloseable {
             System.setProperty(ttl, "2");
         }
         String unknownTtl = "networkaddress.cache.negative.ttl";
-        // 10 seconds is the JDK's default, so the operator has not set this property.
+        // A DNS cache time of 10 seconds is the JDK's default, which means that the operator has not set this property.
         if ("10".equals(Security.getProperty(unknownTtl))) {
             Security.setProperty(unknownTtl, "1");
         }

@@ -37,8 +37,8 @@ public record CheckRequest(
         /** The check was sent by an app over the network. */
         CLIENT,
         /**
-         * The check was made by freno itself. Only the store's metrics decide an internal check: throttle rules,
-         * priorities and the share domain do not apply.
+         * The check was made by freno itself, not by an app. The answer depends only on the store's metrics, and
+         * ignores throttle rules, priorities and other freno groups.
          */
         INTERNAL
     }
@@ -93,8 +93,8 @@ public record CheckRequest(
     }
 
     /**
-     * Returns a copy of this check for the fallback store, which answers checks of store names that are not configured.
-     * Rules for the store name that the client sent still apply.
+     * Returns a copy of this check that is addressed to the fallback store. If an app checks {@code mysql/shard7} and
+     * no such store is configured, the fallback store's metrics decide, but a throttle on {@code shard7} applies too.
      */
     public CheckRequest forFallbackStore(String fallback) {
         return new CheckRequest(
@@ -111,8 +111,8 @@ public record CheckRequest(
     }
 
     /**
-     * Returns the active throttle for this check: the app's own, or else that of a parent such as {@code batch} for
-     * {@code batch:archive}, or else that of {@code all}. Returns null if there is none.
+     * Returns the active throttle rule for this check, or null. For the app {@code batch:archive}, the rules of
+     * {@code batch:archive}, {@code batch} and {@code all} are tried in that order.
      */
     public @Nullable Throttle findThrottle(Rules rules, long nowMillis) {
         return rules.findThrottle(foldedApp, storeName, requestedStoreName, nowMillis);

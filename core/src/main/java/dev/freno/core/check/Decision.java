@@ -115,8 +115,8 @@ public final class Decision {
         for (StoreKey key : store.spec().policy().required()) {
             Verdict verdict = decided.get(key);
             if (verdict == null) {
-                // Record a provisional refusal to prevent endless recursion: during a reload, an old and a new store
-                // can briefly require each other.
+                // Record a provisional refusal to prevent endless recursion: during a configuration reload, store A can
+                // briefly depend on store B while B depends on A.
                 decided.put(key, storeNotRunningVerdict());
                 DecisionInputs.RequiredStore other = inputs.requiredStores().get(key);
                 verdict = other == null
@@ -138,8 +138,8 @@ public final class Decision {
     }
 
     /**
-     * Returns the "not collected yet" refusal for a store that the checked store requires, but that is not running yet,
-     * as happens briefly after a reload.
+     * Returns the verdict "not collected yet" for a store in {@code RequiredClusters} whose probes have not started, as
+     * happens briefly after a configuration reload.
      */
     private static Verdict storeNotRunningVerdict() {
         MetricFinding none = new MetricFinding(
@@ -191,8 +191,8 @@ public final class Decision {
     }
 
     /**
-     * Returns the active exemption for an app's write check, or null. Read checks are never exempt, because an
-     * exemption does not make stale data fresh.
+     * Returns the active rule that exempts this app from the store's thresholds, or null. A read check (is the replica
+     * fresh enough to read from?) is never exempt, because an exemption does not make stale data fresh.
      */
     private static @Nullable Exemption findExemption(CheckRequest request, DecisionInputs inputs) {
         return request.origin() == Origin.INTERNAL || request.isRead() || AppName.isInternal(request.foldedApp())
@@ -232,8 +232,8 @@ public final class Decision {
         CheckReason reason = refusedElsewhere ? CheckReason.SHARE_DOMAIN : decisive.reason();
         MetricFinding lag = findings.size() == 1 ? decisive : findLag(findings, metrics, decisive);
         Verdict.ByMetrics measured = new Verdict.ByMetrics(reason, decisive, lag, findings, null);
-        // An exempt app may also write during a store's recovery period, because the store then lags less than it does
-        // above its threshold, where the app may write too.
+        // An app that is exempt from the threshold may also write while the store is recovering from high lag.
+        // Otherwise the app would be allowed at high lag, but refused once the lag has fallen.
         Exemption rule = refusedElsewhere || measured.exceedsThreshold() || measured.reason() == CheckReason.RECOVERING
                 ? findExemption(request, inputs)
                 : null;
@@ -241,9 +241,9 @@ public final class Decision {
     }
 
     /**
-     * Selects the result that represents a store's replication lag: that of the first metric that is read from the
-     * hosts in seconds or is named {@code lag}, or else that of the store's first metric, which can be a heartbeat
-     * query. If a PostgreSQL primary reports a higher lag of its standbys, that lag is returned.
+     * Selects the metric whose value is reported as the store's replication lag. That is the first metric that is named
+     * {@code lag} or is read from the hosts in seconds, or else the store's first metric. If a PostgreSQL primary
+     * reports a higher lag for its standbys, the higher lag is selected.
      *
      * @param fallback returned if the lag has no value, which is possible if the lag is a watch-only metric
      */
@@ -282,8 +282,8 @@ public final class Decision {
                 first.foresight() && !request.isRead(),
                 aggregate,
                 nowNanos);
-        // After a store has refused writes, it keeps refusing them for its recovery period. Read checks pass during
-        // that period, because reads add no lag.
+        // After high lag, a store keeps refusing writes until it has been healthy for the configured recovery period.
+        // Checks for permission to read pass during that period, because reads add no lag.
         if (store.recovering() && !request.isRead() && found.reason() == CheckReason.OK) {
             found = found.withReason(CheckReason.RECOVERING);
         }
@@ -294,7 +294,8 @@ public final class Decision {
         findings.add(found);
         for (int i = 1; i < metrics.size(); i++) {
             MetricSpec metric = metrics.get(i);
-            // The threshold sent with a read check also applies to the standby lag that a PostgreSQL primary reports.
+            // If the client has sent its own lag threshold (/check-read), also apply that threshold to the standby lag
+            // that a PostgreSQL primary reports.
             findings.add(evaluateAgainstThreshold(
                     metric,
                     requestedThreshold != null && isStandbyLag(metric) ? requestedThreshold : metric.threshold(),

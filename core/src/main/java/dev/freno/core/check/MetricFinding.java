@@ -41,7 +41,7 @@ public record MetricFinding(
     /** Marks a metric result that has no age, because there is neither a measured value nor a failed probe. */
     public static final long NO_AGE = -1;
 
-    /** Creates a metric result for which jobs are paced by the actual load: {@code pace} equals {@code load}. */
+    /** Creates a metric result in which the load that is reported to jobs equals the measured load. */
     public MetricFinding(
             String metric,
             CheckReason reason,

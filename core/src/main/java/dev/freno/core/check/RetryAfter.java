@@ -5,7 +5,10 @@ package dev.freno.core.check;
  * has been refusing, so a short spike delays a job little, and a long outage causes few checks.
  */
 public final class RetryAfter {
-    /** The longest retry delay. It is also used if only an operator can change the answer, as for an unknown store. */
+    /**
+     * The longest delay after which a refused client is asked to retry. Also used if retrying is pointless until an
+     * operator acts, for example if the store is not configured.
+     */
     public static final int LONGEST_SECONDS = 60;
 
     private static final long NANOS_PER_SECOND = 1_000_000_000;

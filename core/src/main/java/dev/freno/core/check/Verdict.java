@@ -20,12 +20,12 @@ public sealed interface Verdict {
         return false;
     }
 
-    /** Returns the verdicts of the stores that the checked store requires, in the configured order. */
+    /** Returns the verdicts on the checked store's dependencies ({@code RequiredClusters}), in the configured order. */
     default List<RequiredStoreVerdict> dependencies() {
         return List.of();
     }
 
-    /** The verdict of one store that the checked store requires. */
+    /** The verdict on one dependency of the checked store, that is, a store listed in {@code RequiredClusters}. */
     record RequiredStoreVerdict(StoreKey store, Verdict verdict) {}
 
     /**
@@ -89,8 +89,8 @@ public sealed interface Verdict {
         }
 
         /**
-         * Returns the store that caused the refusal, if the checked store requires other stores, directly or
-         * indirectly, and one of them refuses. Otherwise returns null.
+         * Returns the dependency that caused the refusal: if store A lists B in {@code RequiredClusters} and B lags, a
+         * check of A returns B. Returns null if no dependency caused a refusal.
          */
         public @Nullable RequiredStoreVerdict blocker() {
             RequiredStoreVerdict first = required == null ? null : required.blocker();
@@ -108,8 +108,8 @@ public sealed interface Verdict {
         }
 
         /**
-         * Returns the load that jobs pace themselves by: the highest {@link MetricFinding#pace} among the metrics of this
-         * store and of the stores that it requires.
+         * Returns the load by which jobs adjust their write rate: the highest {@link MetricFinding#pace} of any metric
+         * of this store or of the stores in its {@code RequiredClusters}.
          */
         public double load() {
             double highest = 0;

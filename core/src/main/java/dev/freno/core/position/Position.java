@@ -28,7 +28,7 @@ public interface Position {
     }
 
     /**
-     * Returns whether a replica at this position must receive any of the changes that its primary wrote between the two
+     * Returns whether a replica at this position needs any of the transactions that its primary wrote between the two
      * given positions.
      */
     default boolean needsChangesBetween(Position from, Position to) {
@@ -77,8 +77,8 @@ public interface Position {
     }
 
     /**
-     * Returns the diagnosed cause of a {@linkplain #describeGap gap} in this position's transactions, or null if no cause with
-     * a remedy is known.
+     * Returns the known reason why transactions are missing from the middle of this position, as with a hole in a GTID
+     * set. Returns null if the reason is unknown.
      */
     default @Nullable KnownProblem gapCause() {
         return null;
@@ -92,9 +92,9 @@ public interface Position {
     }
 
     /**
-     * Returns this replica position plus the transactions that its relay (an intermediate replica) has
-     * {@linkplain #omitsTransactions skipped without logging them}, which the replica can never receive. Returns this
-     * position unchanged if the replica still lacks something that the relay has logged.
+     * Returns this replica's position, plus the transactions that the replica can never receive because an intermediate
+     * replica has {@linkplain #omitsTransactions left them out of its log}. Nothing is added until the replica has
+     * applied everything that the intermediate replica did log.
      */
     default Position withTransactionsOmittedBy(Position relay) {
         return this;

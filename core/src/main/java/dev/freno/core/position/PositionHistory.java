@@ -21,8 +21,8 @@ public final class PositionHistory {
     static final int MAX_SAMPLES = 2_048;
 
     /**
-     * When the recorded positions are thinned out, a position is dropped if the time since the previous one is less
-     * than this fraction of its age. The fraction is doubled until enough positions are dropped.
+     * Limits the memory for old positions of the primary: a position is dropped if the time since the previous position
+     * is less than this fraction of the position's age. The fraction is doubled until enough are dropped.
      */
     private static final double THINNING_FRACTION = 0.005;
 

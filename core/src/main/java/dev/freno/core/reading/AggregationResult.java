@@ -10,10 +10,7 @@ package dev.freno.core.reading;
  *     pessimistic, but never too optimistic
  */
 public record AggregationResult(MetricAggregate aggregate, long recomputeAtNanos, boolean exact) {
-    /**
-     * Creates a metric's aggregate that was computed from all hosts, rather than updated incrementally, and is
-     * therefore exact.
-     */
+    /** Creates an exact result: the metric was recomputed from the readings of all hosts. */
     public AggregationResult(MetricAggregate aggregate, long recomputeAtNanos) {
         this(aggregate, recomputeAtNanos, true);
     }

@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Aggregator {
     /**
-     * A new host is left out of a metric's aggregate until its grace period ends or its first reading is due. The
-     * aggregate stays valid this much longer. It is normally recomputed sooner, but the freno process can stall.
+     * A safety margin for a metric's combined value that leaves out a newly added host. The combined value should be
+     * recomputed when that host starts to count, but stays valid this much longer in case the freno process stalls.
      */
     private static final long OVERDUE_NANOS = 100_000_000;
 
@@ -65,13 +65,16 @@ public final class Aggregator {
     private @Nullable InstanceKey lowestFailed;
     private @Nullable Failure lowestFailure;
     /**
-     * The hosts whose probe has failed, and which use up the {@linkplain IgnoreRules#hosts() number of hosts that may
-     * be ignored}.
+     * The hosts whose probe has failed. Each counts against {@code IgnoreHostsCount}, the number of bad hosts that the
+     * store tolerates.
      */
     private final List<InstanceKey> failed = new ArrayList<>(0);
 
     private final List<InstanceKey> unreachable = new ArrayList<>(0);
-    /** How many of the highest values the ignore rules have dropped. They are at the start of {@link #values}. */
+    /**
+     * The number of hosts with the highest values that {@code IgnoreHostsCount} excludes from the result. These hosts
+     * come first in {@link #values}.
+     */
     private int droppedCount;
 
     private boolean anyJoining;
@@ -195,8 +198,8 @@ public final class Aggregator {
     }
 
     /**
-     * Updates the two lag trends that a metric's aggregate keeps (highest possible lag, highest load) with the new
-     * trend of one host.
+     * Updates a metric's combined value with one host's new lag trend. The combined value tracks two hosts: the one
+     * that may lag most by now, and the one whose growing lag is most likely to exceed the threshold.
      */
     private static AggregationResult withTrend(
             AggregationResult previous,
@@ -286,7 +289,7 @@ public final class Aggregator {
         recomputeAtNanos = Math.min(recomputeAtNanos, lastGood + 1);
     }
 
-    /** Includes one host's value, which was not ignored, in the running maximum and in the worst lag trends. */
+    /** Updates the highest value and the worst lag trends found so far with the value of one more host. */
     private void includeInMaximum(HostReading reading, Value value) {
         InstanceKey host = reading.host();
         if (worst == null || worstHost == null || isWorse(value.value(), host, worst.value(), worstHost)) {

@@ -32,8 +32,8 @@ public record HostReading(
     }
 
     /**
-     * Returns a copy with a new reading. A value within the threshold ends the host's grace period permanently, and a
-     * failure resets the lag trend.
+     * Returns a copy of this host's state with a new probe result. A newly added host starts to count for checks as
+     * soon as one value is within the threshold. A failed probe discards the host's lag trend.
      */
     public HostReading withReading(Reading latest, MetricSpec metric) {
         Value value = latest instanceof Value read ? read : null;
@@ -91,8 +91,8 @@ public record HostReading(
     }
 
     /**
-     * Returns the time until which a new host is left out of the metric's aggregate: the end of its grace period or, if
-     * that is later and the host has no reading yet, the time at which its first reading is due.
+     * Returns the time until which a newly added host does not affect checks. That is the end of the host's grace
+     * period, extended to the deadline for its first probe result if there is no result yet.
      */
     long excludedUntilNanos(long freshnessNanos) {
         return reading == null ? Math.max(graceUntilNanos, sinceNanos + freshnessNanos) : graceUntilNanos;

@@ -6,8 +6,8 @@ package dev.freno.core.reading;
  */
 public enum HostStatus {
     /**
-     * The host's name contains an entry of {@code IgnoreHosts}. Reports also use this status for the hosts that
-     * {@link Aggregator#findIgnoredHosts} returns.
+     * The host does not affect checks, because its name matches {@code IgnoreHosts}. Reports also show this status for
+     * a failed or lagging host that the store tolerates, for example by {@code IgnoreHostsCount}.
      */
     IGNORED,
     /** An operator has skipped the host with {@code skip-host}. */
@@ -16,7 +16,10 @@ public enum HostStatus {
     HTTP_CHECK_404,
     /** The host is the primary, and the metric applies only to replicas. */
     PRIMARY,
-    /** The host is a consumer, such as a replication slot, that has lost the log it needs or has long been inactive. */
+    /**
+     * The entry is an abandoned reader of the primary's log, such as a replication slot whose WAL has been removed or
+     * that has long been inactive.
+     */
     ABANDONED,
 
     /** The host is new in the store, and its values do not affect checks yet. {@link JoiningReason} lists the reasons. */

@@ -9,7 +9,10 @@ public enum JoiningReason {
      */
     PRIMARY("is only asked if it is the primary, which is not known yet"),
     FIRST_READING("waits for its first reading"),
-    /** The new host is not counted yet, because it is in its grace period and has not yet been within the threshold. */
+    /**
+     * The newly added host does not affect checks yet, because it is given a grace period to catch up, and has not
+     * fallen below the threshold so far.
+     */
     GRACE("is not within the threshold yet, and has a grace");
 
     private final String text;

@@ -44,7 +44,10 @@ public record LagTrend(
 
     private static final double NANOS = 1e9;
 
-    /** About a hundred years. Caps a huge threshold, so that adding it to a time cannot overflow. */
+    /**
+     * The longest time span used in lag calculations, about a hundred years. A huge threshold is capped at this value,
+     * so that adding the threshold to a timestamp cannot overflow.
+     */
     private static final double LONGEST_NANOS = 3e18;
 
     /**
@@ -128,12 +131,17 @@ public record LagTrend(
                 : Math.min(1, rise * NANOS / (to.atNanos() - from.atNanos()));
     }
 
-    /** Returns whether this host may by now lag more than the other host. In a tie, the host that sorts first wins. */
+    /**
+     * Returns whether this host's worst-case current lag is higher than the other host's. Ties are broken by host name.
+     */
     boolean mayLagMoreThan(LagTrend other) {
         return sortsBefore(Long.compare(appliedUntilNanos(), other.appliedUntilNanos()), other);
     }
 
-    /** Returns whether this host has a higher load than the other host. In a tie, the host that sorts first wins. */
+    /**
+     * Returns whether this host's load (lag divided by threshold, plus the lag's growth rate) is higher than the other
+     * host's. Ties are broken by host name.
+     */
     boolean hasHigherLoadThan(LagTrend other) {
         return sortsBefore(Double.compare(other.load, load), other);
     }

@@ -47,7 +47,7 @@ public sealed interface MetricAggregate {
      */
     record Failed(InstanceKey host, Reading.Failure failure) implements MetricAggregate {}
 
-    /** The aggregate of a metric while no counted host has a value, and some hosts are still joining the store. */
+    /** The metric has no value yet, because the only hosts that could supply one were just added to the store. */
     record NotCollected() implements MetricAggregate {}
 
     /** The aggregate of a metric if the store has no hosts, or all of its hosts are left out. */

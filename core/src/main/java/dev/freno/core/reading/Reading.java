@@ -46,7 +46,7 @@ public sealed interface Reading {
             long atNanos,
             boolean mayJump,
             @Nullable ReadingExplanation note) implements Reading {
-        /** Creates a value without an explanatory note. */
+        /** Creates the successful result of a probe, without an explanatory note. */
         public Value(double value, long atNanos) {
             this(value, atNanos, false, null);
         }

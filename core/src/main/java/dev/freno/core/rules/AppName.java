@@ -23,7 +23,7 @@ public final class AppName {
     /** The app name that freno uses for its own health checks of each metric. */
     public static final String SELF_CHECK = "freno";
 
-    /** The app name that other freno nodes of a share domain use for their checks. */
+    /** The app name under which other freno groups that throttle the same databases (a share domain) send checks. */
     public static final String SHARE_DOMAIN_CHECK = "freno-share-domain";
 
     private static final char SEPARATOR = ':';

@@ -22,7 +22,8 @@ public sealed interface AppRule extends Rule permits Throttle, Exemption {
     }
 
     /**
-     * Returns the store and alert of this rule as one {@link RuleScope} text, which identifies it among the app's rules.
+     * Returns a text that encodes this rule's store and monitoring alert, and so distinguishes the rule from other
+     * rules of the same app. See {@link RuleScope}.
      */
     default @Nullable String scope() {
         return new RuleScope(store(), alert()).text();

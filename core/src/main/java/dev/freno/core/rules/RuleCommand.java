@@ -113,7 +113,7 @@ public sealed interface RuleCommand {
     }
 
     /**
-     * Skips a host, so that checks ignore its metrics.
+     * The {@code skip-host} command, which makes checks ignore a host's metrics.
      *
      * @param host a host name, or {@code host:port}
      */
@@ -123,14 +123,20 @@ public sealed interface RuleCommand {
         }
     }
 
-    /** Stops skipping exactly this host. Does nothing if the host is not skipped. */
+    /**
+     * The {@code recover-host} command, which undoes {@code skip-host} for exactly this host name, so that the host's
+     * metrics count again.
+     */
     record RecoverHost(String host, RuleOrigin origin) implements HostCommand {
         public RecoverHost {
             requireName(host);
         }
     }
 
-    /** Deletes the rules that had expired at the given wall-clock time of the proposing node. Affects no check. */
+    /**
+     * A cleanup command that deletes the rules that had expired when the command was sent. No check is affected,
+     * because checks ignore expired rules anyway.
+     */
     record DropExpired(long atMillis) implements RuleCommand {
         @Override
         public RuleOrigin origin() {

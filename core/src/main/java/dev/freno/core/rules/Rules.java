@@ -37,14 +37,14 @@ public final class Rules {
     /** The maximum number of exemptions. A command that would add another is refused. */
     public static final int MAX_EXEMPTIONS = 1_000;
 
-    /** The maximum number of skipped hosts. A command that would add another is refused. */
+    /** The maximum number of hosts that operators can exclude with {@code skip-host}. Further commands are refused. */
     public static final int MAX_SKIPPED_HOSTS = 10_000;
 
     private final RulesByApp<Throttle> throttles;
     private final RulesByApp<Exemption> exemptions;
     private final Map<String, SkippedHost> skippedHosts;
 
-    /** The skipped hosts by lower-case name, because host names are case-insensitive. */
+    /** The {@code skip-host} rules, keyed by lower-case host name because host names are case-insensitive. */
     private final Map<String, List<SkippedHost>> hostsByName;
 
     private Rules(
@@ -99,8 +99,8 @@ public final class Rules {
     }
 
     /**
-     * Returns the throttle that applies to an app on a store, or null. Rules for either store name apply: the name that
-     * the client sent differs from the store's own name if the fallback store answers the check.
+     * Returns the throttle that applies to an app on a store, or null. Takes two store names, because a check of an
+     * unconfigured store can be answered by a fallback store, and then the rules for both names apply.
      */
     public @Nullable Throttle findThrottle(String app, String store, String otherName, long nowMillis) {
         return throttles.findApplicableRule(app, store, otherName, nowMillis);
@@ -112,8 +112,8 @@ public final class Rules {
     }
 
     /**
-     * Returns the active exemption of an app on a store, or null. Rules for either store name apply: the name that the
-     * client sent differs from the store's own name if the fallback store answers the check.
+     * Returns the active exemption of an app on a store, or null. Takes two store names, because a check of an
+     * unconfigured store can be answered by a fallback store, and then the rules for both names apply.
      */
     public @Nullable Exemption findExemption(String app, String store, String otherName, long nowMillis) {
         return exemptions.findApplicableRule(app, store, otherName, nowMillis);
@@ -190,8 +190,8 @@ public final class Rules {
     }
 
     /**
-     * Returns the commands that remove an app's throttles on one store that the selected monitoring alerts have
-     * created.
+     * Builds the unthrottle commands for an app and a store that undo the throttles set by the selected monitoring
+     * alerts.
      */
     private Stream<RuleCommand> removeAlertThrottles(RuleCommand.AppCommand command, Predicate<Alert> alertFilter) {
         return throttles
@@ -201,8 +201,8 @@ public final class Rules {
     }
 
     /**
-     * Returns whether an alert's command is not worth reporting: it only extends an active throttle with the same
-     * reason, or removes a throttle that does not exist.
+     * Returns whether a command from a monitoring alert changes nothing that operators need to see: the command only
+     * extends an active throttle with the same reason, or removes a throttle that does not exist.
      */
     public boolean isRedundantAlertCommand(RuleCommand command) {
         return switch (command) {
@@ -256,12 +256,18 @@ public final class Rules {
         };
     }
 
-    /** Returns whether a host is skipped in all stores at the given time, by its name or by {@code host:port}. */
+    /**
+     * Returns whether an active {@code skip-host} rule excludes this host, by name or {@code host:port}, from all
+     * stores.
+     */
     public boolean isSkipped(InstanceKey host, long nowMillis) {
         return !skippedHosts.isEmpty() && (isSkipped(host.host(), nowMillis) || isSkipped(host.toString(), nowMillis));
     }
 
-    /** Returns whether a host is skipped in the given store, by a rule for all stores or for {@code host@store}. */
+    /**
+     * Returns whether an active {@code skip-host} rule excludes this host from the given store. The rule can be for all
+     * stores, or for {@code host@store}.
+     */
     public boolean isSkipped(InstanceKey host, String store, long nowMillis) {
         return isSkipped(host, nowMillis)
                 || (!skippedHosts.isEmpty()
@@ -275,8 +281,8 @@ public final class Rules {
     }
 
     /**
-     * Returns whether both rule sets have the same skipped hosts. This is O(1) after a command that changed only
-     * throttles, because the sets then share their map of hosts.
+     * Returns whether both rule sets have the same {@code skip-host} rules. Takes constant time if only throttles have
+     * changed, because both sets then share one map of hosts.
      */
     public boolean skipsSameHosts(Rules other) {
         return skippedHosts.equals(other.skippedHosts);

@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
  */
 public record InstanceKey(String host, int port) implements Comparable<InstanceKey> {
     /**
-     * The port of a key that is only a name, such as a replication slot. It is not −1, because an inventory that
-     * reports port −1 by mistake must be rejected.
+     * The placeholder port for something that has a name but no network address, such as a replication slot. The value
+     * is not −1, so that a port of −1 from faulty host discovery is rejected.
      */
     public static final int NO_PORT = Integer.MIN_VALUE;
 

@@ -32,8 +32,8 @@ public record MetricSpec(
         /** The metric is read from the primary, even if the store does not list the primary. */
         PRIMARY,
         /**
-         * The metric is read from the primary, and has one value for each of its consumers that freno does not probe
-         * directly, such as a replication slot.
+         * The metric is queried on the primary, which returns one value for each reader of its log that freno does not
+         * connect to, such as a replication slot.
          */
         FOLLOWERS,
         /** The metric is read from a service other than the store's database servers. */
@@ -52,7 +52,7 @@ public record MetricSpec(
         }
     }
 
-    /** Creates a metric that can refuse writes, as opposed to a watch-only metric. */
+    /** Creates a metric that refuses writes when it exceeds its threshold, instead of only being displayed. */
     public MetricSpec(
             String name,
             double threshold,

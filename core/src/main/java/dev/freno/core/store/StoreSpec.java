@@ -53,7 +53,7 @@ public record StoreSpec(
         this(key, metrics, ignoreRules, joinGraceNanos, CheckPolicy.NONE);
     }
 
-    /** Creates a store that gives new hosts no grace period. */
+    /** Creates a store in which a newly added host affects checks without a grace period for catching up. */
     public StoreSpec(StoreKey key, List<MetricSpec> metrics, IgnoreRules ignoreRules) {
         this(key, metrics, ignoreRules, 0);
     }
@@ -72,8 +72,8 @@ public record StoreSpec(
     }
 
     /**
-     * Returns the ignore rules for a metric. The configured rules apply only to metrics that are read from each host or
-     * replica, so that the primary or a replication slot is never ignored.
+     * Returns how many failed or lagging hosts are tolerated for a metric. For a metric of the primary or of a
+     * replication slot, none are tolerated, whatever {@code IgnoreHostsCount} is.
      */
     public IgnoreRules ignoreRules(MetricSpec metric) {
         return metric.probeTarget().isReadFromEachHost() ? ignoreRules : IgnoreRules.NONE;

@@ -91,8 +91,8 @@ public final class AccessControl implements AutoCloseable {
     }
 
     /**
-     * Returns the {@code Authorization} header, or null if the header is to be ignored. Without configured users and
-     * tokens, every header is ignored except one with the {@link #localToken}.
+     * Returns the request's {@code Authorization} header if the header must be verified, otherwise null. If no users or
+     * tokens are configured, only a header with the {@link #localToken} is verified.
      */
     public @Nullable String authorizationToVerify(@Nullable String authorization) {
         return authorization == null || identities.hasLogins() || authenticateWithoutBlocking(authorization) != null

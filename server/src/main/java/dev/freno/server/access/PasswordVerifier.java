@@ -189,7 +189,9 @@ final class PasswordVerifier implements AutoCloseable {
             return true;
         }
 
-        /** Refunds a login attempt whose password was correct, or was never verified. */
+        /**
+         * Takes a login attempt off the count of failed logins, because its password was correct or was never verified.
+         */
         void refundAttempt(String name, String address) {
             for (AtomicInteger count : List.of(counterFor(addresses, rateLimitKey(address)), counterFor(names, name))) {
                 count.updateAndGet(before -> Math.max(0, before - 1));

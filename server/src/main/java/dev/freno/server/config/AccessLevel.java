@@ -7,7 +7,9 @@ import java.util.Locale;
  * route chooses its level, which {@code /help?levels=true} and {@code docs/openapi.yaml} list.
  */
 public enum AccessLevel {
-    /** Needs no permission: a load balancer can test whether the node is alive, and whether it is the leader. */
+    /**
+     * The access level that every client has. It lets a load balancer test whether the node is alive and is the leader.
+     */
     OPEN,
     ASK,
     /** A client with this access level may read the node's reports on stores, hosts, rules and apps. */

@@ -189,7 +189,10 @@ public final class ConfigKeys {
 
     private static final String RISK = "unknown key, without which writes could be allowed that should not be: ";
 
-    /** Matches key names that resemble a safety setting, such as a threshold. An unknown one in a store is an error. */
+    /**
+     * Matches key names that resemble a safety setting, such as a threshold. In a store's configuration, an unknown key
+     * with such a name is an error instead of a warning.
+     */
     private static final Pattern LIKE_SAFETY_KEY = Pattern.compile("(required|fail|recovery|max).*|.*threshold");
 
     private static final Pattern STORE_KEY =
@@ -369,7 +372,7 @@ public final class ConfigKeys {
         String key = member.name().toLowerCase(Locale.ROOT);
         ConfigLocation place = member.place();
         boolean isStoreSection = validKeys.contains("throttlethreshold");
-        // The original freno had this key for a short time, so explain what replaces it.
+        // This configuration key existed briefly in the original freno, so the message names its replacement.
         if (isStoreSection && key.equals("proxysqlcapacitysettings")) {
             context.reportError(
                     place,
@@ -426,8 +429,8 @@ public final class ConfigKeys {
     }
 
     /**
-     * Returns whether an unknown configuration key seems to define stores, which would then be ignored: the key is a
-     * section of {@code Stores}, or contains clusters or hosts outside of a known cluster.
+     * Returns whether an unknown configuration key looks like a misplaced or misspelled definition of stores, such as
+     * {@code Stores.MySLQ}. Such stores would not be monitored.
      */
     private static boolean describesStore(ConfigValue member) {
         String path = member.place().path();

@@ -15,7 +15,7 @@ public record ConfigProblem(ConfigLocation place, String text, boolean isIgnored
     /** The prefix of the message about an environment variable that is not set. */
     static final String VARIABLE = "environment variable ";
 
-    /** The words before the user name in the message about a file that the process has no permission to read. */
+    /** The text that precedes the operating system user's name in a "permission denied" message about a file. */
     static final String FORBIDDEN = "not allowed to user ";
 
     /** Returns true if the problem is an unset environment variable, which only a restart can supply. */

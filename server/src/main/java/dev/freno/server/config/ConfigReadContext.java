@@ -76,8 +76,8 @@ final class ConfigReadContext {
     }
 
     /**
-     * Reads a part of the configuration that earlier versions ignored, so that a mistake in this part must not keep a
-     * node from starting. If the reader reports problems, they become warnings, and the result is null.
+     * Reads a configuration section leniently: any errors are downgraded to warnings, and the result is then null. Used
+     * for sections that earlier freno versions ignored, so that an upgraded node with a mistake there starts anyway.
      *
      * @param consequence what the warnings add, such as which stores are ignored
      */

@@ -108,7 +108,7 @@ public final class ConfigSection {
         return valuesByKey.keySet();
     }
 
-    /** Returns a key's own or inherited value, or null if the key is absent. */
+    /** Returns the value of a configuration key in this section or a parent section, or null if the key is absent. */
     @Nullable ConfigValue findValue(String key) {
         List<ConfigValue> own = valuesFromAllSources(key);
         if (!own.isEmpty()) {
@@ -156,8 +156,8 @@ public final class ConfigSection {
     }
 
     /**
-     * Creates a configuration section for an object that the files omit, such as a default metric. The section has the
-     * path {@code key.name}, and inherits all its values from this section.
+     * Creates an empty configuration section at {@code key.name} that inherits all values from this section. Used for
+     * an object that the files omit, such as a store's default metric.
      */
     public ConfigSection implicitSubsection(String key, String name) {
         return new ConfigSection(place.withChildKey(key).withChildKey(name), "", List.of(), this, context);
@@ -211,7 +211,7 @@ public final class ConfigSection {
         return readNumber(key, context.keys().descriptionOf(object, key).defaultNumber());
     }
 
-    /** Reads a number whose default depends on other keys. */
+    /** Reads a numeric configuration key with a default that the caller has computed from other keys. */
     public double readNumber(String key, double defaultValue) {
         ConfigKeys.KeyDescription description = context.keys().descriptionOf(object, key);
         return readValue(key, value -> value.asNumber(description.min()), defaultValue);
@@ -269,7 +269,7 @@ public final class ConfigSection {
     /** Reads a path that is relative to freno's working directory. Returns null if the key is not set. */
     public @Nullable Path readPath(String key) {
         Path path = parseOptional(key, text -> Path.of(text));
-        // Do not warn of a relative path in a command-line flag, where it is normal.
+        // A relative path is normal in a command-line flag, so warn only of one in a configuration file.
         boolean isFlag = locationOf(key).source().startsWith("--");
         if (path != null && !path.isAbsolute() && !isFlag) {
             reportWarning(

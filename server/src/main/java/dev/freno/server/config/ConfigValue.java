@@ -266,7 +266,7 @@ record ConfigValue(
                 .toList();
     }
 
-    /** Omits the JSON value, because it may be a password. */
+    /** Describes this configuration entry without its value, which may be a password. */
     @Override
     public String toString() {
         return place + ": " + typeName();

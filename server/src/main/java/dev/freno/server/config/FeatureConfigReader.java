@@ -6,9 +6,8 @@ import org.jspecify.annotations.Nullable;
 /** Declares and reads the configuration keys of one feature, such as memcached or alerts. Thread-safe. */
 public interface FeatureConfigReader {
     /**
-     * Returns the descriptions of a feature's configuration keys, in the format of {@link ConfigKeys}. The map key is
-     * the name of the manual's table that lists them; for a new table, a space and the JSON path of its keys follow the
-     * name.
+     * Returns the descriptions of a feature's configuration keys, in the format of {@link ConfigKeys}, keyed by the
+     * name of their table in the manual. A feature that adds a table uses {@code "name json.path"} as the map key.
      */
     default Map<String, String> keyDescriptions() {
         return Map.of();

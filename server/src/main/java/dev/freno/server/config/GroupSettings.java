@@ -73,7 +73,8 @@ public sealed interface GroupSettings {
     }
 
     /**
-     * A single node that keeps its rules only in memory. No file can configure it: see {@link ConfigLoader#inMemoryConfig}.
+     * The settings of a standalone node that keeps its rules only in memory. They are created by
+     * {@link ConfigLoader#inMemoryConfig}, never from a configuration file.
      */
     record InMemory() implements GroupSettings {
         @Override
@@ -120,7 +121,8 @@ public sealed interface GroupSettings {
 
         /** Reads the raft keys. Their types are always checked, but their consistency only if the node uses raft. */
         private static Raft read(ConfigSection root, boolean usesRaft, List<GroupSecret> secrets) {
-            // An invalid DefaultRaftPort is already reported. Use 1, to avoid a second error for each address.
+            // An invalid DefaultRaftPort has already been reported. Substitute port 1, so that the raft addresses
+            // without a port do not each cause another error.
             int defaultPort =
                     Math.max(root.readInt("DefaultRaftPort"), root.hasNonEmptyValue("DefaultRaftPort") ? 1 : 0);
             Function<String, String> member = text -> {

@@ -44,9 +44,9 @@ public sealed interface HostDiscoverySettings {
             long set = cluster.context().keys().keysInObject(key).stream()
                     .filter(settings::hasNonEmptyValue)
                     .count();
-            // A host discovery section whose values are all empty or 0 counts as absent, but 0 is a common ProxySQL
-            // hostgroup. So HostgroupID 0 counts, unless the section has a User key too: a JSON encoder that dumps an
-            // unused section writes all keys.
+            // ProxySQL's HostgroupID 0 is ambiguous: it is a common hostgroup, but also what a JSON encoder writes for
+            // an unused section. Such an encoder writes the User key too, so an otherwise empty section is used only if
+            // User is absent.
             boolean isHostgroup0 = settings.hasOwnValue("HostgroupID") && !settings.hasOwnValue("User");
             if (set > 0 || isHostgroup0) {
                 found.put(key, kind.apply(settings));
@@ -109,8 +109,8 @@ public sealed interface HostDiscoverySettings {
     record HaProxy(
             List<URI> addresses, String pool, @Nullable Integer port) implements HostDiscoverySettings {
         /**
-         * Matches a comma between addresses. A comma inside {@code user:password@} is skipped, or an error message
-         * would show half of the password as an invalid address.
+         * Matches a comma that separates two addresses, but not a comma inside {@code user:password@}. Splitting there
+         * would show half of the password in an error message.
          */
         private static final Pattern COMMA = Pattern.compile(",(?![^/]*@)");
 

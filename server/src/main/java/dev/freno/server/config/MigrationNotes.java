@@ -26,13 +26,14 @@ public final class MigrationNotes {
                     + " IgnoreHostsCount IgnoreHostsThreshold HttpCheckPort HttpCheckPath IgnoreHosts");
 
     /**
-     * Matches a {@code MetricQuery} that is SQL or empty. Any other value is a named query, which the original freno
-     * lacks.
+     * Matches a {@code MetricQuery} that is SQL or empty. Any other value names a built-in query, such as {@code busy},
+     * which the original freno does not have.
      */
     private static final Pattern SQL = Pattern.compile("(?is)\\s*(select|show|with)\\s.*|\\s*");
 
     /**
-     * The keys in which the original freno replaces the whole value by an environment variable, not just the reference.
+     * The configuration keys in which the original freno drops the text around an environment variable, so that
+     * <code>db-${NAME}</code> becomes just the value of {@code NAME}.
      */
     private static final List<String> WITH_VARIABLES =
             splitKeyNames("User Password DataCenter Environment Domain ShareDomain"
@@ -99,7 +100,10 @@ public final class MigrationNotes {
         }
     }
 
-    /** Returns true if a section uses only keys of the original freno, and no named query. */
+    /**
+     * Returns true if the original freno supports all keys of a configuration section, including its
+     * {@code MetricQuery}.
+     */
     private boolean usesOnlyOriginalKeys(ConfigSection section) {
         ConfigValue query = section.findValue("MetricQuery");
         return section.keyNames().stream().noneMatch(newKeys::contains)

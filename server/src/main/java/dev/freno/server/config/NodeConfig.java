@@ -148,7 +148,10 @@ public record NodeConfig(
         return openAccessWarning(access.anonymous());
     }
 
-    /** Returns a warning if this level for anonymous clients would let other machines give commands; otherwise null. */
+    /**
+     * Returns a warning if the given access level would let anonymous clients on other machines throttle apps;
+     * otherwise null.
+     */
     public @Nullable String openAccessWarning(AccessLevel anonymous) {
         return anonymous.compareTo(AccessLevel.OPERATE) < 0 || GroupSettings.isLoopback(web.host())
                 ? null
@@ -162,14 +165,14 @@ public record NodeConfig(
      * @param tls null for plain HTTP
      */
     public record WebSettings(String host, @Nullable HttpServerTls tls) {
-        /** Plain HTTP on all interfaces, as in the original freno. */
+        /** The default HTTP server settings: no TLS, and listening on all interfaces, as in the original freno. */
         public static final WebSettings DEFAULT = new WebSettings("", null);
 
         static WebSettings read(ConfigSection root) {
             return new WebSettings(root.readString("ListenHost"), HttpServerTls.read(root));
         }
 
-        /** Returns the node's base URL for clients on the same machine. The URL is invalid if {@code ListenHost} is. */
+        /** Returns the node's base URL for clients on the same machine. {@code ListenHost} is not validated here. */
         public String localUrl(int port) {
             boolean isAnywhere = host.isEmpty() || isWildcardAddress(host);
             String shown = host.contains(":") ? "[" + host + "]" : host;
@@ -183,7 +186,10 @@ public record NodeConfig(
      * @param hosts the allowed names in the {@code Host} header, in lower case and without ports; empty to allow all
      */
     public record BrowserProtection(Set<String> hosts, boolean mutatingGet) {
-        /** Accepts every host name, and commands sent with GET, as the original freno does. */
+        /**
+         * Turns off the protection against browser attacks: any {@code Host} header is accepted, and commands may be
+         * sent with GET, as in the original freno.
+         */
         public static final BrowserProtection DEFAULT = new BrowserProtection(Set.of(), true);
     }
 

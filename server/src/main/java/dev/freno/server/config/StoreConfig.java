@@ -85,7 +85,10 @@ public record StoreConfig(
      */
     public record HttpCheck(int port, String path) {}
 
-    /** The probe intervals, cache time and probe deadline of a store, for any kind of database. */
+    /**
+     * The timing of a store's probes: how often each host is queried, how long a result is reused
+     * ({@code CacheMillis}), and when a probe times out.
+     */
     public record ProbeSettings(
             Duration interval, Duration maxInterval, Duration cache, Duration deadline, Duration dormantInterval) {
         public static final Duration DEFAULT_DEADLINE = Duration.ofSeconds(1);
@@ -99,8 +102,9 @@ public record StoreConfig(
         }
 
         /**
-         * Returns the default of {@code FreshnessMillis}: four probe intervals, one second and the cache time. For a
-         * lag, {@code MaxProbeMillis} is added, because a host with little lag is probed less often.
+         * Returns the default age at which a probe result is stale ({@code FreshnessMillis}): four probe intervals,
+         * plus one second, plus {@code CacheMillis}. For a lag metric, {@code MaxProbeMillis} is added, because a host
+         * with little lag is probed less often.
          */
         public Duration defaultFreshness(boolean isAge) {
             return interval.multipliedBy(4).plusSeconds(1).plus(cache).plus(isAge ? maxInterval : Duration.ZERO);

@@ -106,8 +106,8 @@ final class StoreConfigReader {
     }
 
     /**
-     * Reads an alias section such as {@code MariaDB}, and reports conflicts with the main section, whose URLs it
-     * shares.
+     * Reads the stores under an alternative section name, such as {@code Stores.MariaDB}. They get the same URLs as the
+     * stores under {@code Stores.MySQL}, so conflicts between the two sections are reported.
      */
     private List<StoreConfig> readAliasSection(StoreConfigReader main) {
         List<StoreConfig> stores = readStores();
@@ -393,9 +393,9 @@ final class StoreConfigReader {
     }
 
     /**
-     * Returns true if a configured {@code ThrottleThreshold} applies to a metric. A threshold that is inherited from
-     * the store is usually seconds of lag, so it applies only to the store's first metric. The metric {@code busy} (the
-     * number of busy sessions) inherits a threshold only from a section that also has {@code "MetricQuery": "busy"}.
+     * Returns true if a configured {@code ThrottleThreshold} applies to a metric. The store's threshold is usually
+     * seconds of lag, so only the store's first metric inherits it. The metric {@code busy} counts sessions, so it
+     * inherits only a threshold that is set next to {@code "MetricQuery": "busy"}.
      */
     private static boolean hasThreshold(ConfigSection metric, MetricDefaults defaults, boolean isFirst) {
         ConfigSection definingSection = metric.findDefiningSection("ThrottleThreshold");
@@ -421,7 +421,10 @@ final class StoreConfigReader {
         return freshness.plus(probe.cache());
     }
 
-    /** Reads a store's recovery policy, which applies to its first metric. Returns null if no duration is set. */
+    /**
+     * Reads how long the store's first metric must stay healthy after a refusal before writes are allowed again.
+     * Returns null if no such period is configured.
+     */
     private static StoreSpec.@Nullable RecoveryPeriod readRecovery(ConfigSection store, List<MetricSpec> metrics) {
         Duration duration = store.readMillis("RecoveryDurationMillis");
         double highest = metrics.isEmpty() ? 0 : metrics.getFirst().threshold();

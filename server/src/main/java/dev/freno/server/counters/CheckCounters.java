@@ -51,8 +51,8 @@ public final class CheckCounters {
     private static final String EVICTED_APPS = "";
 
     /**
-     * A placeholder store under which the check counts of removed stores are kept, so that they are not added to the
-     * counts of unconfigured ({@code unknown}) stores.
+     * The placeholder store name for the check counts of stores that a reload has removed. It keeps these counts apart
+     * from the checks of store names that were never configured.
      */
     private static final StoreKey REMOVED = new StoreKey("removed", "removed");
 
@@ -87,8 +87,8 @@ public final class CheckCounters {
         FAILED;
 
         /**
-         * Maps a check's reason to its coarse outcome. An unknown store counts as refused here, so callers must treat
-         * an allowed check of an unknown store separately.
+         * Maps a check's reason to its coarse outcome. A check of an unconfigured store maps to "refused", so the
+         * caller must handle {@code /check-if-exists}, which allows such a check.
          */
         private static CheckOutcome of(CheckReason reason) {
             return switch (reason) {
@@ -234,7 +234,10 @@ public final class CheckCounters {
         }
     }
 
-    /** Moves the counts of evicted apps or removed stores into the retired totals, so that no total decreases. */
+    /**
+     * Deletes the check counters of idle apps or removed stores, and carries their counts over so that no total
+     * decreases.
+     */
     private void retireCounters(Predicate<AppAndStore> isGone, UnaryOperator<AppAndStore> retiredKey) {
         for (Map<AppAndStore, CountsByReason> all : List.of(tallies, retired)) {
             for (Map.Entry<AppAndStore, CountsByReason> each : List.copyOf(all.entrySet())) {

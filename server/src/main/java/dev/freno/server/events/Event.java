@@ -176,7 +176,7 @@ public sealed interface Event {
         }
     }
 
-    /** A store has become dormant: no client checks it, so its hosts are probed only at a longer interval. */
+    /** No client has been checking a store, so freno now probes the store's hosts less often. */
     record StoreBecameDormant(StoreKey store, Duration interval) implements StoreEvent {
         @Override
         public String text() {
@@ -185,7 +185,7 @@ public sealed interface Event {
         }
     }
 
-    /** A client has checked a dormant store, so its hosts are probed at the normal interval again. */
+    /** A client has checked a store that was idle, so freno probes the store's hosts at the normal interval again. */
     record StoreBecameActive(StoreKey store, Duration interval) implements StoreEvent {
         @Override
         public String text() {

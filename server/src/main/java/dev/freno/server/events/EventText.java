@@ -85,19 +85,25 @@ public final class EventText {
                 + Math.round(inForce.ratio() * 100) + " %.";
     }
 
-    /** Lists the apps that escape a new throttle because they have milder rules of their own; "" if there are none. */
+    /**
+     * Lists the apps to which a new throttle does not apply, because their own, milder throttles take precedence; "" if
+     * there are none.
+     */
     public static String describeMilderThrottles(List<String> rules) {
         String by = formatList(" These have rules of their own, which refuse less: ", rules);
         return by.isEmpty() ? "" : by + ".";
     }
 
-    /** Lists the other rules that still skip a host; "" if there are none. */
+    /**
+     * Lists the {@code skip-host} rules that keep excluding a host after one such rule was removed; "" if there are
+     * none.
+     */
     public static String describeRemainingSkipRules(List<String> rules) {
         String by = formatList(" The rule for ", rules);
         return by.isEmpty() ? "" : by + " still leaves it out.";
     }
 
-    /** Lists the stores from which a skipped host is excluded; "" if there are none. */
+    /** Lists the stores from which {@code skip-host} excludes a host; "" if there are none. */
     public static String describeWhereSkipped(List<String> stores) {
         return stores.isEmpty() ? "" : formatList(" It is left out of ", stores) + ".";
     }
@@ -204,7 +210,7 @@ public final class EventText {
         return isDefaultMetric(metric) ? " value" : " value of " + metric;
     }
 
-    /** Returns true for the default metric's name, which event texts omit. */
+    /** Returns true if this is the name that a metric gets by default. Event texts omit that name. */
     private static boolean isDefaultMetric(String metric) {
         return metric.equals(MetricSpec.DEFAULT_NAME);
     }

@@ -6,7 +6,7 @@ import javax.net.SocketFactory;
 
 /** Gives a JDBC driver a socket that is already connected. The driver instantiates this class by its name. */
 public class DriverSockets extends SocketFactory {
-    /** The socket for the connection that this thread is opening. */
+    /** The connected socket to hand to the JDBC driver, bound for the thread that is opening the connection. */
     public static final ScopedValue<Socket> NEXT = ScopedValue.newInstance();
 
     @Override

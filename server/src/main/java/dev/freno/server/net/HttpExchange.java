@@ -78,7 +78,8 @@ public final class HttpExchange {
 
     private synchronized void onConnected(HttpClientRequest openedRequest) {
         request = openedRequest;
-        // Set the handler even on a request that is reset at once, or Vert.x would log the reset.
+        // Set the exception handler even if the HTTP request is cancelled at once. Otherwise Vert.x logs the
+        // cancellation as an error.
         openedRequest.exceptionHandler(this::onFailure);
         if (!isFinished) {
             listener.onSending();

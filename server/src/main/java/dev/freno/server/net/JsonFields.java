@@ -82,7 +82,7 @@ public final class JsonFields extends LinkedHashMap<String, @Nullable Object> {
         };
     }
 
-    /** Merges two JSON objects into a new one. If both have a field, the value from {@code newer} wins. */
+    /** Merges this JSON object and the argument into a new object. If both have a field, the argument's value wins. */
     public JsonFields mergedWith(JsonFields newer) {
         JsonFields all = new JsonFields();
         all.putAll(this);

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 public class LimitedDatabaseSocket extends DatabaseSocket {
     /**
-     * Decides whether a login that has timed out waits for another period. If this value is not bound, the login fails
-     * at the first timeout.
+     * Decides whether to keep waiting when a database login times out. If this scoped value is not bound, the login
+     * fails at the first timeout.
      *
      * <p>A frozen server still accepts TCP connections. When it resumes, it counts each abandoned connection as an
      * error, and after {@code max_connect_errors} of them MySQL blocks this machine.
@@ -147,7 +147,8 @@ public class LimitedDatabaseSocket extends DatabaseSocket {
 
             private int readBeforeDeadline(byte[] bytes, int offset, int length) throws IOException {
                 while (true) {
-                    // Read once even if the deadline has passed: this process may have been paused.
+                    // Try one read even after the deadline: freno itself may have been paused while the response
+                    // arrived in time.
                     long leftMillis = (endNanos - moments.now().nanos()) / NANOS_PER_MILLI;
                     LimitedDatabaseSocket.super.setSoTimeout(Math.clamp(leftMillis, 1, Integer.MAX_VALUE));
                     try {

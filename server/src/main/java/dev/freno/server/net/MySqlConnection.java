@@ -47,8 +47,9 @@ public final class MySqlConnection extends SqlConnection {
     }
 
     /**
-     * Kills an earlier connection if it is still in the process list, which needs no privilege. Only a connection of
-     * the same user is killed, because another server may have this address by now, and use the same connection id.
+     * Kills the session of an earlier connection if that session is still in the process list. The session must belong
+     * to the same user, because after a failover the connection id may belong to another client. Killing one's own
+     * sessions needs no privilege.
      */
     @Override
     public boolean killEarlierSession(SqlConnection earlier) throws SQLException {

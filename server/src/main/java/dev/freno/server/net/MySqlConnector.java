@@ -47,8 +47,8 @@ public final class MySqlConnector {
     private final ServerLoginProvider logins;
 
     /**
-     * True if the logins come from a command's {@code --database} option. The command has already logged in with the
-     * server's authentication plugin, so clear-text plugins are allowed, too.
+     * True if the credentials come from the {@code --database} option of a freno command. Authentication plugins that
+     * send the password in clear text are then allowed, because the command itself has already logged in that way.
      */
     private final boolean allowsEveryMethod;
 
@@ -179,8 +179,8 @@ public final class MySqlConnector {
             if (connection.isClosed()) {
                 throw unknown;
             }
-            // Old servers and proxies lack the variable for the statement timeout, so continue without one. The next
-            // connection kills any statement that this one leaves running.
+            // Old servers and proxies lack the variable for the statement timeout, so continue without a timeout. If a
+            // statement hangs, freno kills its session after reconnecting.
         }
     }
 

@@ -64,7 +64,7 @@ public class SqlConnection implements AutoCloseable {
         }
     }
 
-    /** Ends the back-off for rejected statements, so that their next execution is sent to the server. */
+    /** Lets statements that the server recently rejected be sent again at once, instead of after their retry delay. */
     public void clearBackoff() {
         backoff.clear();
     }
@@ -83,7 +83,9 @@ public class SqlConnection implements AutoCloseable {
         return socket.nowNanos();
     }
 
-    /** Sends an SQL statement to the server, regardless of any back-off. */
+    /**
+     * Sends an SQL statement to the server, even if the statement recently failed and its retry delay has not passed.
+     */
     protected QueryResult executeWithoutBackoff(String sql, int maxRows) throws SQLException {
         if (!statement.execute(sql)) {
             return QueryResult.EMPTY;
@@ -150,7 +152,7 @@ public class SqlConnection implements AutoCloseable {
         try {
             socket.close();
         } catch (IOException alreadyOver) {
-            // The socket is unusable either way, so there is nothing left to release.
+            // Ignore an error while closing the socket, because the socket is unusable either way.
         }
     }
 }

@@ -88,7 +88,8 @@ final class UnixConnection implements Closeable {
         // Clear the interrupt flag for now, because select() would return at once while it is set.
         boolean wasInterrupted = Thread.interrupted();
         try {
-            // selectNow discards the wakeup of an earlier interrupt, which would look like a timeout.
+            // Call selectNow to clear the wakeup left by an earlier interrupt. Otherwise the next select() would return
+            // at once, which would look like a timeout.
             return selector.selectNow(_ -> {}) > 0
                     || selector.select(_ -> {}, timeoutMillis) > 0
                     || thread.isInterrupted()

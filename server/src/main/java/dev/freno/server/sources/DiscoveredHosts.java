@@ -31,9 +31,7 @@ public record DiscoveredHosts(
         Set<InstanceKey> unlisted,
         Duration age,
         @Nullable String warning) {
-    /**
-     * Creates a discovery result without unlisted hosts (hosts that still run although discovery no longer lists them).
-     */
+    /** Creates a host discovery result that has no running servers to add beyond those that discovery has listed. */
     public DiscoveredHosts(
             Set<InstanceKey> hosts,
             Map<InstanceKey, String> unconfirmed,
@@ -70,8 +68,9 @@ public record DiscoveredHosts(
     }
 
     /**
-     * Returns a copy with additional hosts that host discovery no longer lists: {@code members} count like listed
-     * hosts, and {@code running} count only while they replicate from the store's primary.
+     * Returns a copy with servers that host discovery no longer lists but that should be probed anyway, such as a
+     * standby on which Patroni was stopped. Those in {@code members} always count, and those in {@code running} only
+     * while they replicate from the store's primary.
      */
     DiscoveredHosts withUnlistedHosts(Set<InstanceKey> members, Set<InstanceKey> running) {
         Set<InstanceKey> all = new HashSet<>(hosts);

@@ -258,7 +258,7 @@ final class PatroniDiscovery implements HostDiscoverySource {
                     && member.getObject("tags").containsKey("noloadbalance")) {
                 removed.add(host);
                 continue;
-                // Copying the base backup can take hours.
+                // A standby that Patroni is still creating can take hours to copy its base backup.
             } else if (member.getTypeChecked("state", "").equals("creating replica")) {
                 unsure.put(host, "creating replica");
             } else {

@@ -57,7 +57,8 @@ final class ProxySqlDiscovery implements HostDiscoverySource {
         Set<InstanceKey> removed = new HashSet<>();
         servers.forEach((host, status) -> {
             switch (status) {
-                // ProxySQL shuns this server for its replication lag, which is exactly the lag that freno must see.
+                // ProxySQL has shunned this server for its replication lag. Keep probing the server, or freno would
+                // miss that lag.
                 case "SHUNNED_REPLICATION_LAG" -> {
                     recoveredAtNanos.remove(host);
                     hosts.add(host);

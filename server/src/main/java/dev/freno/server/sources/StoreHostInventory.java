@@ -55,9 +55,12 @@ public final class StoreHostInventory {
 
     /** The store name used in events. A configuration reload may rename the store. */
     private StoreKey store;
-    /** The stores that use this host list, with their listeners. During a reload, the old and new store both do. */
+    /**
+     * The stores that use this host list, with their listeners. During a configuration reload, both the old and the new
+     * instance of a store are subscribed.
+     */
     private final Map<HostProbeStatus, Consumer<List<InstanceKey>>> subscribers = new LinkedHashMap<>();
-    /** The probe results of the stores that used these hosts before a reload replaced the host discovery. */
+    /** The probe results from before a configuration reload changed the store's host discovery settings. */
     private Set<HostProbeStatus> formerSubscribers = Set.of();
 
     private final HostProbeStatus probeStatus = new CombinedProbeStatus();
@@ -135,9 +138,9 @@ public final class StoreHostInventory {
     }
 
     /**
-     * Inherits the hosts from the inventory that was used before a reload changed the store's host discovery. A host
-     * that the new discovery omits is then kept for up to {@link StoreMembers#MAX_MISSING} while it is reachable,
-     * unless the hosts are now a static list. Must be called before the first {@link #refreshIfDue}.
+     * Takes over the store's previous hosts after a reload has changed its host discovery settings. A reachable host
+     * that the new discovery does not list is kept for up to {@link StoreMembers#MAX_MISSING}; a static list drops such
+     * a host at once. Must be called before the first {@link #refreshIfDue}.
      */
     void inheritFrom(StoreHostInventory before) {
         reportedHosts = before.reportedHosts;

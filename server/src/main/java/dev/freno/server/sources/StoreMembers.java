@@ -23,14 +23,14 @@ import org.jspecify.annotations.Nullable;
  */
 record StoreMembers(Map<InstanceKey, Member> members, Set<InstanceKey> departed) {
     /**
-     * The time for which a host stays in its store after it vanishes from host discovery, or after a running but
-     * unlisted host stops replicating from the store's primary.
+     * How long freno keeps probing a host after host discovery has stopped listing it. For an unlisted host that is
+     * kept because it replicates from the store's primary, the time starts when that replication ends.
      */
     static final Duration MAX_MISSING = Duration.ofMinutes(5);
 
     /**
-     * The time for which a host that host discovery reports as unhealthy, or omits, may be unreachable before it is
-     * dropped from the store. A single failed probe does not prove that the host is dead.
+     * How long a host must be unreachable before it is dropped from the store, since one failed probe does not prove
+     * that a host is dead. Applies only to hosts that host discovery omits or reports as unhealthy.
      */
     static final Duration MAX_UNREACHABLE = Duration.ofSeconds(3);
 
@@ -110,7 +110,7 @@ record StoreMembers(Map<InstanceKey, Member> members, Set<InstanceKey> departed)
             } else if (isReachable) {
                 remaining.put(host, new Member(member.unconfirmedReason, since, nowNanos));
             } else if (member.unconfirmedReason == null
-                    || isUnlisted // host discovery has verified that this unlisted server is running
+                    || isUnlisted // Host discovery does not list this server, but verified that it runs.
                     || nowNanos - member.lastReachableNanos < MAX_UNREACHABLE.toNanos()) {
                 remaining.put(host, member);
             }

@@ -61,7 +61,8 @@ final class VitessTabletCollector {
             throw new FetchException("a tablet names no host: " + noHost.getMessage());
         }
         if (!isReplica) {
-            // The tablet was deliberately given another type, such as PRIMARY or BACKUP, so drop it at once.
+            // The Vitess tablet was deliberately changed from a replica to another type, such as PRIMARY or BACKUP, so
+            // remove its host from the store at once.
             removed.add(mySql);
         } else if (healthError.isEmpty()) {
             replicas.add(mySql);

@@ -42,8 +42,8 @@ public interface Feature extends AutoCloseable {
     default void beforeCommand(RuleCommand command, RequestSender sender) throws IOException {}
 
     /**
-     * Returns true if the feature needs an event for every rule command, even for one that changes nothing, such as a
-     * repeated Alertmanager notification.
+     * Returns true if the feature needs an event for every command that sets or removes a rule, even if the rule stays
+     * the same, as when Alertmanager repeats a notification.
      */
     default boolean wantsAllCommands() {
         return false;

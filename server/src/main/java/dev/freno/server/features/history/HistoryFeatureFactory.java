@@ -38,8 +38,8 @@ public final class HistoryFeatureFactory implements FeatureFactory {
         private final BackgroundWorker writer;
         private final boolean isEnabled;
         /**
-         * The samplers that collect each store's worst values for the history. Includes stores that a configuration
-         * reload has created but that are not served yet.
+         * The samplers that collect each store's worst values for the history. During a configuration reload, the map
+         * also has the new stores that do not answer checks yet.
          */
         private final Map<LiveStore, StoreSampler> samplers = Collections.synchronizedMap(new WeakHashMap<>());
 

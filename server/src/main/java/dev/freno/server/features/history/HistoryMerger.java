@@ -27,9 +27,9 @@ public final class HistoryMerger {
     public record NodeHistory(String node, HistorySegment segment) {}
 
     /**
-     * A time range for which the leader's history is unavailable, together with a node that might have had the data,
-     * because the node is unreachable now or has no record of that time. The time before the oldest record of any node
-     * is not a gap if all nodes responded, because the group did not exist yet.
+     * A gap in the merged history: a time range for which no responding freno node has a record as leader. The gap
+     * names a node that may have been the leader then, and that is now unreachable or has no record of that time. If
+     * all nodes responded, the history begins with their oldest record, and earlier times are not gaps.
      *
      * <p>Immutable.
      */

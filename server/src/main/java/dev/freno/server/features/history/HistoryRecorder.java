@@ -37,8 +37,8 @@ public final class HistoryRecorder implements AutoCloseable {
     static final Duration SAVE_INTERVAL = Duration.ofSeconds(10);
 
     /**
-     * The history at ten-second resolution is saved to disk less often than the history at one-second resolution: once
-     * for this many saves.
+     * The coarse history (one data point per ten seconds) is written to disk once for this many writes of the fine
+     * history (one data point per second).
      */
     private static final int WRITES_PER_COARSE_WRITE = 6;
 
@@ -119,8 +119,8 @@ public final class HistoryRecorder implements AutoCloseable {
     public record HistoryQuery(
             @Nullable String store, @Nullable String app, TimeSteps steps, boolean includesHosts) {
         /**
-         * Returns whether a store passes this history query's store and app filters, given the store's name and the
-         * apps that sent checks for it.
+         * Returns whether a history query selects a store: the store's name must match the query, and if the query
+         * names an app, that app must be among those that checked the store.
          */
         boolean matchesStore(String name, Set<String> apps) {
             return (store == null || store.equals(name) || name.endsWith("/" + store))

@@ -97,8 +97,8 @@ public final class HistorySummary {
         }
         String range = describeTimeRange(recorded);
         if (refused.isEmpty()) {
-            // Write "within its thresholds" rather than "allowed writes": checks may still have been refused because
-            // another store that this store depends on was unhealthy.
+            // The summary uses the words "within its thresholds" rather than "allowed writes". A store with low lag can
+            // refuse checks too, if it is configured to require another store and that store is unhealthy.
             return name + " was within its thresholds " + range + ".";
         }
         long shownMillis = refused.size() * steps.stepMillis();
@@ -188,7 +188,7 @@ public final class HistorySummary {
                 : EventText.formatWithUnit(value, unit);
     }
 
-    /** Formats the time at which the last of the given history entries ends, as a time of day for the summary. */
+    /** Formats the end of the last given time step as a clock time, such as "14:05", for the history summary. */
     private String formatEndTime(List<WorstMetricState> entries) {
         return formatTime(Math.min(toMillis, entries.getLast().atMillis + steps.stepMillis()));
     }

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ThresholdSimulation {
     /**
-     * When the simulation estimates how fast the lag was growing, growth below this value is ignored as a rounding
-     * error of the stored history.
+     * When the history is replayed with another threshold, a predicted growth of the lag below this fraction of the
+     * threshold is ignored as a rounding error.
      */
     private static final double LEAST_GROWTH = 0.01;
 
@@ -119,8 +119,9 @@ public final class ThresholdSimulation {
                 && (isThresholdExceeded(finding.reason()) || finding.reason() == CheckReason.RECOVERING);
         boolean recovers = simulateRecoveryPeriod(firstMetricValue(store, step), isHigh || isHighElsewhere, stepMillis);
         boolean refuses = isHigh || recovers;
-        // The simulated threshold changes nothing if it leads to the recorded decision. The exception is a lower
-        // threshold in a time step that already had refusals: it would have refused more of that step's checks.
+        // Keep the recorded check results of this time step if the simulated and the real threshold both allow writes,
+        // or both refuse them. If both refuse but the simulated threshold is lower, count all of the step's checks as
+        // refused.
         boolean isNothingNew =
                 metric.watchOnly() ? !refuses : refuses == refused && (!refuses || threshold >= latestThreshold);
         if (isNothingNew || (equalsSimulatedThreshold(latestThreshold) && !metric.watchOnly())) {

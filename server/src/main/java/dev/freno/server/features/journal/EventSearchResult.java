@@ -61,8 +61,8 @@ public record EventSearchResult(List<EventEntry> entries, boolean hasMore) {
                 kept.add(new MergedEvent(entry, new HashSet<>(Set.of(entry.node()))));
             }
         }
-        // If the limit truncated one node's event list, drop all events older than that list's oldest event. Otherwise
-        // the merged list would silently lack that node's older events.
+        // A node returns only its newest events, up to the query's limit. If one node's list was cut off at 10:00, drop
+        // the events before 10:00 from all nodes, so that the merged list has no hidden holes.
         long completeSinceMillis = answers.stream()
                 .filter(answer -> answer.hasMore && !answer.entries.isEmpty())
                 .mapToLong(answer -> answer.entries.getLast().atMillis())

@@ -82,8 +82,8 @@ public final class RotatingLineFile implements AutoCloseable {
             try {
                 Files.move(rotatedPath(number), rotatedPath(number + 1), StandardCopyOption.REPLACE_EXISTING);
             } catch (NoSuchFileException none) {
-                // There is nothing to rename, because the file has not yet been rotated often enough for this number to
-                // exist.
+                // A rotated file such as audit.log.3 does not exist until the third rotation, so a missing file is no
+                // error.
             }
         }
         return ensureOpen();

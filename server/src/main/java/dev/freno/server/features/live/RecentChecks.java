@@ -61,14 +61,15 @@ final class RecentChecks {
         private int idleSteps;
 
         /**
-         * Number of five-second intervals since a throttle rule last refused the app's check. Set to the maximum,
-         * {@link #THROTTLED_STEPS}, once a later check is allowed.
+         * Number of five-second intervals since a throttle rule last refused a check of the app. When a later check is
+         * allowed, the number jumps to {@link #THROTTLED_STEPS}, which means that the app is no longer throttled.
          */
         private int deniedSteps = THROTTLED_STEPS;
 
         /**
-         * Number of five-second intervals since the store's state, such as lag, last caused the app's check to be
-         * refused. Set to the maximum, {@link #THROTTLED_STEPS}, once a later check has another result.
+         * Number of five-second intervals since a check of the app was last refused because the store was unhealthy, as
+         * from lag. When a later check has another result, the number jumps to {@link #THROTTLED_STEPS}, which means
+         * that the app is no longer waiting.
          */
         private int refusedSteps = THROTTLED_STEPS;
 
@@ -142,8 +143,8 @@ final class RecentChecks {
     }
 
     /**
-     * Records how many checks of each app are currently blocked by their {@code wait} parameter. The check counters
-     * include such a check only when it is answered, which may be a minute later.
+     * Records how many checks of each app are held open until writes are allowed, as the query parameter {@code wait}
+     * requests. The normal counters include such a check only when it is answered, which may be a minute later.
      */
     void recordWaitingChecks(Map<StoreKey, List<WaitingCheckCounts.WaitingApp>> waiting) {
         apps.values().forEach(stores -> stores.values().forEach(tally -> tally.waiting = 0));

@@ -67,8 +67,8 @@ public final class StoreJsonRenderer {
         Verdict.ByMetrics verdict = report.withLastKnownValues(now).verdict(now);
         Verdict.RequiredStoreVerdict blocker = verdict.blocker();
         MetricFinding decisive = VerdictFormatter.mostRelevantFinding(verdict);
-        // Find the metric that decides the store's state by its name. The deciding result itself, such as "the primary
-        // is read-only", may not be in the list of per-metric results.
+        // Look up the metric that decides the store's checks by name rather than by object identity. A result such as
+        // "the primary is read-only" may not be in the list of per-metric results.
         int index =
                 verdict.findings().stream().map(MetricFinding::metric).toList().indexOf(decisive.metric());
         MetricSpec metric = state.spec().metrics().get(index);
@@ -99,8 +99,8 @@ public final class StoreJsonRenderer {
                         toHostDisplayRow(host, metric, dormant, report.failureStartNanos(metric, host.host()), now))
                 .toList();
         Map<MetricSpec, List<HostRow>> others = new LinkedHashMap<>();
-        // The web page lists the replicas with the store's first metric that is measured on replicas, even if a metric
-        // of the primary comes earlier in the configuration.
+        // The web page shows one value for each replica. Use the store's first metric that is measured on replicas,
+        // such as lag, even if a metric of the primary comes earlier in the configuration.
         MetricSpec first = state.spec().metrics().stream()
                 .filter(one -> one.probeTarget().isReadFromEachHost())
                 .findFirst()
@@ -250,8 +250,8 @@ public final class StoreJsonRenderer {
     }
 
     /**
-     * Explains why a store has no host to measure: host discovery has failed before finding any, or every host is
-     * skipped, ignored or the primary. Returns null in all other cases.
+     * Explains why a store has no host to measure: host discovery has failed before finding a host, or each host is the
+     * primary or is excluded, as by the skip-host command. Returns null in all other cases.
      */
     private static @Nullable String explainMissingHosts(DiscoveryStatus inventory, CheckReason reason) {
         if (inventory.isFailing()) {

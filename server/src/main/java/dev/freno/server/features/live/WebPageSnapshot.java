@@ -68,8 +68,8 @@ final class WebPageSnapshot {
         }
 
         /**
-         * Marks each item whose name fails the predicate as removed, so that browsers are notified of the removal.
-         * Markers older than {@link #REMEMBERED_VERSIONS} are dropped.
+         * Removes the items of the web page, such as stores or apps, whose names fail the predicate. Each leaves a
+         * marker that notifies browsers of the removal, and that is kept for {@link #REMEMBERED_VERSIONS} versions.
          */
         void removeFragmentsExcept(Predicate<String> exists) {
             byName.values()
@@ -111,8 +111,9 @@ final class WebPageSnapshot {
     }
 
     /**
-     * Sets one or more top-level JSON fields of the web page's live data, which are sent to browsers as a unit. The
-     * name is that of the first field, and the supplier returns a JSON object without its closing brace.
+     * Sets a group of top-level JSON fields in the web page's live data. Browsers receive the whole group when one
+     * field changes. The group is named after its first field, and is supplied as a JSON object without the closing
+     * brace.
      */
     void putFragment(String name, Object changeKey, Supplier<JsonWriter> json) {
         fields.putFragment(name, changeKey, () -> json.get().text().substring(1));

@@ -93,9 +93,9 @@ final class WebPageSnapshotBuilder {
 
     /**
      * The version ids of the last few updates of the web page's data that this follower fetched from the leader; empty
-     * while this node shows its own data. The follower requests changes since the oldest id, for compatibility with
-     * freno 1.0.0: such a leader sends only the newest points of a store's load chart to a client that names one of the
-     * two latest versions.
+     * while this node shows its own data. The follower requests the changes since the oldest id. With one of the two
+     * latest ids, a leader that runs freno 1.0.0 would send only the newest points of each store's chart instead of the
+     * whole chart.
      */
     private final Deque<String> leaderIds = new ArrayDeque<>();
 
@@ -214,8 +214,8 @@ final class WebPageSnapshotBuilder {
     }
 
     /**
-     * Starts a new version of the web page's live data, and adds the throttle rules, exemptions and skipped hosts, of
-     * which every node has its own copy.
+     * Starts a new version of the web page's live data, and adds the rules that operators have set with throttle-app,
+     * exempt-app and skip-host. Every freno node has its own copy of these rules.
      */
     private void beginSnapshot() {
         sampleStoresAndChecks();
@@ -223,8 +223,9 @@ final class WebPageSnapshotBuilder {
         long now = node.moments().now().epochMillis();
         snapshot.beginNextVersion(now);
         Rules rules = node.group().rules().withoutExpiredRules(now);
-        // If both an alert and an operator throttle the same app, the web page shows only the stronger rule. Also send
-        // an operator's rule that an alert hides, so that the page can restore it when the operator undoes a change.
+        // If both an Alertmanager alert and an operator throttle the same app, the web page shows only the stricter
+        // rule. Send the operator's hidden rule to the browser as well, because the page's undo function must be able
+        // to restore that rule.
         List<Throttle> shown = List.copyOf(AppRule.strongestPerName(rules.throttles()));
         addRules(LiveUpdate.THROTTLES, shown);
         Set<String> ofAlerts = shown.stream()

@@ -130,7 +130,8 @@ final class WebPageUpdateStream {
 
         private void sendUpdate() {
             if (node.access().identities() != identitiesAtLogin) {
-                // The logins have changed since this client was admitted, so it must reconnect and authenticate again.
+                // freno's access configuration has changed since this client opened its event stream. End the stream,
+                // so that the client reconnects and authenticates again.
                 endStream();
             } else if (!busy) {
                 busy = true;

@@ -29,9 +29,10 @@ record MemcacheStoreValue(double value, long atNanos, boolean isAlmostStale) {
     static final Duration LIFETIME = Duration.ofSeconds(1);
 
     /**
-     * Returns the value to publish in memcached for a store. Returns null if there is no fresh value, or if checks are
-     * refused for a reason that clients cannot see in this value: another metric, a store that this store depends on,
-     * the recovery period after an overload, or the report of another freno group in the share domain.
+     * Returns the value to publish in memcached for a store, usually the replication lag. Returns null if there is no
+     * fresh value. Also returns null if the value would mislead clients because freno refuses writes for a different
+     * reason: another metric is too high, a store that this store depends on is unhealthy, the store is recovering from
+     * an overload, or another freno group reports the store as unhealthy.
      */
     static @Nullable MemcacheStoreValue of(LiveStore store, StoreRegistry stores, Checker checker, Moment now) {
         StoreState state = store.state();
@@ -52,11 +53,11 @@ record MemcacheStoreValue(double value, long atNanos, boolean isAlmostStale) {
     }
 
     /**
-     * Builds the internal check that must pass before a store's value is published to memcached. A value above the
-     * threshold is published too, so that clients wait. But a client may apply a higher threshold of its own, so
-     * everything else must still be healthy. For such a value, the check is therefore a read check with an unlimited
-     * threshold. A read check also passes if a store that this store depends on is read-only or recovering from an
-     * overload.
+     * Builds the internal check that must pass before a store's value, usually the lag, is published to memcached. A
+     * lag above the threshold is published too, so that clients wait. But a client may compare the lag with a higher
+     * threshold of its own, so the store's other metrics must be healthy. In that case the check works like
+     * {@code /check-read} with an unlimited threshold, and so also passes if a store that this store depends on is
+     * read-only or recovering from an overload.
      */
     private static CheckRequest buildCheckRequest(StoreSpec store, double value) {
         boolean isHigh = value > store.metrics().getFirst().threshold();

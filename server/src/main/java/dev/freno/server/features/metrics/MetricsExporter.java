@@ -88,10 +88,7 @@ final class MetricsExporter implements Feature {
                 "/debug/metrics", OBSERVE, call -> HttpAnswer.json(JsonWriter.serialize(collectDebugVars())));
     }
 
-    /**
-     * Returns all metrics in the Prometheus text format. Takes milliseconds, so it must not be called for every
-     * request.
-     */
+    /** Returns all metrics in the Prometheus text format. Takes milliseconds, so it is too slow for frequent calls. */
     String renderPrometheusText() {
         return registry.scrape();
     }

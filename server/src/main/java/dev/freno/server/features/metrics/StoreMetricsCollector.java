@@ -29,7 +29,7 @@ final class StoreMetricsCollector {
     private StoreMetricsCollector() {}
 
     /**
-     * Writes the metrics of all served stores.
+     * Writes the Prometheus metrics of every store for which this node answers checks.
      *
      * @param reports returns a store's report, or null if the store has just been removed
      * @param hasHosts whether to write a series for each host

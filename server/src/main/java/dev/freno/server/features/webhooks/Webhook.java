@@ -28,9 +28,8 @@ final class Webhook implements AutoCloseable {
     static final int MAX_EVENTS = 10_000;
 
     /**
-     * A configuration reload clears the host discovery failures of changed stores, except for failures more recent than
-     * this. The reloaded store can report its failure just before the reload event arrives, and that failure must not
-     * be lost.
+     * After a configuration reload, the webhook forgets a changed store's host discovery failure only if the failure is
+     * older than this. A newer failure may come from the reloaded store itself, and must still be reported.
      */
     private static final Duration RELOAD_GRACE = Duration.ofSeconds(1);
 
@@ -106,9 +105,8 @@ final class Webhook implements AutoCloseable {
                 failures.values()
                         .removeIf(failure -> failure.event instanceof Event.UnthrottledWriter writer
                                 && writer.store().equals(details.store()));
-                // The store allows writes again. If it refused them for AfterSeconds or longer, notify the webhook even
-                // if this node did not see the refusal begin, because a previous leader may have reported the
-                // beginning.
+                // The store allows writes again. If the store refused writes for AfterSeconds or longer, always notify
+                // the webhook of the recovery: a previous freno leader may have sent the message about the refusal.
                 recordFailureEnd(
                         details.store(),
                         event,
@@ -116,9 +114,9 @@ final class Webhook implements AutoCloseable {
                         details.refusedFor().compareTo(settings.minFailureDuration()) >= 0);
             }
             case Event.UnthrottledWriter details -> {
-                // A database account that writes heavily without sending checks is reported once. Its delay
-                // (AfterSeconds) counts from when the store began to refuse writes, so it is reported together with
-                // that refusal or later.
+                // Notify the webhook once about a database account that writes heavily without sending checks. The
+                // delay (AfterSeconds) counts from when the store began to refuse writes, so this message never
+                // precedes the message about the refusal.
                 TrackedFailure refusal = failures.get(details.store());
                 Moment since = refusal == null ? at : refusal.since;
                 failures.putIfAbsent(
@@ -226,8 +224,8 @@ final class Webhook implements AutoCloseable {
             StoreKey store = failure.event.store();
             StoreReport report = store == null ? null : reports.computeIfAbsent(store, context.reports());
             if (report == null) {
-                // There is no store state to compare with: the failure concerns a freno node, or a store that is not
-                // served yet.
+                // The failure concerns a freno node, or a store that a configuration reload is still setting up, so
+                // there is no store report that could show a recovery.
                 return;
             }
             boolean isGone = failure.event instanceof Event.HostFails details && !isStillFailing(details, report);

@@ -25,7 +25,7 @@ final class Webhooks implements Feature {
     private final List<WebhookSettings> initialSettings;
     private volatile Map<String, Webhook> byName = Map.of();
 
-    /** Whether the group's leader is this node, is another node, or does not exist. */
+    /** Which freno node is the leader of the group: this node, another node, or none. */
     enum LeaderLocation {
         HERE,
         ELSEWHERE,

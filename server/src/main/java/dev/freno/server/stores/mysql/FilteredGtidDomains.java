@@ -86,8 +86,9 @@ final class FilteredGtidDomains {
     }
 
     /**
-     * Returns the domains that a relay filters out, except those in which its binary log still has older transactions
-     * that the replica lacks.
+     * Returns the GTID domains that a replica cannot receive because its relay filters them out. A domain is left out
+     * of the result while the relay's binary log has older transactions of that domain that the replica has yet to
+     * apply.
      */
     private static GtidDomains domainsFilteredBy(RelayState server, MariaDbPosition applied, long nowNanos) {
         return nowNanos - server.atNanos > STALE_NANOS

@@ -65,7 +65,7 @@ final class GaleraNodeReader {
                     hasAddresses &= !address.equals("AUTO");
                 }
             } catch (IllegalArgumentException noAddress) {
-                hasAddresses = false; // the node reports an invalid address, for example with port 0
+                hasAddresses = false; // The Galera node reports an invalid address, for example with port 0.
             }
         }
         if (!hasAddresses) {

@@ -120,7 +120,7 @@ public record GtidSet(
                 }
                 first = Math.max(first, otherIntervals[at + 1] + 1);
                 if (otherIntervals[at + 1] > ownIntervals[i + 1]) {
-                    break; // the subtracted interval may also overlap the next one
+                    break; // The GTID interval being subtracted may also overlap this set's next interval.
                 }
                 at += 2;
             }
@@ -194,8 +194,8 @@ public record GtidSet(
     }
 
     /**
-     * Returns whether this GTID set shares a history with the other one. Server UUIDs are unique, so one transaction
-     * from any of the other server's upstream servers is proof enough.
+     * Returns whether two GTID sets come from the same replication topology. Server UUIDs are unique, so it is enough
+     * that this set has one transaction that originated on a server upstream of the other set's server.
      */
     @Override
     public boolean sharesHistoryWith(Position other, Set<String> origins) {

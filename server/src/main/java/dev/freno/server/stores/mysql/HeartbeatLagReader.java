@@ -145,7 +145,7 @@ final class HeartbeatLagReader {
 
         newest = present.getFirst().time;
 
-        // On a primary, every heartbeat row is its own or was left by an earlier primary, so the newest row counts.
+        // On a primary, each heartbeat row was written by this server or by a former primary, so use the newest row.
         ReplicationStatus replication = present.stream().anyMatch(writer -> writer.isOwn) ? status.get() : null;
         boolean isPrimary = replication != null && replication.isEmpty();
         relayServerId = replication == null || !replication.isReceiverRunning()
@@ -160,8 +160,8 @@ final class HeartbeatLagReader {
             counted.retainAll(List.of(present.getFirst()));
         } else {
             counted.removeIf(writer -> writer.isOwn && replication != null);
-            // Ignore the heartbeats of writers that a new primary has succeeded. A relay never counts as a successor,
-            // because the relay's own heartbeat continues while the primary's is delayed.
+            // After a failover, ignore the heartbeat row of the former primary. A relay's heartbeat never replaces the
+            // primary's, because the relay keeps writing its own row while the primary's row arrives late.
             List<HeartbeatWriter> nonRelayWriters = counted.stream()
                     .filter(writer -> all.stream().noneMatch(other -> other.relayServerId.equals(writer.id)))
                     .toList();
@@ -242,8 +242,8 @@ final class HeartbeatLagReader {
 
         private long changedRound;
         /**
-         * The most seconds by which the heartbeat writer's clock was seen to be ahead in the current five-minute
-         * period.
+         * The largest amount, in seconds, by which the heartbeat writer's clock was ahead of the probed server's clock
+         * in the current five-minute period.
          */
         private double clockSkew;
 
@@ -289,9 +289,9 @@ final class HeartbeatLagReader {
         }
 
         /**
-         * Returns whether another heartbeat writer has taken this one's place, as in a failover. That is so if the
-         * other writer started after this one stopped, or has a recent row while this one's row is very old and was
-         * never seen to change.
+         * Returns whether another server has replaced this server as the writer of heartbeats, as in a failover. That
+         * is the case if the other server's heartbeat started after this server's stopped. It is also the case if the
+         * other server's row is recent, while this server's row is very old and was never seen to change.
          */
         boolean isSucceededBy(HeartbeatWriter other) {
             return (other.beganRound >= changedRound && other.changedRound > changedRound)

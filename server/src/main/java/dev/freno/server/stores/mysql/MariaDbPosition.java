@@ -147,8 +147,8 @@ public record MariaDbPosition(
             String writer = domain + "-" + other.writer;
             boolean lacksLast = sequenceNumbers.getOrDefault(server, -1L)
                     < other.sequenceNumbers.getOrDefault(server, Long.MAX_VALUE);
-            // Also compare the primary's own sequence number, but only if the replica reports one. Without
-            // log_slave_updates, the replica may not.
+            // Also compare the sequence number of the primary's own server_id, if the replica reports one for that id.
+            // A replica without log_slave_updates may report none.
             boolean lacksWritten = (!isFiltered || writer.equals(lastWriterByDomain.get(domain)))
                     && sequenceNumbers.getOrDefault(writer, Long.MAX_VALUE)
                             < other.sequenceNumbers.getOrDefault(writer, -1L);
@@ -212,8 +212,8 @@ public record MariaDbPosition(
     }
 
     /**
-     * Returns whether this position shares a history with the other one. Unrelated MariaDB servers often have the same
-     * {@code server_id}, so this position must contain all of the other one.
+     * Returns whether two MariaDB GTID positions come from the same replication topology. Unrelated servers often have
+     * the same {@code server_id}, so this position must contain the whole other position.
      */
     @Override
     public boolean sharesHistoryWith(Position other, Set<String> origins) {

@@ -22,7 +22,10 @@ public sealed interface MetricQuery {
      */
     QuantityKind valueKind();
 
-    /** Returns whether this is a built-in query that measures load rather than replication lag. */
+    /**
+     * Returns whether this is a built-in query for server load, such as {@code Threads_running}, rather than for
+     * replication lag.
+     */
     default boolean measuresLoad() {
         return this instanceof BuiltInQuery && valueKind() == QuantityKind.NUMBER;
     }

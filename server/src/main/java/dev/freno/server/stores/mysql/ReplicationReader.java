@@ -246,7 +246,8 @@ final class ReplicationReader {
                         positions.parseCached(status.columnText("Executed_Gtid_Set"), isByFile, GtidSet::parse))
                 .withCoordinates(coordinates);
         recordBinlogEndIfNeeded(id, false);
-        // A replica by file and position may have loaded older data from a dump, without its GTIDs.
+        // A replica that replicates by binlog file and position may have been loaded from a dump, and so lack the GTIDs
+        // of the dumped data.
         GtidSet lacking = (executed.gaps().isEmpty() && !isByFile) || clusterKind() != ClusterKind.NONE
                 ? GtidSet.NONE
                 : gaps.findPermanentGaps(id, executed, channels, moments.now().nanos());

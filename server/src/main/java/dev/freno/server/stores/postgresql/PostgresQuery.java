@@ -53,8 +53,8 @@ sealed interface PostgresQuery {
         /** The bytes of WAL that are waiting to be archived. */
         ARCHIVER(QuantityKind.BYTES, ProbeTarget.FOLLOWERS, 1e9, Duration.ofSeconds(5), RefusalPolicy.ALWAYS),
         /**
-         * The seconds for which the oldest snapshot has held back vacuum. By default this metric never refuses checks,
-         * because the holder is seldom the job, and may need its snapshot for hours.
+         * The seconds for which the oldest snapshot has held back vacuum. By default this metric is only monitored,
+         * because the snapshot seldom belongs to the throttled job, and its owner may need it for hours.
          */
         SNAPSHOT(QuantityKind.SECONDS, ProbeTarget.FOLLOWERS, 600, Duration.ofSeconds(10), RefusalPolicy.NEVER),
         /**
@@ -63,7 +63,8 @@ sealed interface PostgresQuery {
          */
         STANDBYS(QuantityKind.AGE, ProbeTarget.FOLLOWERS, 1, Duration.ZERO, RefusalPolicy.ALWAYS),
         /**
-         * Like {@link #STANDBYS}, but a disconnected standby blocks jobs until it reconnects or an operator skips it.
+         * Each standby's lag, like {@link #STANDBYS}, but a disconnected standby blocks writes until it reconnects or
+         * an operator excludes it with the skip-host command.
          */
         STANDBYS_UNTIL_SKIPPED(QuantityKind.AGE, ProbeTarget.FOLLOWERS, 1, Duration.ZERO, RefusalPolicy.ALWAYS),
         /** The average number of executing sessions on the primary: see {@link BusySessions}. */

@@ -107,7 +107,7 @@ final class PostgresSession extends SqlSession {
     @Override
     public Map<InstanceKey, ConsumerReading> readConsumerMetrics(int metric, long askedNanos) throws ServerException {
         if (!(queries.get(metric) instanceof BuiltInMetric named)) {
-            return Map.of(); // the store lists only a standby, so its siblings are not measured
+            return Map.of(); // The only configured host is a standby, so no other standby is measured.
         }
         if (walStatus.isAurora() && (named == BuiltInMetric.ARCHIVER || named.isStandbyLag())) {
             // On Aurora, the storage layer handles WAL archiving and replication, so there is nothing to measure.
@@ -162,8 +162,8 @@ final class PostgresSession extends SqlSession {
     }
 
     /**
-     * Always false: privileges take effect without a reconnect, and the driver itself closes a connection that times
-     * out.
+     * Always returns false, because no PostgreSQL failure requires freno to reconnect: a {@code GRANT} applies to open
+     * connections, and the driver itself closes a connection that times out.
      */
     @Override
     protected boolean needsReconnect(ServerException failure) {

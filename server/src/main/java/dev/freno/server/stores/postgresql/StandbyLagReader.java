@@ -104,8 +104,8 @@ final class StandbyLagReader {
         synchronized (before) {
             connectedNanos.putAll(before.connectedNanos);
             senders.inheritFrom(before.senders);
-            // Copy the primary's timestamped positions, because the old store keeps updating its own until the reload
-            // has finished.
+            // Copy the recorded WAL positions of the primary instead of sharing them, because the old store instance
+            // keeps updating them until the configuration reload has finished.
             clock = before.clock.copy();
             systemIdAndTimeline = before.systemIdAndTimeline;
             recordEnd = before.recordEnd;
@@ -184,7 +184,7 @@ final class StandbyLagReader {
         return number == 1 ? name : new InstanceKey(name.host() + ".no" + number, InstanceKey.NO_PORT);
     }
 
-    /** Stops expecting one of the standbys with this name to be connected. */
+    /** Reduces by one the number of standbys with this name that are expected in {@code pg_stat_replication}. */
     private void forgetOneStandby(InstanceKey name) {
         long last = 1;
         while (connectedNanos.containsKey(numberedName(name, last + 1))) {

@@ -37,7 +37,10 @@ final class WalConsumers {
 
     /** The most unconfirmed WAL, in bytes, at which a slot's consumer still counts as keeping up. */
     private static final double KEEPING_UP_BYTES = 16e6;
-    /** The most unconfirmed WAL at which a consumer counts as keeping up, as a share of what its slot may retain. */
+    /**
+     * A replication slot's consumer counts as keeping up while its unconfirmed WAL is at most this fraction of the WAL
+     * that the slot may retain.
+     */
     private static final double KEEPING_UP_SHARE = 0.1;
 
     private static final double NANOS_PER_SECOND = 1e9;

@@ -43,7 +43,9 @@ final class WalSenderTracker {
                 .collect(Collectors.groupingBy(activity -> activity.sender().name(), Collectors.counting()));
     }
 
-    /** Inherits the activity of the WAL senders from before a reload. */
+    /**
+     * Copies the recorded state of the WAL senders ({@code pg_stat_replication}) from before a configuration reload.
+     */
     void inheritFrom(WalSenderTracker before) {
         byPid = before.byPid;
     }

@@ -11,7 +11,10 @@ public final class ProbeIntervals {
     /** The longest interval between two probes of the replication status while clients send checks. */
     public static final Duration REPLICATION_STATUS = Duration.ofSeconds(1);
 
-    /** The primary's position is probed at least this many times within the lowest lag threshold. */
+    /**
+     * The primary's replication position is probed at least this many times per lag threshold: with a lowest threshold
+     * of 1 s, this many times a second.
+     */
     private static final int SAMPLES_PER_THRESHOLD = 10;
 
     private static final long MAX_SAMPLE_NANOS = Duration.ofMillis(500).toNanos();
@@ -29,7 +32,7 @@ public final class ProbeIntervals {
     /** Whether this freno node is the leader. A follower answers no checks, and so probes less often. */
     private boolean isLeader;
 
-    /** Whether the servers are being probed at the slow rate of a dormant store. */
+    /** Whether the servers are being probed at a slow rate because no client has checked the store recently. */
     private boolean isDormantRate;
 
     /**
@@ -57,7 +60,10 @@ public final class ProbeIntervals {
         isDormantRate = true;
     }
 
-    /** Ends the slow probe rate if the store is no longer dormant, and returns whether that has just happened. */
+    /**
+     * Returns to the normal probe rate if a client has checked a store that was probed slowly for lack of checks.
+     * Returns whether the rate has changed.
+     */
     public boolean wakeIfChecked() {
         boolean wakesUp = isDormantRate && !demand.isDormant();
         isDormantRate &= !wakesUp;
@@ -65,8 +71,8 @@ public final class ProbeIntervals {
     }
 
     /**
-     * Returns the base probe interval: the configured one on the leader, and a longer one on a follower or while the
-     * store is dormant.
+     * Returns the basic interval between two probes. The freno leader uses the configured interval. A longer interval
+     * applies on a follower node, and to a store that no client has checked recently.
      */
     public Duration baseInterval() {
         Duration usual = config.probe().interval();
@@ -80,8 +86,8 @@ public final class ProbeIntervals {
 
     /** Returns the interval between two probes of a metric. {@link ProbeSchedule} may lengthen or shorten it. */
     public long metricIntervalNanos(int metric, long nowNanos) {
-        // While a job requests the store's load, ignore the minimum pause between probes of a lag metric, because
-        // reading a position is cheap.
+        // A bulk job that paces itself by the store's load (lag relative to threshold) needs fresh values. So ignore
+        // the minimum pause between lag probes meanwhile; reading a replication position is cheap.
         boolean skipsMinimumPause = ServerSettings.isLagByPosition(config, metric) && demand.isLoadRequested(nowNanos);
         long pause = skipsMinimumPause
                 ? 0
@@ -120,14 +126,18 @@ public final class ProbeIntervals {
     }
 
     /**
-     * Returns the lower limit for the interval between probes of a primary's position: half the probe interval on a
-     * follower node or for a dormant store, where the lag need not be exact, and otherwise 0.
+     * Returns the shortest allowed interval between two probes of a primary's replication position. That is normally 0.
+     * It is half the probe interval where the lag need not be exact: on a follower node, and for a store that no client
+     * has checked recently.
      */
     private long minSlowPositionIntervalNanos() {
         return isProbingSlowly() ? baseInterval().toNanos() / 2 : 0;
     }
 
-    /** Returns whether the servers are probed less often than configured, as on a follower or for a dormant store. */
+    /**
+     * Returns whether the servers are probed less often than configured, because this freno node is a follower or
+     * because no client has checked the store recently.
+     */
     private boolean isProbingSlowly() {
         return baseInterval().compareTo(config.probe().interval()) > 0;
     }

@@ -59,17 +59,23 @@ public final class ProbeLoop implements Runnable {
      * killed on reconnect.
      */
     private @Nullable ServerSession brokenSession;
-    /** When the present or last connection was opened. */
+    /** When the probe loop last opened a connection to its database server. */
     private long connectedNanos;
-    /** Whether every due probe has been answered at least once on the present connection. */
+    /** Whether the current database connection has completed one full round of the probes that were due. */
     private boolean hasCompletedRound;
-    /** Since when every login has timed out; {@link #NEVER} if the last login did not time out. */
+    /**
+     * The start of the current series of login timeouts on this database server; {@link #NEVER} if the last login did
+     * not time out.
+     */
     private long loginTimeoutsSinceNanos = NEVER;
     /** When the next connection attempt is due. */
     private volatile long connectNanos = AT_ONCE;
     /** This server's slot in the node-wide rate limit for connection attempts; {@link #NEVER} if none is reserved. */
     private long connectSlotNanos = NEVER;
-    /** Whether the last connection failed, and no later one has completed a round of probes. */
+    /**
+     * Whether the database server counts as failing: a connection has failed, and no new connection has completed a
+     * round of probes since.
+     */
     private boolean hasFailed;
     /**
      * Whether the server refused the login or hung on a query. A request for an immediate probe must then not shorten
@@ -228,8 +234,8 @@ public final class ProbeLoop implements Runnable {
     }
 
     /**
-     * Returns whether to keep waiting for a login that hangs. Each time the wait is extended, the store is notified of
-     * a timeout.
+     * Returns whether to keep waiting for a database login that hangs, rather than to open a new connection. While the
+     * wait continues, the server is reported to the store as timed out.
      */
     private boolean keepsWaitingForLogin(long untilNanos) {
         long nowNanos = now();
@@ -245,7 +251,8 @@ public final class ProbeLoop implements Runnable {
 
     /** Handles a failed or lost connection, and returns the instant of the next connection attempt. */
     private long handleLostConnection(ServerException lost, long beganNanos) {
-        // A server that accepts the login but hangs on a query must not get the next query at once.
+        // If the server accepted the login but hung on a query, wait before reconnecting, so that hanging queries do
+        // not pile up.
         ReconnectPolicy retry =
                 session != null && lost.kind() == FailureKind.TIMEOUT ? ReconnectPolicy.SLOWLY : lost.retryPolicy();
         abandonSession();
@@ -293,7 +300,7 @@ public final class ProbeLoop implements Runnable {
         return hasMoved;
     }
 
-    /** Returns when the next connection attempt is due while there is no connection. Thread-safe. */
+    /** Returns when the probe loop will next try to connect to its disconnected server. Thread-safe. */
     public long nextLoginNanos() {
         return connectNanos;
     }

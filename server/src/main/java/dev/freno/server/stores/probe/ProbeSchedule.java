@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Guarded by the store's lock.
  */
 public final class ProbeSchedule {
-    /** A new or recovered server is probed in every interval for this long, even if its lag is low. */
+    /**
+     * After a server is added or reconnected, it is probed at the full rate for this long. Only then may a low lag
+     * reduce the probe rate.
+     */
     private static final long WARM_UP_NANOS = Duration.ofSeconds(1).toNanos();
 
     /**
@@ -31,8 +34,8 @@ public final class ProbeSchedule {
     private static final long ROUND_TRIP_MARGIN_NANOS = Duration.ofMillis(20).toNanos();
 
     /**
-     * The time reserved for a slow probe is the time that the lag needs to reach the threshold, divided by this number,
-     * and at most the probe timeout.
+     * Limits how early a probe starts in case the server answers slowly. The head start is the time that the lag needs
+     * to reach the threshold, divided by this number, and at most the probe timeout.
      */
     private static final int RESERVE_DIVISOR = 4;
 
@@ -41,18 +44,21 @@ public final class ProbeSchedule {
     /** Caps computed durations, so that a huge threshold does not overflow into a due time in the past. */
     private static final double LONGEST_NANOS = Duration.ofDays(365).toNanos();
 
-    /** The needs of a store's recent checks, which determine how often its hosts are probed. Thread-safe. */
+    /**
+     * What clients have requested in a store's recent checks, such as a lower threshold, which may require more
+     * frequent probes. Thread-safe.
+     */
     @FunctionalInterface
     public interface ClientDemand {
         /**
-         * Returns the lowest custom threshold that recent checks passed for the first metric; infinity if there was
-         * none.
+         * Returns the lowest threshold that clients have recently sent with a check, as with {@code /check-read}, for
+         * the store's first metric; infinity if no client has sent one.
          */
         double lowestThreshold(long nowNanos);
 
         /**
-         * Returns whether a client has recently requested the store's load, as a job does to slow down before a
-         * refusal.
+         * Returns whether a client has recently requested the store's load (metric value relative to its threshold).
+         * Bulk jobs use the load to slow down before freno refuses their writes.
          */
         default boolean isLoadRequested(long nowNanos) {
             return false;
@@ -64,8 +70,8 @@ public final class ProbeSchedule {
     private final ClientDemand demand;
     private final long[] dueNanos;
     /**
-     * For each metric, until when its last good reading is cached, and so stays valid even if the server fails. Never
-     * later than the metric's next probe.
+     * For each metric, until when its last good reading may be reused ({@code CacheMillis}), even if the server fails
+     * meanwhile. Never later than the metric's next probe.
      */
     private final long[] cachedUntilNanos;
 
@@ -89,7 +95,10 @@ public final class ProbeSchedule {
         return nowNanos < cachedUntilNanos[metric];
     }
 
-    /** Moves the next probe of every metric to the given instant, or to the end of the metric's cache time if later. */
+    /**
+     * Moves the next probe of every metric to the given instant. A metric whose last reading is cached
+     * ({@code CacheMillis}) is not probed before that reading expires.
+     */
     public void probeAt(long atNanos) {
         for (int metric = 0; metric < dueNanos.length; metric++) {
             probeAt(metric, atNanos);
@@ -100,13 +109,13 @@ public final class ProbeSchedule {
         dueNanos[metric] = Math.max(atNanos, cachedUntilNanos[metric]);
     }
 
-    /** Ends the cache time of a metric's last reading. */
+    /** Expires a metric's cached reading before {@code CacheMillis} has passed. */
     public void expireCachedReading(int metric) {
         cachedUntilNanos[metric] = Long.MIN_VALUE;
     }
 
     /**
-     * Records a lost connection, so that for a second after the server returns it is probed in every interval, even if
+     * Records a lost connection, so that the server is probed at the full rate for a second after reconnecting, even if
      * its lag is low.
      */
     public void restartWarmUp() {
@@ -194,8 +203,8 @@ public final class ProbeSchedule {
     }
 
     /**
-     * Returns a metric's configured threshold or, for the store's first metric, a lower threshold that recent read
-     * checks have requested.
+     * Returns the threshold that a metric's probes must be frequent enough for. That is the configured threshold or,
+     * for the store's first metric, a lower one that clients have recently sent to {@code /check-read}.
      */
     private double lowestThreshold(int metric, long nowNanos) {
         double own = metrics.get(metric).threshold();

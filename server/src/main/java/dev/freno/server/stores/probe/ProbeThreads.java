@@ -41,7 +41,10 @@ public class ProbeThreads implements AutoCloseable {
     /** The CPU time to budget for one probe when thousands of servers are probed. */
     private static final long PROBE_CPU_NANOS = 150_000;
 
-    /** With fewer servers than this, probes are not the cause of CPU pressure, and are not slowed down for it. */
+    /**
+     * freno probes less often when the CPU is overloaded, but only if it probes at least this many servers. With fewer
+     * servers, the probes cannot be the cause of the overload.
+     */
     private static final int MIN_SERVERS_FOR_SLOWDOWN = 100;
 
     /**
@@ -51,7 +54,10 @@ public class ProbeThreads implements AutoCloseable {
 
     private static final int WAKE_UP_DELAY_SAMPLES = 64;
 
-    /** The longest probe interval that CPU pressure can cause. It still allows proving a lag below one second. */
+    /**
+     * Upper limit for the probe interval when freno slows its probes because the CPU is overloaded. At this interval,
+     * probes can still show that a lag is below one second.
+     */
     private static final long LONGEST_NANOS = Duration.ofMillis(400).toNanos();
 
     /**
@@ -176,8 +182,8 @@ public class ProbeThreads implements AutoCloseable {
     }
 
     /**
-     * Returns whether a server has been unresponsive for so short a time that it may be down although its replicas
-     * still report a working connection to it.
+     * Returns whether an unresponsive server may have crashed although its replicas report a working connection to it.
+     * Replicas notice a dead source only after their timeout, so this is possible only early in an outage.
      *
      * @param beganNanos the instant of the failed attempt
      */

@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class HostFailureTracker {
     /**
-     * For how long after an event about a failing host no further event is published for a changed failure reason. The
-     * time doubles with each event.
+     * After an event about a failing host, freno waits this long before publishing another event because the error has
+     * changed. The wait doubles with each event.
      */
     static final Duration INITIAL_QUIET_PERIOD = Duration.ofSeconds(5);
 

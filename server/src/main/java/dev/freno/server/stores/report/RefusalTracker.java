@@ -9,27 +9,31 @@ import dev.freno.server.stores.check.RefusalPeriod;
 import java.time.Duration;
 
 /**
- * Tracks since when a store has refused writes, and publishes events for the start and the end. The start is published
- * at once, except that missing first readings get {@link #FIRST_READINGS_GRACE}. The end is published after the store has
- * allowed writes for {@link #END_EVENT_DELAY}, so a store at its threshold causes one event, not twenty a second.
+ * Tracks since when a store has refused writes, and publishes an event at the start and at the end of each refusal. The
+ * start event is immediate, but a store that is waiting for its first probe results first gets
+ * {@link #FIRST_READINGS_GRACE}. The end event follows after the store has allowed writes for {@link #END_EVENT_DELAY},
+ * so a lag that hovers at the threshold causes one event, not twenty a second.
  *
  * <p>Survives changes of the configuration. Guarded by the store's lock.
  */
 final class RefusalTracker {
     static final Duration END_EVENT_DELAY = Duration.ofSeconds(1);
 
-    /** The time allowed for the first reading of each metric, before the lack of readings is published as a refusal. */
+    /**
+     * A new store refuses writes until its first probes have finished. An event reports that refusal only if the probes
+     * take longer than this.
+     */
     static final Duration FIRST_READINGS_GRACE = Duration.ofSeconds(10);
 
     private static final long NEVER = RefusalPeriod.NEVER;
 
     private final EventPublisher events;
     private RefusalPeriod refusal = RefusalPeriod.NONE;
-    /** Since when the store has allowed writes again after a published refusal. */
+    /** When the store began to allow writes again, after a "store refuses" event. */
     private long allowedSinceNanos = NEVER;
     /** The start of the refusal for which a "store refuses" event has been published, but no end event yet. */
     private long publishedSinceNanos = NEVER;
-    /** When to publish a "store refuses" event if the store still has no first readings by then. */
+    /** When to publish a "store refuses" event if the store's first probe results have not arrived by then. */
     private long firstReadingsDeadlineNanos = NEVER;
 
     RefusalTracker(EventPublisher events) {
@@ -80,8 +84,8 @@ final class RefusalTracker {
     }
 
     /**
-     * Resets the refusal when the store becomes dormant. A published refusal still gets its end event once writes are
-     * allowed.
+     * Stops timing a store's refusal of writes when probing slows down because no client checks the store. If an event
+     * has reported the start of the refusal, the end event is still published once the store allows writes.
      */
     void resetForDormancy() {
         refusal = RefusalPeriod.NONE;
@@ -99,8 +103,8 @@ final class RefusalTracker {
     }
 
     /**
-     * Returns when the next event is due if no reading arrives, in monotonic nanoseconds; {@link Long#MAX_VALUE} for
-     * never.
+     * Returns when the next event about a store refusing or allowing writes is due if no probe result arrives, in
+     * monotonic nanoseconds; {@link Long#MAX_VALUE} for never.
      */
     long nextEventNanos() {
         return allowedSinceNanos == NEVER ? firstReadingsDeadlineNanos : allowedSinceNanos + END_EVENT_DELAY.toNanos();

@@ -30,13 +30,16 @@ public final class StoreHealthTracker {
     private HostFailureTracker hosts;
     private RefusalTracker refusals;
 
-    /** Whether this store answers checks. During a reload, only the serving store publishes events. */
+    /**
+     * Whether this instance of the store answers checks. During a configuration reload, an old and a new instance
+     * exist, and only the one that answers checks publishes events.
+     */
     private boolean isServed = true;
 
     private @Nullable StoreState lastState;
     private boolean wasAwaited;
     /**
-     * When the store's last observed state will start to refuse checks merely because its readings have become too old.
+     * When the store's latest probe results will become too old, so that checks are refused unless new results arrive.
      */
     private long expiresAtNanos = Long.MAX_VALUE;
 
@@ -48,7 +51,10 @@ public final class StoreHealthTracker {
         this.refusals = new RefusalTracker(events);
     }
 
-    /** Suppresses the events of a store that a reload has created, until it replaces the old store. */
+    /**
+     * Suppresses the events of a new store instance during a configuration reload, until that instance replaces the old
+     * one.
+     */
     public void suppressEvents() {
         isServed = false;
     }
@@ -100,8 +106,8 @@ public final class StoreHealthTracker {
      */
     public void trackRefusals(boolean isLeader, Moment now) {
         StoreState state = live.state();
-        // While the store is dormant, or a new leader still has old readings, checks wait for new readings instead of
-        // being refused. So record no refusal during that time.
+        // Old probe results are normal if no client has checked the store recently, or if this node has just become the
+        // leader. A check then waits for a new probe instead of being refused, so do not record a refusal.
         boolean isAwaited =
                 live.isDormant() || (isLeader && live.freshReadings().mayBeStaleFromSlowProbing());
         boolean isUnchanged = state.equals(lastState) && isAwaited == wasAwaited && now.nanos() < expiresAtNanos;
@@ -121,8 +127,8 @@ public final class StoreHealthTracker {
     }
 
     /**
-     * Evaluates the store as a check would. Readings that are old only because a follower probes slowly cause no
-     * refusal.
+     * Computes the result that a check of the store would get now. A follower node probes slowly on purpose, so there
+     * the age of the probe results causes no refusal.
      */
     private Verdict.ByMetrics evaluateStore(Moment now) {
         StoreState state = live.state();
@@ -131,7 +137,10 @@ public final class StoreHealthTracker {
         return Checker.evaluateStore(state, isTooOld ? new Moment(provenNanos, now.epochMillis()) : now);
     }
 
-    /** Returns no findings for a dormant store with stale readings, since staleness is expected there. */
+    /**
+     * Drops all metric results of a store that is probed rarely because no client checks it, if any result is stale.
+     * Stale results are expected for such a store, and are not a failure.
+     */
     private List<MetricFinding> withoutStaleFindings(List<MetricFinding> findings) {
         return live.isDormant() && findings.stream().anyMatch(finding -> finding.reason() == CheckReason.STALE)
                 ? List.of()

@@ -11,10 +11,10 @@ public interface StoreNote {
     /** Writes this note's fields into the JSON object of the store's report, which the caller has opened. */
     void writeJson(JsonWriter json);
 
-    /** Returns a value that changes exactly when the web page should redraw this note. */
+    /** Returns a value that changes exactly when the web page should redraw this extra information about a store. */
     Object redrawKey();
 
-    /** Returns the whole note as one sentence. */
+    /** Returns this extra information about a store as one sentence. */
     String text();
 
     /**

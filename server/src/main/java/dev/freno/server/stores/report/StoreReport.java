@@ -84,7 +84,7 @@ public record StoreReport(
                 Set.of());
     }
 
-    /** Returns this report with the replication situation of the store. */
+    /** Returns a copy of this report with information about the store's replication topology. */
     public StoreReport withTopology(@Nullable TopologyDiagnosis situation, Set<InstanceKey> sources) {
         return new StoreReport(
                 state,
@@ -140,8 +140,8 @@ public record StoreReport(
     }
 
     /**
-     * Returns a copy of this report in which a dormant store's last values count as fresh. They are old only because
-     * the store is probed rarely while it gets no checks.
+     * Returns a copy of this report in which the last probe results count as fresh. Used for a store that is probed
+     * rarely because no client checks it, where old results are not a failure.
      */
     public StoreReport withLastKnownValues(Moment now) {
         if (!dormant) {
@@ -182,8 +182,8 @@ public record StoreReport(
     }
 
     /**
-     * Returns the hosts' readings of a metric for display. A host whose failure or high value is tolerated is marked
-     * ignored.
+     * Returns each host's value of a metric for display. A failing or lagging host that the configuration tolerates, as
+     * with {@code IgnoreHostsCount}, is marked as ignored.
      */
     public List<HostReading> hosts(MetricSpec metric, Moment now) {
         List<HostReading> readings = hosts.get(state.spec().metrics().indexOf(metric));
@@ -205,7 +205,10 @@ public record StoreReport(
                 .orElse(null);
     }
 
-    /** Returns the diagnosed cause of the problem on the host that decides a finding; null if no cause is certain. */
+    /**
+     * Returns the diagnosed cause of the lag or failure of the host that determines a metric's result; null if no cause
+     * is certain.
+     */
     public @Nullable KnownProblem causeOf(MetricFinding finding) {
         return state.spec().metrics().stream()
                 .filter(metric -> metric.name().equals(finding.metric()))

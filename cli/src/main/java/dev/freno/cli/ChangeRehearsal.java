@@ -63,14 +63,14 @@ final class ChangeRehearsal {
             }
         }
         for (String member : JARS) {
-            loadClassesBeside(member);
+            preloadJarContaining(member);
         }
         LogLevels.flushAndStop();
         System.exit(0);
     }
 
     /** Loads the classes that a job needs from the jar that contains {@code member}, without initializing them. */
-    private static void loadClassesBeside(String member) throws IOException {
+    private static void preloadJarContaining(String member) throws IOException {
         ClassLoader loader = ClassLoader.getSystemClassLoader();
         URL location = Objects.requireNonNull(loader.getResource(member), member);
         if (!(location.openConnection() instanceof JarURLConnection jar)) {

@@ -46,7 +46,8 @@ final class CommandsJar {
                 JarOutputStream out = new JarOutputStream(Files.newOutputStream(directory.resolve("commands.jar")))) {
             out.putNextEntry(newEntry(JarFile.MANIFEST_NAME));
             buildManifest().write(out);
-            for (Path jar : files.filter(CommandsJar::isNeeded).sorted().toList()) {
+            for (Path jar :
+                    files.filter(CommandsJar::isNeededByCommands).sorted().toList()) {
                 copyEntries(jar, written, out);
             }
         }
@@ -66,7 +67,7 @@ final class CommandsJar {
         return manifest;
     }
 
-    private static boolean isNeeded(Path jar) {
+    private static boolean isNeededByCommands(Path jar) {
         return NEEDED.stream().anyMatch(jar.getFileName().toString()::startsWith);
     }
 

@@ -19,18 +19,18 @@ import picocli.CommandLine.Unmatched;
  */
 public interface ExtraCommand extends Callable<Integer> {
     /** Returns the installed command with this name, or a placeholder that prints how to install it. */
-    static ExtraCommand named(String name) {
+    static ExtraCommand findByName(String name) {
         return ServiceLoader.load(ExtraCommand.class).stream()
                 .filter(found ->
                         found.type().getAnnotation(Command.class).name().equals(name))
                 .findFirst()
                 .map(ServiceLoader.Provider::get)
-                .orElseGet(NotInstalled::new);
+                .orElseGet(NotInstalledCommand::new);
     }
 
     /** The placeholder for {@code freno demo} or {@code freno bench} if the demo package is not installed. */
     @Command(description = "Is installed apart; call it to see how.")
-    final class NotInstalled implements ExtraCommand {
+    final class NotInstalledCommand implements ExtraCommand {
         @Spec
         private CommandSpec spec;
 

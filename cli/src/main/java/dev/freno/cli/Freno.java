@@ -14,8 +14,8 @@ import dev.freno.cli.node.GroupCommand;
 import dev.freno.cli.node.HealthCommand;
 import dev.freno.cli.node.SchemaCommand;
 import dev.freno.cli.node.ServeCommand;
+import dev.freno.cli.rules.ListRulesCommand;
 import dev.freno.cli.rules.RuleCommands;
-import dev.freno.cli.rules.ThrottledCommand;
 import dev.freno.cli.status.QueryCommands;
 import dev.freno.cli.status.WatchCommand;
 import dev.freno.cli.status.WhatIfCommand;
@@ -103,19 +103,19 @@ public final class Freno extends FrenoCommand {
         commands.put("wait", () -> new WaitCommand());
         commands.put("run", () -> new RunCommand());
         commands.put("check", () -> new CheckCommand());
-        commands.put("status", () -> new QueryCommands.Status());
-        commands.put("explain", () -> new QueryCommands.Explain());
+        commands.put("status", () -> new QueryCommands.StatusCommand());
+        commands.put("explain", () -> new QueryCommands.ExplainCommand());
         commands.put("watch", () -> new WatchCommand());
-        commands.put("events", () -> new QueryCommands.Events());
-        commands.put("recent", () -> new QueryCommands.Recent());
+        commands.put("events", () -> new QueryCommands.ListEventsCommand());
+        commands.put("recent", () -> new QueryCommands.RecentAppsCommand());
         commands.put("what-if", () -> new WhatIfCommand());
-        commands.put("throttle", () -> new RuleCommands.Throttle());
-        commands.put("unthrottle", () -> new RuleCommands.Unthrottle());
-        commands.put("exempt", () -> new RuleCommands.Exempt());
-        commands.put("unexempt", () -> new RuleCommands.Unexempt());
-        commands.put("skip-host", () -> new RuleCommands.SkipHost());
-        commands.put("recover-host", () -> new RuleCommands.RecoverHost());
-        commands.put("throttled", () -> new ThrottledCommand());
+        commands.put("throttle", () -> new RuleCommands.ThrottleAppCommand());
+        commands.put("unthrottle", () -> new RuleCommands.UnthrottleAppCommand());
+        commands.put("exempt", () -> new RuleCommands.ExemptAppCommand());
+        commands.put("unexempt", () -> new RuleCommands.UnexemptAppCommand());
+        commands.put("skip-host", () -> new RuleCommands.SkipHostCommand());
+        commands.put("recover-host", () -> new RuleCommands.RecoverHostCommand());
+        commands.put("throttled", () -> new ListRulesCommand());
         commands.put("serve", () -> new ServeCommand());
         commands.put("config", () -> new ConfigCommand());
         commands.put("access", () -> new AccessCommand());
@@ -124,14 +124,14 @@ public final class Freno extends FrenoCommand {
         commands.put("schema", () -> new SchemaCommand());
         commands.put("compare", () -> new CompareCommand());
         commands.put("import-rules", () -> new ImportRulesCommand());
-        commands.put("demo", () -> ExtraCommand.named("demo"));
-        commands.put("bench", () -> ExtraCommand.named("bench"));
-        commands.put("version", () -> new LocalCommands.Version());
-        commands.put("completion", () -> new LocalCommands.Completion());
-        commands.put("man", () -> new LocalCommands.Man());
+        commands.put("demo", () -> ExtraCommand.findByName("demo"));
+        commands.put("bench", () -> ExtraCommand.findByName("bench"));
+        commands.put("version", () -> new LocalCommands.VersionCommand());
+        commands.put("completion", () -> new LocalCommands.ShellCompletionCommand());
+        commands.put("man", () -> new LocalCommands.ManPageCommand());
         commands.put("train", () -> new TrainCommand());
         commands.put("rehearse", () -> new TrainCommand.ClientTrainingCommand());
-        commands.put(STORES, () -> new QueryCommands.Status());
+        commands.put(STORES, () -> new QueryCommands.StatusCommand());
         commands.put(HELP, () -> new CommandLine.HelpCommand());
         return commands;
     }
@@ -250,7 +250,7 @@ public final class Freno extends FrenoCommand {
             return flags.serve(spec.commandLine());
         }
         boolean isFirstCall = spec.commandLine().getParseResult().originalArgs().isEmpty()
-                && ConfigSources.DEFAULT.readConfigFiles().stream().noneMatch(Files::exists);
+                && ConfigSources.DEFAULT.files().stream().noneMatch(Files::exists);
         if (isFirstCall) {
             out().print(firstRunMessage());
             return EXIT_OK;
@@ -259,7 +259,7 @@ public final class Freno extends FrenoCommand {
             return EXIT_FAILED;
         }
         // Print the help to the unfiltered output stream, so that its colours are kept.
-        spec.commandLine().usage(rawOut());
+        spec.commandLine().usage(unfilteredStdout());
         return EXIT_OK;
     }
 

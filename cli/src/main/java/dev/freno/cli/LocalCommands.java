@@ -25,7 +25,7 @@ final class LocalCommands {
     private LocalCommands() {}
 
     @Command(description = "Print the version.")
-    static final class Version extends FrenoCommand {
+    static final class VersionCommand extends FrenoCommand {
         @Override
         protected int run() {
             out().println(BuildInfo.read());
@@ -34,16 +34,16 @@ final class LocalCommands {
     }
 
     @Command(description = {"Print the completion script for bash and zsh.", "source <(freno completion)"})
-    static final class Completion extends FrenoCommand {
+    static final class ShellCompletionCommand extends FrenoCommand {
         @Override
         protected int run() {
-            rawOut().print(AutoComplete.bash("freno", Freno.commandLine()));
+            unfilteredStdout().print(AutoComplete.bash("freno", Freno.commandLine()));
             return EXIT_OK;
         }
     }
 
     @Command(description = {"Write a manual page for each command.", "freno man man1 && man man1/freno-check.1"})
-    static final class Man extends FrenoCommand {
+    static final class ManPageCommand extends FrenoCommand {
         private static final Comparator<OptionSpec> AS_IN_THE_HELP = Comparator.comparing(
                         (OptionSpec option) -> option.group() != null)
                 .thenComparingInt(OptionSpec::order);

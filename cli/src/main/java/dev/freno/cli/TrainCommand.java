@@ -61,21 +61,21 @@ final class TrainCommand implements Callable<Integer> {
              "Stores": {"MySQL": {"User": "train", "Password": "train", "ThrottleThreshold": 1,
                "Clusters": {"train": {"StaticHostsSettings": {"Hosts": ["127.0.0.1:1"]}}}}}}
             """.formatted(
-                freePort(), directory.resolve("raft"), GroupSecret.random().reveal()));
+                findFreePort(), directory.resolve("raft"), GroupSecret.random().reveal()));
         if (!(ConfigLoader.load(ConfigSources.singleFile(file), FlagOverrides.NONE, Map.of(), Features.PLUGINS)
                 instanceof ConfigResult.Loaded loaded)) {
             throw new IllegalStateException("the configuration for this is wrong");
         }
         try (FrenoServer server = FrenoServer.start(loaded.config(), why -> {})) {
             long deadline = System.nanoTime() + ELECTION_TIMEOUT.toNanos();
-            while (!get(server.port(), "/leader-check").contains(" 200 ")) {
+            while (!sendGetRequest(server.port(), "/leader-check").contains(" 200 ")) {
                 if (System.nanoTime() > deadline) {
                     return 1;
                 }
                 LockSupport.parkNanos(10_000_000);
             }
             for (String path : PATHS) {
-                get(server.port(), path);
+                sendGetRequest(server.port(), path);
             }
             // "freno group status" uses the raft protocol, so it shares the node's class archive and is exercised here.
             runSilently("group", "status", "--config", file.toString());
@@ -92,7 +92,7 @@ final class TrainCommand implements Callable<Integer> {
         Freno.commandLine(arguments).setOut(discarded).setErr(discarded).execute(arguments);
     }
 
-    private static int freePort() throws IOException {
+    private static int findFreePort() throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return socket.getLocalPort();
         }
@@ -102,7 +102,7 @@ final class TrainCommand implements Callable<Integer> {
      * Sends a GET request and returns the status line. A plain socket keeps HTTP client classes out of the node's class
      * archive.
      */
-    private static String get(int port, String path) throws IOException {
+    private static String sendGetRequest(int port, String path) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.getOutputStream()
                     .write(("GET " + path + " HTTP/1.1\r\nHost: train\r\nConnection: close\r\n\r\n")

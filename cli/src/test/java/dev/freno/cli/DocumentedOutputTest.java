@@ -3,14 +3,14 @@ package dev.freno.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.cli.migration.ComparisonSample;
-import dev.freno.cli.node.DatabaseService;
-import dev.freno.cli.node.GroupTables;
+import dev.freno.cli.node.GroupStatusPrinter;
+import dev.freno.cli.node.SingleDatabaseNode;
 import dev.freno.core.check.CheckReason;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.StoreKey;
-import dev.freno.server.group.GroupReport;
 import dev.freno.server.group.PeerInfo;
-import dev.freno.server.group.PeerState;
+import dev.freno.server.group.RaftGroupReport;
+import dev.freno.server.group.RaftPeerState;
 import dev.freno.server.group.mysql.BackendReport;
 import dev.freno.server.group.mysql.BackendReport.Lease;
 import dev.freno.server.group.mysql.BackendReport.NodeHeartbeat;
@@ -180,7 +180,7 @@ class DocumentedOutputTest {
 
     /** {@code ServeDatabaseIT} checks the first two lines, which come from a database. */
     private String serveDatabase() {
-        return DatabaseService.startupMessage(
+        return SingleDatabaseNode.startupMessage(
                         "shop on db1 (MariaDB 11.4)",
                         "Watching replicas db2 and db3, limit 1 s of lag",
                         "http://127.0.0.1:9777",
@@ -319,9 +319,9 @@ class DocumentedOutputTest {
         }
     }
 
-    private static String printed(GroupReport group) {
+    private static String printed(RaftGroupReport group) {
         StringWriter out = new StringWriter();
-        GroupTables.print(group, new PrintWriter(out, true), new PrintWriter(out, true));
+        GroupStatusPrinter.print(group, new PrintWriter(out, true), new PrintWriter(out, true));
         return out.toString();
     }
 
@@ -329,13 +329,13 @@ class DocumentedOutputTest {
         return InstanceKey.parse("freno" + number + ".example.com:10008", 0);
     }
 
-    private static PeerState member(String role) {
-        return new PeerState.Member(role, 2, 14, 14, Set.of(node(1), node(2), node(3)), true, null);
+    private static RaftPeerState member(String role) {
+        return new RaftPeerState.Member(role, 2, 14, 14, Set.of(node(1), node(2), node(3)), true, null);
     }
 
     private String group() {
         PeerInfo about = new PeerInfo("1.1.0", Duration.ZERO, false);
-        return printed(new GroupReport(
+        return printed(new RaftGroupReport(
                 List.of(node(1), node(2), node(3)),
                 Map.of(node(1), member("leader"), node(2), member("follower"), node(3), member("follower")),
                 InstanceKey.parse("freno1.example.com:9777", 0),
@@ -343,8 +343,8 @@ class DocumentedOutputTest {
     }
 
     private String groupWithoutLeader() {
-        PeerState silent = new PeerState.Unreachable("connection refused");
-        return printed(new GroupReport(
+        RaftPeerState silent = new RaftPeerState.Unreachable("connection refused");
+        return printed(new RaftGroupReport(
                 List.of(node(1), node(2), node(3)),
                 Map.of(node(1), member("follower"), node(2), silent, node(3), silent),
                 null,
@@ -365,7 +365,7 @@ class DocumentedOutputTest {
                 0,
                 List.of(),
                 List.of());
-        assertThat(GroupTables.print(report, new PrintWriter(out, true), new PrintWriter(out, true)))
+        assertThat(GroupStatusPrinter.print(report, new PrintWriter(out, true), new PrintWriter(out, true)))
                 .isTrue();
         return out.toString();
     }

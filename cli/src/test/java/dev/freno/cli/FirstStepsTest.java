@@ -2,7 +2,7 @@ package dev.freno.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.cli.command.Configurations;
+import dev.freno.cli.command.ConfigFileSupport;
 import dev.freno.server.Features;
 import dev.freno.server.config.ConfigLoader;
 import dev.freno.server.config.ConfigLoader.ConfigResult;
@@ -46,7 +46,8 @@ class FirstStepsTest {
 
     @Test
     void missingCommand_saysHowToGetIt() {
-        CommandLine missing = new CommandLine(new ExtraCommand.NotInstalled()).setErr(new PrintWriter(err, true));
+        CommandLine missing =
+                new CommandLine(new ExtraCommand.NotInstalledCommand()).setErr(new PrintWriter(err, true));
         assertThat(missing.execute("--keep", "x")).isEqualTo(1);
         assertThat(err.toString())
                 .contains(
@@ -125,14 +126,14 @@ class FirstStepsTest {
 
     @Test
     void stateDirectory_isWhereTheMachineKeepsState() {
-        assertThat(Configurations.stateDirectory(Map.of("HOME", "/home/a"), "a"))
+        assertThat(ConfigFileSupport.stateDirectory(Map.of("HOME", "/home/a"), "a"))
                 .isEqualTo(Path.of("/home/a/.local/state/freno"));
-        assertThat(Configurations.stateDirectory(Map.of("HOME", "/root"), "root"))
+        assertThat(ConfigFileSupport.stateDirectory(Map.of("HOME", "/root"), "root"))
                 .isEqualTo(Path.of("/var/lib/freno"));
-        assertThat(Configurations.stateDirectory(Map.of("HOME", "/h", "XDG_STATE_HOME", "/s"), "root"))
+        assertThat(ConfigFileSupport.stateDirectory(Map.of("HOME", "/h", "XDG_STATE_HOME", "/s"), "root"))
                 .isEqualTo(Path.of("/s/freno"));
-        assertThat(Configurations.stateDirectory(Map.of("HOME", "/h", "XDG_STATE_HOME", "s"), "a"))
+        assertThat(ConfigFileSupport.stateDirectory(Map.of("HOME", "/h", "XDG_STATE_HOME", "s"), "a"))
                 .isEqualTo(Path.of("/h/.local/state/freno"));
-        assertThat(Configurations.stateDirectory(Map.of(), "a")).isNull();
+        assertThat(ConfigFileSupport.stateDirectory(Map.of(), "a")).isNull();
     }
 }

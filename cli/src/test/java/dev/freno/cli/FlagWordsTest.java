@@ -95,7 +95,8 @@ class FlagWordsTest {
     @Test
     void help_ofEachCommand_isThere() {
         Freno.commandLine().getSubcommands().forEach((name, command) -> {
-            boolean isHere = !(command.getCommand() instanceof ExtraCommand.NotInstalled) && !name.equals("help");
+            boolean isHere =
+                    !(command.getCommand() instanceof ExtraCommand.NotInstalledCommand) && !name.equals("help");
             if (isHere && !command.getCommandSpec().usageMessage().hidden()) {
                 assertThat(run(name, "--help")).as(name).isZero();
             }

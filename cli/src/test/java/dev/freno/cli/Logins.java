@@ -9,8 +9,8 @@ import dev.freno.core.time.Moment;
 import dev.freno.server.Features;
 import dev.freno.server.config.ConfigLoader;
 import dev.freno.server.config.StoreConfig;
+import dev.freno.server.stores.probe.DatabaseSession;
 import dev.freno.server.stores.probe.ServerException;
-import dev.freno.server.stores.probe.ServerSession;
 import dev.freno.server.stores.probe.ServerSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -76,7 +76,7 @@ final class Logins {
     }
 
     /** Logs in to the primary as the node does that watches it. */
-    static ServerSession nodeSession(Database database) throws ServerException {
+    static DatabaseSession nodeSession(Database database) throws ServerException {
         InstanceKey server = database.url().server();
         String json = """
                 {"%s": {"User": "replaced", "ThrottleThreshold": 1,
@@ -84,7 +84,7 @@ final class Logins {
                 """.formatted(database.url().kind().section, server);
         StoreConfig store =
                 ConfigLoader.parseStores(json, Map.of(), Features.PLUGINS).getFirst();
-        return ServerSettings.of(database.withLogins(store))
+        return ServerSettings.of(database.applyLoginsToStore(store))
                 .newConnector(NodeFixture.SOON, () -> new Moment(System.nanoTime(), 0))
                 .connect(server);
     }

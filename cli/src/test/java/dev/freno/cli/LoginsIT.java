@@ -19,8 +19,8 @@ import dev.freno.lab.PostgresCluster;
 import dev.freno.lab.SharedTestCluster;
 import dev.freno.lab.TestClusterConfig;
 import dev.freno.server.config.TlsSettings;
+import dev.freno.server.stores.probe.DatabaseSession;
 import dev.freno.server.stores.probe.ServerException;
-import dev.freno.server.stores.probe.ServerSession;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -172,7 +172,7 @@ class LoginsIT {
                 .isEqualTo("t");
         assertThat(query(logins.logIn("mysql:///shop"), "SELECT CURRENT_USER()"))
                 .isEqualTo(SYSTEM_USER + "@localhost");
-        assertThat(logins.find("only_in_mariadb").kind()).isEqualTo(DatabaseUrl.Kind.MYSQL);
+        assertThat(logins.find("only_in_mariadb").kind()).isEqualTo(DatabaseUrl.DatabaseProduct.MYSQL);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> logins.find("nowhere"))
                 .withMessageContaining("there is no database 'nowhere'");
@@ -324,7 +324,7 @@ class LoginsIT {
     @Test
     void nodeSession_onPostgres_acceptsWhatTheJobAccepted() throws SQLException, ServerException {
         logins.environment.put("PGPASSWORD", "secret");
-        try (ServerSession _ = nodeSession(logins.logIn("host=127.0.0.1 user=plain dbname=shop"))) {
+        try (DatabaseSession _ = nodeSession(logins.logIn("host=127.0.0.1 user=plain dbname=shop"))) {
             assertThat(postgres.primary()
                             .queryText("select ssl from pg_stat_ssl join pg_stat_activity using (pid)"
                                     + " where usename = 'plain' and application_name = 'freno'"))

@@ -65,7 +65,7 @@ class PublishedValuesIT {
     }
 
     private static void awaitEntry() {
-        Eventually.eventually("entry", NodeFixture.SOON, () -> memcached.get(KEY), Optional::isPresent);
+        Eventually.eventually("entry", NodeFixture.SOON, () -> memcached.readValue(KEY), Optional::isPresent);
     }
 
     /** Reads until the entry is there or not, as wanted; on the way it was never older than freno lets a value be. */
@@ -73,7 +73,7 @@ class PublishedValuesIT {
         AtomicLong oldestMillis = new AtomicLong();
         Eventually.eventually("entry", NodeFixture.SOON, () -> {
             long asked = System.currentTimeMillis();
-            Optional<String> entry = memcached.get(KEY);
+            Optional<String> entry = memcached.readValue(KEY);
             entry.ifPresent(
                     text -> oldestMillis.accumulateAndGet(asked - Long.parseLong(text.split(":", 2)[0]), Math::max));
             return entry.isPresent() == there;
@@ -86,7 +86,7 @@ class PublishedValuesIT {
         Eventually.eventually("no more gaps", NodeFixture.SOON, () -> {
             boolean any = false;
             for (int i = 0; i < MANY; i++) {
-                any |= memcached.get(KEY).isPresent();
+                any |= memcached.readValue(KEY).isPresent();
             }
             return !any;
         });
@@ -110,6 +110,6 @@ class PublishedValuesIT {
     void entry_whenItsNodeIsStopped_isGoneWhenTheProcessIs() {
         node.process().terminate();
         assertThat(node.process().awaitExit()).isZero();
-        assertThat(memcached.get(KEY)).isEmpty();
+        assertThat(memcached.readValue(KEY)).isEmpty();
     }
 }

@@ -13,9 +13,9 @@ import java.time.Duration;
  *
  * @param app the name of the app
  * @param store the store's type and name, such as {@code mysql/main1}, even if the caller gave only the name
- * @param target the URL path and query, relative to the server's address
+ * @param pathAndQuery the URL path and query, relative to the server's address
  */
-record CheckRequest(String app, String store, String target) {
+record CheckRequest(String app, String store, String pathAndQuery) {
 
     /** Creates a {@code /check} request, which tests whether the app may write to the store. */
     static CheckRequest forWrite(String app, String store, boolean lowPriority) {
@@ -70,6 +70,7 @@ record CheckRequest(String app, String store, String target) {
     }
 
     String target(Duration wait) {
-        return target + (wait.isZero() ? "" : (target.indexOf('?') < 0 ? "?" : "&") + "wait=" + wait.toMillis() + "ms");
+        return pathAndQuery
+                + (wait.isZero() ? "" : (pathAndQuery.indexOf('?') < 0 ? "?" : "&") + "wait=" + wait.toMillis() + "ms");
     }
 }

@@ -189,8 +189,8 @@ public final class Freno {
         return sharedChecks.computeIfAbsent(checkRequest, key -> new SharedCheck(key, transport()));
     }
 
-    Listeners listeners() {
-        return new Listeners(settings.listeners());
+    ThrottleListeners listeners() {
+        return new ThrottleListeners(settings.listeners());
     }
 
     private synchronized CheckTransport transport() {

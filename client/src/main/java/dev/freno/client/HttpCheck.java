@@ -33,9 +33,9 @@ final class HttpCheck extends CompletableFuture<Answer> {
     void start() {
         int first = servers.preferredServerIndex();
         int second = (first + 1) % servers.serverCount();
-        sendTo(first, answer -> {
+        sendToServer(first, answer -> {
             if (second != first && answer.shouldRetryOnOtherNode()) {
-                sendTo(second, other -> finish(other.shouldRetryOnOtherNode() ? answer : other, second));
+                sendToServer(second, other -> finish(other.shouldRetryOnOtherNode() ? answer : other, second));
             } else {
                 finish(answer, first);
             }
@@ -56,9 +56,9 @@ final class HttpCheck extends CompletableFuture<Answer> {
         return askedNanos + Math.min(now - askedNanos, wait.toNanos());
     }
 
-    private void sendTo(int server, Consumer<Answer> then) {
+    private void sendToServer(int server, Consumer<Answer> then) {
         long sentNanos = System.nanoTime();
-        CompletableFuture<HttpResponse<String>> exchange = servers.send(server, checkRequest, wait);
+        CompletableFuture<HttpResponse<String>> exchange = servers.sendRequest(server, checkRequest, wait);
         request = exchange;
         if (isDone()) {
             exchange.cancel(true);

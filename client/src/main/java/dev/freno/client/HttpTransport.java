@@ -40,7 +40,7 @@ final class HttpTransport implements CheckTransport {
     });
 
     private final ClientSettings settings;
-    private final Listeners listeners;
+    private final ThrottleListeners listeners;
     private final OutageCircuitBreaker outage;
     private volatile HttpClient http;
     private volatile int first;
@@ -56,7 +56,7 @@ final class HttpTransport implements CheckTransport {
 
     HttpTransport(ClientSettings settings) {
         this.settings = settings;
-        this.listeners = new Listeners(settings.listeners());
+        this.listeners = new ThrottleListeners(settings.listeners());
         this.http = newClient(settings);
         this.failures = new AtomicIntegerArray(settings.servers().size());
         this.outage = new OutageCircuitBreaker(settings.timeout().multipliedBy(2));
@@ -85,7 +85,7 @@ final class HttpTransport implements CheckTransport {
         }
     }
 
-    Listeners listeners() {
+    ThrottleListeners listeners() {
         return listeners;
     }
 
@@ -112,7 +112,7 @@ final class HttpTransport implements CheckTransport {
     @Override
     public CompletableFuture<Answer> sendCheck(CheckRequest checkRequest, Duration wait) {
         long now = System.nanoTime();
-        boolean isInOutage = outage.isInProgress();
+        boolean isInOutage = outage.isOutageInProgress();
         if (!outage.allowsRequest(now)) {
             return CompletableFuture.completedFuture(
                     noResponseAnswer(checkRequest, "no answer for " + formatSeconds(outage.outageDuration(now))));
@@ -133,7 +133,7 @@ final class HttpTransport implements CheckTransport {
     private boolean isFailingOpen(long now) {
         Duration limit = settings.failOpenAfter();
         return limit != null
-                && outage.isInProgress()
+                && outage.isOutageInProgress()
                 && outage.outageDuration(now).compareTo(limit) >= 0;
     }
 
@@ -144,7 +144,7 @@ final class HttpTransport implements CheckTransport {
     private static void retryInBackground(WeakReference<HttpTransport> servers, CheckRequest checkRequest) {
         CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(() -> {
             HttpTransport transport = servers.get();
-            if (transport != null && transport.outage.isInProgress()) {
+            if (transport != null && transport.outage.isOutageInProgress()) {
                 var unused = transport.sendCheck(checkRequest, Duration.ZERO);
                 retryInBackground(servers, checkRequest);
             }
@@ -156,14 +156,15 @@ final class HttpTransport implements CheckTransport {
         return Answer.noResponse(checkRequest, why, isFailingOpen(System.nanoTime()));
     }
 
-    CompletableFuture<HttpResponse<String>> send(int server, CheckRequest checkRequest, Duration wait) {
+    CompletableFuture<HttpResponse<String>> sendRequest(int server, CheckRequest checkRequest, Duration wait) {
         URI name = settings.servers().get(server);
         if (failures.get(server) == 0 || !name.getScheme().equals("http")) {
-            return send(checkRequest.toUri(name, wait));
+            return sendRequest(checkRequest.toUri(name, wait));
         }
         CompletableFuture<HttpResponse<String>> answer = new CompletableFuture<>();
         DNS_EXECUTOR.execute(() -> {
-            CompletableFuture<HttpResponse<String>> exchange = send(checkRequest.toUri(resolveServerUri(server), wait));
+            CompletableFuture<HttpResponse<String>> exchange =
+                    sendRequest(checkRequest.toUri(resolveServerUri(server), wait));
             var unused = answer.whenComplete((received, failure) -> exchange.cancel(true));
             var ignored = exchange.whenComplete((received, failure) -> {
                 if (failure == null) {
@@ -176,7 +177,7 @@ final class HttpTransport implements CheckTransport {
         return answer;
     }
 
-    private CompletableFuture<HttpResponse<String>> send(URI uri) {
+    private CompletableFuture<HttpResponse<String>> sendRequest(URI uri) {
         HttpRequest.Builder request = HttpRequest.newBuilder(uri).header("User-Agent", UserAgent.TEXT);
         String login = settings.login();
         if (login != null) {
@@ -233,7 +234,7 @@ final class HttpTransport implements CheckTransport {
     public boolean isReachable() {
         CheckRequest alive = new CheckRequest("", "", "/lb-check");
         List<CompletableFuture<Boolean>> answers = IntStream.range(0, serverCount())
-                .mapToObj(server -> withTimeLimit(send(server, alive, Duration.ZERO), settings.timeout())
+                .mapToObj(server -> withTimeLimit(sendRequest(server, alive, Duration.ZERO), settings.timeout())
                         .handle((response, failure) -> failure == null && response.statusCode() == OK))
                 .toList();
         return answers.stream().anyMatch(CompletableFuture::join);

@@ -63,17 +63,17 @@ final class Json {
     private Map<String, Object> readObject() {
         Map<String, Object> members = new LinkedHashMap<>();
         position++;
-        if (!skipIfNext('}')) {
+        if (!skipCharIfNext('}')) {
             do {
                 skipBlanks();
                 String key = readString();
-                expect(':');
+                expectChar(':');
                 Object value = readValue();
                 if (value != null) {
                     members.put(key, value);
                 }
-            } while (skipIfNext(','));
-            expect('}');
+            } while (skipCharIfNext(','));
+            expectChar('}');
         }
         return members;
     }
@@ -81,14 +81,14 @@ final class Json {
     private List<Object> readArray() {
         List<Object> elements = new ArrayList<>();
         position++;
-        if (!skipIfNext(']')) {
+        if (!skipCharIfNext(']')) {
             do {
                 Object value = readValue();
                 if (value != null) {
                     elements.add(value);
                 }
-            } while (skipIfNext(','));
-            expect(']');
+            } while (skipCharIfNext(','));
+            expectChar(']');
         }
         return elements;
     }
@@ -140,13 +140,13 @@ final class Json {
         return text.charAt(position++);
     }
 
-    private void expect(char expected) {
-        if (!skipIfNext(expected)) {
+    private void expectChar(char expected) {
+        if (!skipCharIfNext(expected)) {
             throw syntaxError();
         }
     }
 
-    private boolean skipIfNext(char wanted) {
+    private boolean skipCharIfNext(char wanted) {
         skipBlanks();
         boolean found = position < text.length() && text.charAt(position) == wanted;
         position += found ? 1 : 0;

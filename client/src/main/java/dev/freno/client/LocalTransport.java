@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Sends checks to a freno node in this process. No connection can break, so a missing response indicates a bug. */
-record LocalTransport(CheckService service, Listeners listeners) implements CheckTransport {
+record LocalTransport(CheckService service, ThrottleListeners listeners) implements CheckTransport {
     @Override
     public CompletableFuture<Answer> sendCheck(CheckRequest checkRequest, Duration wait) {
         CompletableFuture<CheckService.Reply> reply = service.get(checkRequest.target(wait));

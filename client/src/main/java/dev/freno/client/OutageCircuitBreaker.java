@@ -45,7 +45,7 @@ final class OutageCircuitBreaker {
         return true;
     }
 
-    synchronized boolean isInProgress() {
+    synchronized boolean isOutageInProgress() {
         return inProgress;
     }
 

@@ -17,7 +17,7 @@ final class PendingPermission extends CompletableFuture<Void> {
     private static final long LONGEST_REST_NANOS = Duration.ofMillis(50).toNanos();
 
     private final List<SharedCheck> sharedChecks;
-    private final Listeners listeners;
+    private final ThrottleListeners listeners;
     private final @Nullable ChunkPacer pace;
     private final long chunkNanos;
     private final long longestWaitNanos;
@@ -36,7 +36,7 @@ final class PendingPermission extends CompletableFuture<Void> {
      */
     PendingPermission(
             List<SharedCheck> sharedChecks,
-            Listeners listeners,
+            ThrottleListeners listeners,
             @Nullable ChunkPacer pace,
             long chunkNanos,
             long longestWaitNanos) {

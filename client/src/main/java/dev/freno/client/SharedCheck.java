@@ -101,14 +101,14 @@ final class SharedCheck {
         SentRequest request = newest;
         if (request == null || !request.isPendingOrReusable(sinceNanos)) {
             long now = System.nanoTime();
-            request = send(now, request == null ? 0 : request.nextSendNanos() - now);
+            request = sendRequest(now, request == null ? 0 : request.nextSendNanos() - now);
             newest = request;
         }
         request.threads++;
         return request;
     }
 
-    private SentRequest send(long now, long delayNanos) {
+    private SentRequest sendRequest(long now, long delayNanos) {
         if (delayNanos <= 0) {
             return new SentRequest(now, transport.sendCheck(checkRequest, Duration.ZERO));
         }
@@ -142,7 +142,7 @@ final class SharedCheck {
      * stop waiting.
      */
     synchronized CompletableFuture<Optional<Answer>> awaitWritable() {
-        if (wait == null || wait.isOver()) {
+        if (wait == null || wait.hasEnded()) {
             wait = new SharedWait(checkRequest, transport, held, cause, this::isPermanentRefusal);
         }
         return wait.join();

@@ -75,7 +75,7 @@ final class SharedWait {
         this.isPermanentRefusal = isPermanentRefusal;
     }
 
-    synchronized boolean isOver() {
+    synchronized boolean hasEnded() {
         return over;
     }
 
@@ -125,13 +125,13 @@ final class SharedWait {
 
     private void cancelIfOver() {
         CompletableFuture<Answer> request = pendingRequest;
-        if (request != null && isOver()) {
+        if (request != null && hasEnded()) {
             request.cancel(true);
         }
     }
 
     private void sendLongPoll() {
-        if (isOver()) {
+        if (hasEnded()) {
             return;
         }
         try {
@@ -154,7 +154,7 @@ final class SharedWait {
      * again. If the wait is already over, the failure is only the request's cancellation.
      */
     private void onRequestFailed(Throwable failure) {
-        if (!isOver()) {
+        if (!hasEnded()) {
             releaseWaiters(Optional.empty());
             LOG.log(Level.WARNING, checkRequest.app() + " asks again: a question to freno failed", failure);
         }

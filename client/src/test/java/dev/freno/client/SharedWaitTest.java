@@ -52,7 +52,7 @@ class SharedWaitTest {
         SharedWait wait = waitFor(new Failing(isLater), answer -> false);
 
         assertThat(wait.join()).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(Optional.empty());
-        assertThat(wait.isOver()).isTrue();
+        assertThat(wait.hasEnded()).isTrue();
     }
 
     @Test

@@ -1,7 +1,7 @@
 package dev.freno.bench;
 
 import dev.freno.bench.change.ChangeOracle;
-import dev.freno.bench.change.ServerKind;
+import dev.freno.bench.change.DatabaseProduct;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -59,11 +59,12 @@ final class ChangeCorrectnessBench extends Bench {
     void measure() throws SQLException {
         List<String> faults = new ArrayList<>();
         for (String server : servers) {
-            try (ChangeOracle oracle = new ChangeOracle(ServerKind.valueOf(server.toUpperCase(Locale.ROOT)), mySql)) {
+            try (ChangeOracle oracle =
+                    new ChangeOracle(DatabaseProduct.valueOf(server.toUpperCase(Locale.ROOT)), mySql)) {
                 for (int job = 0; job < jobs; job++) {
                     ChangeOracle.Result result = oracle.run(seed + job);
                     if (jobs == 1 || (result.isViolation() && oracle.violationCount() <= PRINTED_VIOLATIONS)) {
-                        out.println(result.formatCaseLog());
+                        out.println(result.caseLog());
                     }
                 }
                 out.println(oracle.summary());

@@ -74,16 +74,10 @@ final class DeleteBench extends Bench.RepeatedBench {
         void run() throws Exception;
     }
 
-    private record DeleteResult(double worstLag, double p99Lag, double seconds, double countChecksOfApp) {
+    private record DeleteResult(double worstLag, double p99Lag, double seconds, double checks) {
         String formatTableRow(String job) {
             return String.format(
-                    Locale.ROOT,
-                    "| %s | %.2f s | %.2f s | %.1f s | %,.0f |",
-                    job,
-                    worstLag,
-                    p99Lag,
-                    seconds,
-                    countChecksOfApp);
+                    Locale.ROOT, "| %s | %.2f s | %.2f s | %.1f s | %,.0f |", job, worstLag, p99Lag, seconds, checks);
         }
     }
 
@@ -96,7 +90,7 @@ final class DeleteBench extends Bench.RepeatedBench {
     @Override
     void measure() throws IOException, InterruptedException {
         try (MariaDbCluster lab = MariaDbCluster.start(TestClusterConfig.ofReplicas(1))) {
-            List<String> hosts = StoresConfigJson.addresses(lab.replicas());
+            List<String> hosts = StoresConfigJson.hostAddresses(lab.replicas());
             String stores = StoresConfigJson.databaseTypeSection(
                     "MySQL",
                     lab.probeUser(),
@@ -146,7 +140,7 @@ final class DeleteBench extends Bench.RepeatedBench {
                         Percentiles.of(all, DeleteResult::worstLag).max(),
                         Percentiles.of(all, DeleteResult::p99Lag).median(),
                         Percentiles.of(all, DeleteResult::seconds).median(),
-                        Percentiles.of(all, DeleteResult::countChecksOfApp).median())
+                        Percentiles.of(all, DeleteResult::checks).median())
                 .formatTableRow(job)));
     }
 

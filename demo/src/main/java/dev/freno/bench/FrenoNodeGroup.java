@@ -4,7 +4,7 @@ import dev.freno.lab.ChildProcess;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FaultProxy;
 import dev.freno.lab.FreePorts;
-import dev.freno.lab.TrafficDirection;
+import dev.freno.lab.ProxyTrafficDirection;
 import dev.freno.server.config.GroupSecret;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -39,7 +39,7 @@ public final class FrenoNodeGroup implements AutoCloseable {
          * Returns the direction of this proxy that carries the given node's outgoing traffic, for injecting a one-way
          * fault.
          */
-        public TrafficDirection trafficFrom(int node) {
+        public ProxyTrafficDirection trafficFrom(int node) {
             return from == node ? proxy.clientToServer() : proxy.serverToClient();
         }
 
@@ -47,7 +47,7 @@ public final class FrenoNodeGroup implements AutoCloseable {
          * Returns the direction of this proxy that carries the given node's incoming traffic, for injecting a one-way
          * fault.
          */
-        public TrafficDirection trafficTo(int node) {
+        public ProxyTrafficDirection trafficTo(int node) {
             return from == node ? proxy.serverToClient() : proxy.clientToServer();
         }
     }
@@ -64,7 +64,7 @@ public final class FrenoNodeGroup implements AutoCloseable {
         int raft = FreePorts.allocate();
         int advertised = FreePorts.allocate();
         String secret = GroupSecret.random().reveal();
-        String members = joinForEachNode(size, node -> "\"n" + node + ":" + raft + "\"", ", ");
+        String members = joinEntriesOfAllNodes(size, node -> "\"n" + node + ":" + raft + "\"", ", ");
         for (int number = 1; number <= size; number++) {
             int self = number;
             int http = FreePorts.allocate();
@@ -81,7 +81,7 @@ public final class FrenoNodeGroup implements AutoCloseable {
             }
             Path home = Files.createDirectories(directory.resolve("node-" + self));
             String hosts = "127.0.0.1 localhost\n"
-                    + joinForEachNode(size, node -> address(self, node) + " n" + node + "\n", "");
+                    + joinEntriesOfAllNodes(size, node -> address(self, node) + " n" + node + "\n", "");
             List<String> command = ChildProcess.appendArguments(
                     List.of(
                             "/usr/bin/env",
@@ -106,7 +106,7 @@ public final class FrenoNodeGroup implements AutoCloseable {
     }
 
     /** Builds a list for a configuration or hosts file: one entry for each freno node, joined with a separator. */
-    private static String joinForEachNode(int size, IntFunction<String> text, String between) {
+    private static String joinEntriesOfAllNodes(int size, IntFunction<String> text, String between) {
         return IntStream.rangeClosed(1, size).mapToObj(text).collect(Collectors.joining(between));
     }
 

@@ -47,7 +47,7 @@ final class LagBench extends Bench.ComparisonBench {
                 FaultProxy link = FaultProxy.startForPort(lab.primary().port());
                 TrueLagMonitor trueLag = new TrueLagMonitor(lab, INTERVAL);
                 ComparedNodes nodes = startComparedNodes(
-                        "freno", lab.directory(), storesConfig(StoresConfigJson.addresses(lab.servers()), lab))) {
+                        "freno", lab.directory(), storesConfig(StoresConfigJson.hostAddresses(lab.servers()), lab))) {
             Map<String, SimpleHttpClient> clients = new LinkedHashMap<>();
             nodes.all()
                     .forEach((name, node) ->

@@ -132,7 +132,7 @@ final class PostgresBench extends Bench.RepeatedBench {
                 // the job.
                 .withSetting("autovacuum", "off");
         try (PostgresCluster lab = PostgresCluster.start(config)) {
-            List<String> hosts = StoresConfigJson.addresses(lab.servers());
+            List<String> hosts = StoresConfigJson.hostAddresses(lab.servers());
             List<String> stores = new ArrayList<>(List.of(StoresConfigJson.storeSection("usual", "", hosts)));
             settings.forEach(
                     keys -> stores.add(StoresConfigJson.storeSection("settings-" + stores.size(), keys + ", ", hosts)));
@@ -192,11 +192,11 @@ final class PostgresBench extends Bench.RepeatedBench {
                 lags.median(),
                 lags.max(),
                 100 * Percentiles.of(all, result -> result.work.waited).median(),
-                countMatching(all, DeleteResult::isOverLimit),
-                countMatching(all, DeleteResult::isLost));
+                countMatchingResults(all, DeleteResult::isOverLimit),
+                countMatchingResults(all, DeleteResult::isLost));
     }
 
-    private static long countMatching(List<DeleteResult> all, Predicate<DeleteResult> which) {
+    private static long countMatchingResults(List<DeleteResult> all, Predicate<DeleteResult> which) {
         return all.stream().filter(which).count();
     }
 

@@ -63,13 +63,13 @@ final class ProbeBench extends Bench.ComparisonBench {
     private boolean postgresql;
 
     private record RoundResult(
-            double measureAllowedFraction, double probesPerSecond, double cores, double mebibytes, double threads) {
+            double allowedFraction, double probesPerSecond, double cores, double mebibytes, double threads) {
         @Override
         public String toString() {
             return String.format(
                     Locale.ROOT,
                     "%.0f %% of the checks allowed, %.0f probes/s, CPU %.1f %% of a core and %.1f µs a probe, resident %.0f MiB, %.0f threads",
-                    100 * measureAllowedFraction,
+                    100 * allowedFraction,
                     probesPerSecond,
                     100 * cores,
                     cores * 1e6 / probesPerSecond,
@@ -110,7 +110,7 @@ final class ProbeBench extends Bench.ComparisonBench {
                         .mapToObj(store -> StoresConfigJson.storeSection(
                                 StoresConfigJson.DEFAULT_STORE + store,
                                 "",
-                                StoresConfigJson.addresses(postgres.servers())))
+                                StoresConfigJson.hostAddresses(postgres.servers())))
                         .toList();
                 stores.add(StoresConfigJson.databaseTypeSection("PostgreSQL", postgres.probeUser(), "", all));
             }
@@ -139,7 +139,7 @@ final class ProbeBench extends Bench.ComparisonBench {
         }
         measured.forEach((name, all) -> out.println(name + ", medians: "
                 + new RoundResult(
-                        Percentiles.of(all, RoundResult::measureAllowedFraction).median(),
+                        Percentiles.of(all, RoundResult::allowedFraction).median(),
                         Percentiles.of(all, RoundResult::probesPerSecond).median(),
                         Percentiles.of(all, RoundResult::cores).median(),
                         Percentiles.of(all, RoundResult::mebibytes).median(),

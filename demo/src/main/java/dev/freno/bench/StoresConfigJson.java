@@ -50,7 +50,7 @@ public final class StoresConfigJson {
      */
     public static String singleStoreSection(
             String kind, DatabaseAccount user, String keys, List<? extends DatabaseServer> servers) {
-        return databaseTypeSection(kind, user, keys, List.of(storeSection(DEFAULT_STORE, "", addresses(servers))));
+        return databaseTypeSection(kind, user, keys, List.of(storeSection(DEFAULT_STORE, "", hostAddresses(servers))));
     }
 
     /** Returns a MySQL configuration whose only store is {@link #DEFAULT_STORE}, with the given threshold and servers. */
@@ -59,7 +59,7 @@ public final class StoresConfigJson {
         return singleStoreSection("MySQL", user, "\"ThrottleThreshold\": " + thresholdSeconds + ", ", servers);
     }
 
-    public static List<String> addresses(List<? extends DatabaseServer> servers) {
+    public static List<String> hostAddresses(List<? extends DatabaseServer> servers) {
         return servers.stream().map(DatabaseServer::address).toList();
     }
 }

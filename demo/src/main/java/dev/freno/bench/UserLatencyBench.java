@@ -1,13 +1,13 @@
 package dev.freno.bench;
 
 import dev.freno.bench.users.BenchPrimary;
+import dev.freno.bench.users.JobPacing;
 import dev.freno.bench.users.LatencyExperiment;
+import dev.freno.bench.users.LatencyRunResult;
 import dev.freno.bench.users.LoadScenario;
 import dev.freno.bench.users.MariaDbPrimary;
-import dev.freno.bench.users.Pacing;
 import dev.freno.bench.users.PacingComparison;
 import dev.freno.bench.users.PostgresPrimary;
-import dev.freno.bench.users.RunResult;
 import dev.freno.bench.users.ScenarioResults;
 import dev.freno.bench.users.SvgReport;
 import dev.freno.bench.users.TextReport;
@@ -118,8 +118,10 @@ final class UserLatencyBench extends Bench.RepeatedBench {
                 for (int check = 0; check < warmUp; check++) {
                     var _ = freno.check("bench", primary.storeName());
                 }
-                Pacing frenoPacing = new Pacing(
-                        "ask freno", Pacing.Kind.OTHER, freno.throttler("job", primary.storeName())::awaitPermission);
+                JobPacing frenoPacing = new JobPacing(
+                        "ask freno",
+                        JobPacing.PacingKind.OTHER,
+                        freno.throttler("job", primary.storeName())::awaitPermission);
                 all.put(scene, compareStrategies(scene, experiment, throttlingStrategies(frenoPacing, experiment)));
             }
         }
@@ -136,10 +138,10 @@ final class UserLatencyBench extends Bench.RepeatedBench {
         return postgresql ? "PostgreSQL" : "MariaDB";
     }
 
-    private List<Pacing> throttlingStrategies(Pacing frenoPacing, LatencyExperiment experiment) {
-        List<Pacing> pacings = new ArrayList<>(List.of(Pacing.NO_JOB));
-        sleeps.forEach(millis -> pacings.add(Pacing.fixedSleep(millis)));
-        pacings.add(new Pacing("sleep as long as the chunk took", Pacing.Kind.OTHER, Thread::sleep));
+    private List<JobPacing> throttlingStrategies(JobPacing frenoPacing, LatencyExperiment experiment) {
+        List<JobPacing> pacings = new ArrayList<>(List.of(JobPacing.NO_JOB));
+        sleeps.forEach(millis -> pacings.add(JobPacing.fixedSleep(millis)));
+        pacings.add(new JobPacing("sleep as long as the chunk took", JobPacing.PacingKind.OTHER, Thread::sleep));
         pacings.add(frenoPacing);
         int processors = Runtime.getRuntime().availableProcessors();
         List<Double> usual = List.of(0.35 * processors, 0.5 * processors, 0.75 * processors);
@@ -148,7 +150,7 @@ final class UserLatencyBench extends Bench.RepeatedBench {
         return pacings;
     }
 
-    private ScenarioResults compareStrategies(LoadScenario scene, LatencyExperiment experiment, List<Pacing> pacings)
+    private ScenarioResults compareStrategies(LoadScenario scene, LatencyExperiment experiment, List<JobPacing> pacings)
             throws InterruptedException, ExecutionException, SQLException, IOException {
         // Measure the database server's maximum throughput first, which also warms up the server.
         double capacity = experiment.measureCapacity(trials);
@@ -164,15 +166,15 @@ final class UserLatencyBench extends Bench.RepeatedBench {
         Random random = new Random(seed);
         ScenarioResults results = new ScenarioResults(pacings);
         for (int round = 1; round <= rounds; round++) {
-            List<Pacing> order = new ArrayList<>(pacings);
+            List<JobPacing> order = new ArrayList<>(pacings);
             Collections.shuffle(order, random);
-            for (Pacing pacing : order) {
-                RunResult run = experiment.run(pacing, perSecond, seed + round);
-                results.add(pacing, run);
+            for (JobPacing pacing : order) {
+                LatencyRunResult run = experiment.run(pacing, perSecond, seed + round);
+                results.addRunResult(pacing, run);
                 out.println("round " + round + ": " + pacing + ": " + run);
             }
         }
-        new TextReport(results).lines().forEach(out::println);
+        new TextReport(results).formatReportLines().forEach(out::println);
         return results;
     }
 }

@@ -3,12 +3,12 @@ package dev.freno.demo;
 import dev.freno.bench.Bench;
 import dev.freno.bench.FrenoNodeProcess;
 import dev.freno.bench.StoresConfigJson;
-import dev.freno.cli.change.Change;
 import dev.freno.cli.change.ChangeRun;
+import dev.freno.cli.change.ChangeSettings;
 import dev.freno.cli.terminal.Colour;
 import dev.freno.cli.terminal.Terminal;
 import dev.freno.client.Freno;
-import dev.freno.client.change.plan.Task;
+import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.FreePorts;
 import dev.freno.lab.MariaDbTestServer;
@@ -54,7 +54,7 @@ final class Demo {
                                 scenario.lab.probeUser(),
                                 "\"ThrottleThreshold\": " + THRESHOLD + ", ",
                                 List.of(StoresConfigJson.storeSection(
-                                        "demo", "", StoresConfigJson.addresses(scenario.monitoredServers())))))) {
+                                        "demo", "", StoresConfigJson.hostAddresses(scenario.monitoredServers())))))) {
             node.awaitHttp200("/check/demo/" + scenario.storeName());
             // Warm up /explain, because the first request takes longer than one frame of the live chart.
             node.awaitHttp200("/explain/demo/" + scenario.storeName());
@@ -86,16 +86,17 @@ final class Demo {
 
     /** Demonstrates {@code freno change}, which purges rows with one command and needs no freno service. */
     private void demonstratePurge(DemoScenario scenario) throws IOException {
-        Task.Delete work = scenario.purgeTask();
+        ChangeTask.Delete work = scenario.purgeTask();
         printTitle("And a job as one command. It finds the replicas and watches them itself:");
         terminal.printLine("$ freno change --database " + scenario.databaseUrl() + " \\");
         terminal.printLine("    --delete-from " + work.table() + " --where '" + work.where() + "'");
         Duration limit = Duration.ofMillis((long) (THRESHOLD * 1e3));
-        Change.ThrottleOptions guard =
-                new Change.ThrottleOptions(null, "", APP, limit, List.of(), false, List.of(), null);
-        Change.TimingOptions pace = new Change.TimingOptions(Duration.ofMillis(50), limit, null, false, false);
+        ChangeSettings.ThrottleOptions guard =
+                new ChangeSettings.ThrottleOptions(null, "", APP, limit, List.of(), false, List.of(), null);
+        ChangeSettings.TimingOptions pace =
+                new ChangeSettings.TimingOptions(Duration.ofMillis(50), limit, null, false, false);
         new ChangeRun(
-                        new Change(work, "", guard, pace),
+                        new ChangeSettings(work, "", guard, pace),
                         scenario.databaseUrl(),
                         Duration.ZERO,
                         false,

@@ -65,7 +65,7 @@ final class DemoJobRun {
             return secondsSince(start);
         });
         Thread.ofPlatform().daemon().name("bulk-job").start(job);
-        List<LagSeries.Point> points = new ArrayList<>();
+        List<LagSeries.LagSample> points = new ArrayList<>();
         try {
             double worst = 0;
             while (!job.isDone() || !events.isEmpty() || worst > CAUGHT_UP) {
@@ -75,7 +75,7 @@ final class DemoJobRun {
                 }
                 List<Double> lags = scenario.measureLags();
                 worst = Collections.max(lags);
-                points.add(new LagSeries.Point(elapsed, worst));
+                points.add(new LagSeries.LagSample(elapsed, worst));
                 while (!events.isEmpty() && events.firstKey() <= elapsed) {
                     events.pollFirstEntry().getValue().run();
                 }
@@ -106,7 +106,7 @@ final class DemoJobRun {
                 long start = System.nanoTime();
                 waiting = isThrottled && !freno.isWritable(Demo.APP, scenario.storeName());
                 if (!waiting) {
-                    statement.executeUpdate(scenario.chunkStatement(done.getAndAdd(scenario.chunk)));
+                    statement.executeUpdate(scenario.chunkSql(done.getAndAdd(scenario.chunk)));
                 }
                 double least = waiting ? REFUSED_PAUSE : scenario.pace;
                 LockSupport.parkNanos((long) ((least - secondsSince(start)) * 1e9));

@@ -145,7 +145,8 @@ final class DemoProgressView {
     private List<String> timeAxisWithFaults(LagChart chart) {
         List<String> lines = new ArrayList<>(chart.timeAxis());
         scenario.scheduledFaults()
-                .forEach(trouble -> lines.add(chart.intervalBracket(trouble.from(), trouble.until(), trouble.text())));
+                .forEach(trouble ->
+                        lines.add(chart.drawIntervalBracket(trouble.from(), trouble.until(), trouble.text())));
         return lines;
     }
 }

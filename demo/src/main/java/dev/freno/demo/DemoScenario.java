@@ -1,7 +1,7 @@
 package dev.freno.demo;
 
 import dev.freno.cli.login.DatabaseUrl;
-import dev.freno.client.change.plan.Task;
+import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.lab.DatabaseCluster;
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.FaultProxy;
@@ -112,13 +112,13 @@ abstract class DemoScenario implements AutoCloseable {
     abstract long logBytesWritten();
 
     /** Returns the SQL statement for the job's next chunk, given the number of rows that are already done. */
-    abstract String chunkStatement(int done);
+    abstract String chunkSql(int done);
 
     /** Returns the URL of the database that holds the job's tables, for {@code freno change}. */
     abstract DatabaseUrl databaseUrl();
 
     /** Returns the task for {@code freno change} that deletes half of the rows that remain after the two runs. */
-    abstract Task.Delete purgeTask();
+    abstract ChangeTask.Delete purgeTask();
 
     /** Returns an INSERT statement that adds one row. */
     abstract String insertRowStatement();

@@ -3,9 +3,9 @@ package dev.freno.demo;
 import java.util.List;
 
 /** The lag of the slowest replica during one demo run, as a time series. All values are in seconds. Immutable. */
-record LagSeries(List<Point> points) {
+record LagSeries(List<LagSample> points) {
     /** One lag measurement, taken {@code at} seconds after the start of the run. */
-    record Point(double at, double lag) {}
+    record LagSample(double at, double lag) {}
 
     LagSeries {
         points = List.copyOf(points);
@@ -17,7 +17,7 @@ record LagSeries(List<Point> points) {
     }
 
     double maxLag() {
-        return points.stream().mapToDouble(Point::lag).max().orElse(0);
+        return points.stream().mapToDouble(LagSample::lag).max().orElse(0);
     }
 
     /**
@@ -26,7 +26,7 @@ record LagSeries(List<Point> points) {
      */
     double[] maxLagPerBucket(int parts, double span) {
         double[] highest = new double[parts];
-        for (Point point : points) {
+        for (LagSample point : points) {
             int index = (int) (point.at() / span * parts);
             if (index < parts) {
                 highest[index] = Math.max(highest[index], point.lag());

@@ -2,7 +2,7 @@ package dev.freno.demo;
 
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.terminal.Terminal;
-import dev.freno.client.change.plan.Task;
+import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.TestClusterConfig;
 import dev.freno.lab.TrueLagMonitor;
@@ -53,7 +53,7 @@ final class MariaDbScenario extends DemoScenario {
     }
 
     @Override
-    String chunkStatement(int done) {
+    String chunkSql(int done) {
         return "insert into demo.archive (payload) select repeat('x', 400) from demo.seq_1_to_" + chunk;
     }
 
@@ -63,8 +63,8 @@ final class MariaDbScenario extends DemoScenario {
     }
 
     @Override
-    Task.Delete purgeTask() {
-        return new Task.Delete("archive", "id % 2 = 0", null);
+    ChangeTask.Delete purgeTask() {
+        return new ChangeTask.Delete("archive", "id % 2 = 0", null);
     }
 
     @Override

@@ -2,7 +2,7 @@ package dev.freno.demo;
 
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.terminal.Terminal;
-import dev.freno.client.change.plan.Task;
+import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.LabException;
 import dev.freno.lab.LogicalSlotConsumer;
@@ -145,7 +145,7 @@ final class PostgresScenario extends DemoScenario {
     }
 
     @Override
-    String chunkStatement(int done) {
+    String chunkSql(int done) {
         int first = (runs - 1) * rows + done;
         return "DELETE FROM events WHERE id > " + first + " AND id <= " + (first + chunk);
     }
@@ -156,8 +156,8 @@ final class PostgresScenario extends DemoScenario {
     }
 
     @Override
-    Task.Delete purgeTask() {
-        return new Task.Delete("events", "id % 2 = 0", null);
+    ChangeTask.Delete purgeTask() {
+        return new ChangeTask.Delete("events", "id % 2 = 0", null);
     }
 
     @Override

@@ -2,7 +2,7 @@ package dev.freno.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.demo.LagSeries.Point;
+import dev.freno.demo.LagSeries.LagSample;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -13,7 +13,7 @@ class LagChartTest {
 
     private static LagSeries lags(double... eachSecond) {
         return new LagSeries(IntStream.range(0, eachSecond.length)
-                .mapToObj(second -> new Point(second, eachSecond[second]))
+                .mapToObj(second -> new LagSample(second, eachSecond[second]))
                 .toList());
     }
 
@@ -27,7 +27,7 @@ class LagChartTest {
         List<String> lines = new ArrayList<>(
                 chart.plot(lags(0, 0.1, 0.4, 1, 1.5, 2, 2.5, 3, 3.5, 3.9, 3, 2, 1, 0.6, 0.5, 0.2, 0.1)));
         lines.addAll(chart.timeAxis());
-        lines.add(chart.intervalBracket(2, 14, "slow"));
+        lines.add(chart.drawIntervalBracket(2, 14, "slow"));
         assertThat(lines)
                 .containsExactly(
                         "    4 s         ▄▇",
@@ -51,7 +51,8 @@ class LagChartTest {
     @Test
     void stretch_ofAnyWidth_holdsItsText() {
         for (int width = 1; width < 130; width++) {
-            assertThat(chart(width).intervalBracket(2, 14, "replica 2 is slow")).contains("replica 2 is slow");
+            assertThat(chart(width).drawIntervalBracket(2, 14, "replica 2 is slow"))
+                    .contains("replica 2 is slow");
         }
     }
 
@@ -61,7 +62,7 @@ class LagChartTest {
             LagChart chart = chart(width);
             assertThat(chart.plot(lags(0, 1, 2, 3, 4, 5))).allMatch(line -> line.length() <= width);
             assertThat(chart.timeAxis()).allMatch(line -> line.length() <= width);
-            assertThat(chart.intervalBracket(2, 30, "replica 2 is slow")).hasSizeLessThanOrEqualTo(width);
+            assertThat(chart.drawIntervalBracket(2, 30, "replica 2 is slow")).hasSizeLessThanOrEqualTo(width);
         }
     }
 }

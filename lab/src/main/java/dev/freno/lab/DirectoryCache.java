@@ -23,10 +23,10 @@ record DirectoryCache(Path directory) {
     }
 
     /** The user's cache under XDG_CACHE_HOME or HOME, or a temporary cache for this JVM if neither is writable. */
-    static final DirectoryCache OF_USER =
-            findUserCache(System.getenv()).orElseGet(() -> new DirectoryCache(new TemporaryDirectory().path()));
+    static final DirectoryCache OF_USER = findUserCacheDirectory(System.getenv())
+            .orElseGet(() -> new DirectoryCache(new TemporaryDirectory().path()));
 
-    static Optional<DirectoryCache> findUserCache(Map<String, String> environment) {
+    static Optional<DirectoryCache> findUserCacheDirectory(Map<String, String> environment) {
         return Stream.of(
                         Path.of(environment.getOrDefault("XDG_CACHE_HOME", ""), "freno"),
                         Path.of(environment.getOrDefault("HOME", ""), ".cache/freno"))

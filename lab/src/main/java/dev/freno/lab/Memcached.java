@@ -52,7 +52,7 @@ public final class Memcached extends ServerProcess implements AutoCloseable {
      *
      * @throws LabException if memcached does not return a valid response
      */
-    public Optional<String> get(String key) {
+    public Optional<String> readValue(String key) {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port())) {
             socket.setSoTimeout((int) Eventually.DEFAULT_TIMEOUT.toMillis());
             socket.getOutputStream().write(("get " + key + "\r\n").getBytes(UTF_8));

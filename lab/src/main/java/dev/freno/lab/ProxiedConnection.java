@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  * lasts until both streams have ended, one stream fails, or it is closed. Thread-safe.
  *
  * <p>In each direction, one thread timestamps incoming bytes into a bounded queue, and another thread forwards them
- * when the {@link TrafficDirection} allows. A delay therefore adds latency without slowing down the bytes that follow.
+ * when the {@link ProxyTrafficDirection} allows. A delay therefore adds latency without slowing down the bytes that follow.
  */
 final class ProxiedConnection {
     private static final int CHUNK = 16 * 1024;
@@ -51,7 +51,7 @@ final class ProxiedConnection {
      * Starts proxying this connection in the background: connects to the target server, after any injected hang or
      * delay, and then forwards bytes in both directions.
      */
-    void start(InetSocketAddress target, TrafficDirection clientToServer, TrafficDirection serverToClient) {
+    void start(InetSocketAddress target, ProxyTrafficDirection clientToServer, ProxyTrafficDirection serverToClient) {
         runInBackground(() -> {
             clientToServer.awaitBlockAndLatency(System.nanoTime());
             client.setTcpNoDelay(true);
@@ -62,7 +62,7 @@ final class ProxiedConnection {
         });
     }
 
-    private void forwardBytes(Socket from, Socket to, TrafficDirection flow) {
+    private void forwardBytes(Socket from, Socket to, ProxyTrafficDirection flow) {
         BlockingQueue<ReceivedBytes> queue = new ArrayBlockingQueue<>(CHUNKS);
         runInBackground(() -> {
             InputStream in = from.getInputStream();

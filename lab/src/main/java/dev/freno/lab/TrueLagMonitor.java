@@ -74,7 +74,7 @@ public final class TrueLagMonitor implements AutoCloseable {
         serverReadings.headMap(sentNanos - REMEMBERED_NANOS).clear();
     }
 
-    private ConcurrentSkipListMap<Long, Long> readingsOf(MariaDbTestServer server) {
+    private ConcurrentSkipListMap<Long, Long> lagReadingsOf(MariaDbTestServer server) {
         return Objects.requireNonNull(readings.get(server), () -> server.name() + " is not watched");
     }
 
@@ -87,7 +87,7 @@ public final class TrueLagMonitor implements AutoCloseable {
      * Returns the {@link System#nanoTime()} since which the server is lagging, or Long.MAX_VALUE if it is caught up.
      */
     public long laggingSinceNanos(MariaDbTestServer server) {
-        Map.Entry<Long, Long> last = readingsOf(server).lastEntry();
+        Map.Entry<Long, Long> last = lagReadingsOf(server).lastEntry();
         return last == null ? NEVER : last.getValue();
     }
 
@@ -99,7 +99,7 @@ public final class TrueLagMonitor implements AutoCloseable {
     public Duration lagLowerBound(Collection<MariaDbTestServer> servers, long fromNanos, long untilNanos) {
         Duration worst = Duration.ZERO;
         for (MariaDbTestServer server : servers) {
-            Map.Entry<Long, Long> after = readingsOf(server).ceilingEntry(untilNanos);
+            Map.Entry<Long, Long> after = lagReadingsOf(server).ceilingEntry(untilNanos);
             Duration lag = after == null ? Duration.ZERO : lagBetween(after.getValue(), fromNanos);
             worst = worst.compareTo(lag) >= 0 ? worst : lag;
         }
@@ -115,9 +115,9 @@ public final class TrueLagMonitor implements AutoCloseable {
         for (MariaDbTestServer server : servers) {
             // The last heartbeat query sent before the interval may have finished inside the interval, so use the query
             // before that one.
-            Long last = readingsOf(server).lowerKey(fromNanos);
+            Long last = lagReadingsOf(server).lowerKey(fromNanos);
             Map.Entry<Long, Long> before =
-                    last == null ? null : readingsOf(server).lowerEntry(last);
+                    last == null ? null : lagReadingsOf(server).lowerEntry(last);
             sinceNanos = Math.min(sinceNanos, before == null ? 0 : Math.min(before.getKey(), before.getValue()));
         }
         return lagBetween(sinceNanos, untilNanos);
@@ -128,7 +128,7 @@ public final class TrueLagMonitor implements AutoCloseable {
      * down.
      */
     public Duration timeSinceLastReading(MariaDbTestServer server, long nanos) {
-        Long lastReadingNanos = readingsOf(server).lowerKey(nanos);
+        Long lastReadingNanos = lagReadingsOf(server).lowerKey(nanos);
         return lagBetween(lastReadingNanos == null ? 0 : lastReadingNanos, nanos);
     }
 

@@ -48,11 +48,11 @@ final class MariaDbInstallationTest {
     @Test
     void cache_isBelowTheFirstDirectoryOfTheUserThatCanBeWritten() throws IOException {
         Path file = Files.writeString(directory.resolve("file"), "");
-        assertThat(DirectoryCache.findUserCache(Map.of("XDG_CACHE_HOME", "" + directory, "HOME", "/nowhere")))
+        assertThat(DirectoryCache.findUserCacheDirectory(Map.of("XDG_CACHE_HOME", "" + directory, "HOME", "/nowhere")))
                 .contains(new DirectoryCache(directory.resolve("freno")));
-        assertThat(DirectoryCache.findUserCache(Map.of("XDG_CACHE_HOME", "", "HOME", "" + directory)))
+        assertThat(DirectoryCache.findUserCacheDirectory(Map.of("XDG_CACHE_HOME", "", "HOME", "" + directory)))
                 .contains(new DirectoryCache(directory.resolve(".cache/freno")));
-        assertThat(DirectoryCache.findUserCache(Map.of("XDG_CACHE_HOME", "relative", "HOME", "" + file)))
+        assertThat(DirectoryCache.findUserCacheDirectory(Map.of("XDG_CACHE_HOME", "relative", "HOME", "" + file)))
                 .isEmpty();
     }
 

@@ -160,7 +160,7 @@ public final class ConfigReloader implements AutoCloseable {
                         now,
                         isRequested);
             case ConfigResult.Loaded loaded
-            when dropsStoreByMistake(loaded) ->
+            when wouldDropMisconfiguredStore(loaded) ->
                 rejectReload(
                         loaded.ignoredSettings().stream()
                                 .map(ConfigProblem::toString)
@@ -184,7 +184,7 @@ public final class ConfigReloader implements AutoCloseable {
      * misspelled section of {@code Stores}. Such a reload is rejected, because {@code /check-if-exists} would then
      * answer 200 for that store.
      */
-    private boolean dropsStoreByMistake(ConfigResult.Loaded loaded) {
+    private boolean wouldDropMisconfiguredStore(ConfigResult.Loaded loaded) {
         Set<StoreKey> latest = loaded.config().stores().stream()
                 .map(store -> store.spec().key())
                 .collect(Collectors.toSet());

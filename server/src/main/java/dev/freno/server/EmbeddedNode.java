@@ -35,7 +35,7 @@ public final class EmbeddedNode implements AutoCloseable {
         Vertx vertx = FrenoServer.createVertx(1, moments, shutdown);
         EmbeddedGroup group = new EmbeddedGroup();
         GroupChangeDispatcher groupToStores = new GroupChangeDispatcher(events, moments);
-        core = NodeCore.assemble(
+        core = NodeCore.createComponents(
                 new NodeCore.NodeDependencies(
                         vertx,
                         group,

@@ -1,7 +1,7 @@
 package dev.freno.server;
 
+import dev.freno.server.config.ConfigPlugins;
 import dev.freno.server.config.FeatureConfigReader;
-import dev.freno.server.config.Plugins;
 import dev.freno.server.features.FeatureFactory;
 import dev.freno.server.features.alerts.AlertsFeatureFactory;
 import dev.freno.server.features.history.HistoryFeatureFactory;
@@ -31,7 +31,8 @@ public final class Features {
             new WebPageFeatureFactory());
 
     /** All kinds of stores and all features, for the configuration loader to read their keys. */
-    public static final Plugins PLUGINS = new Plugins(StoreKinds.ALL, List.<FeatureConfigReader>copyOf(ALL));
+    public static final ConfigPlugins PLUGINS =
+            new ConfigPlugins(StoreKinds.ALL, List.<FeatureConfigReader>copyOf(ALL));
 
     private Features() {}
 }

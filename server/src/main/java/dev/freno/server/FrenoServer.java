@@ -4,7 +4,7 @@ import dev.freno.core.rules.Rules;
 import dev.freno.core.time.Moment;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.access.AccessControl;
-import dev.freno.server.access.LocalAccess;
+import dev.freno.server.access.LocalAccessFile;
 import dev.freno.server.config.ConfigLoader.ConfigStatus;
 import dev.freno.server.config.GroupSettings;
 import dev.freno.server.config.NodeConfig;
@@ -118,13 +118,13 @@ public final class FrenoServer implements AutoCloseable {
         RunningFeatures features = shutdown.add("features", new RunningFeatures());
         EventBus events = new EventBus(name, moments);
         GroupChangeDispatcher groupToStores = new GroupChangeDispatcher(events, moments);
-        Group group = shutdown.add("group", openGroup(config, groupToStores, moments, onFatal));
+        Group group = shutdown.add("group", openNodeGroup(config, groupToStores, moments, onFatal));
         rules = group::rules;
 
         // Create the stores, their host discovery and their probes.
         DormancySettings dormant = dormancy.withHealthSharing(usesShareDomain(config));
         dormant.warnIfIneffective(config);
-        NodeCore core = NodeCore.assemble(
+        NodeCore core = NodeCore.createComponents(
                 new NodeCore.NodeDependencies(
                         vertx,
                         group,
@@ -152,7 +152,7 @@ public final class FrenoServer implements AutoCloseable {
                 counters,
                 store -> {
                     StoreReport report = running.report(store);
-                    return report == null ? null : report.withNotes(features.storeNotes(store));
+                    return report == null ? null : report.withNotes(features.notesForStoreReport(store));
                 },
                 events,
                 this::configStatus,
@@ -161,7 +161,7 @@ public final class FrenoServer implements AutoCloseable {
                 moments);
         HttpApi http = new HttpApi(vertx, parts, HttpLimits.DEFAULT);
         FeatureContext node = new FeatureContext(
-                name, parts, http, vertx, running::servedStores, events, features::addMetrics, Features.ALL);
+                name, parts, http, vertx, running::activeStores, events, features::addMetrics, Features.ALL);
         features.setFeatures(
                 Features.ALL.stream().map(type -> type.createFeature(node)).toList());
         features.addRoutes(http.routes());
@@ -202,7 +202,7 @@ public final class FrenoServer implements AutoCloseable {
         shutdown.add("HTTP", () -> await(http.close(), STEP_LIMIT));
         shutdown.add("work of features", features::stop);
         port = bindHttpPort(http, config.listenPort(), checkLoops);
-        writeLocalAccess(config, access);
+        writeLocalAccessFile(config, access);
         shutdown.add("leadership", group::handOverLeadership);
         counters.start();
         LOG.info("serving {} stores on port {}", config.stores().size(), port);
@@ -254,7 +254,7 @@ public final class FrenoServer implements AutoCloseable {
      * Writes the node's URL and a read-only token to the state directory, for commands on this machine. A failure is
      * not fatal: local commands then need the configured port and a login, like remote clients.
      */
-    private void writeLocalAccess(NodeConfig config, AccessControl access) {
+    private void writeLocalAccessFile(NodeConfig config, AccessControl access) {
         Path directory = config.stateDirectory();
         if (directory == null) {
             return;
@@ -262,7 +262,8 @@ public final class FrenoServer implements AutoCloseable {
         try {
             Files.createDirectories(directory);
             shutdown.add(
-                    "local access", new LocalAccess(config.web().localUrl(port), access.localToken()).write(directory));
+                    "local access",
+                    new LocalAccessFile(config.web().localUrl(port), access.localToken()).write(directory));
         } catch (IOException e) {
             LOG.info("commands on this machine need a login where others do: {}", e.toString());
         }
@@ -287,7 +288,7 @@ public final class FrenoServer implements AutoCloseable {
         shutdown.close();
     }
 
-    private Group openGroup(NodeConfig config, GroupListener listener, TimeSource moments, Consumer<String> onFatal)
+    private Group openNodeGroup(NodeConfig config, GroupListener listener, TimeSource moments, Consumer<String> onFatal)
             throws GroupStartException {
         return switch (config.group()) {
             case GroupSettings.Raft raft ->

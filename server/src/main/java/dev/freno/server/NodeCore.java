@@ -63,7 +63,7 @@ record NodeCore(
             TimeSource moments) {}
 
     /** Creates and connects the components that answer checks. No store is running yet. */
-    static NodeCore assemble(NodeDependencies node, ShutdownSequence shutdown) {
+    static NodeCore createComponents(NodeDependencies node, ShutdownSequence shutdown) {
         TimeSource moments = node.moments();
         StoreRegistry stores = new StoreRegistry(StoreKinds.types(), List.of());
         Checker checker = new Checker(stores, node.group(), moments, RANDOM);
@@ -74,8 +74,8 @@ record NodeCore(
         ScheduledExecutorService background = RunningStores.newTimerThread();
         HostInventory inventory = shutdown.add("inventory", new HostInventory(node.events(), moments, RANDOM));
         GroupChangeDispatcher groupToStores = node.groupToStores();
-        groupToStores.setCallbacks(counters::countLeadershipChange, inventory::refreshNow, node.group()::rules);
-        groupToStores.onChange(checker.waitingCheckCounts()::triggerReevaluation);
+        groupToStores.setCallbacks(counters::countLeadershipChange, inventory::refreshHostsNow, node.group()::rules);
+        groupToStores.onChange(checker.waitingCheckCounts()::reevaluateWaitingChecks);
         RunningStores running = shutdown.add(
                 "stores",
                 new RunningStores(new RunningStores.Services(

@@ -160,7 +160,7 @@ class ConfigReloaderTest {
     @Tag("all-features")
     @Test
     void status_whileTheFileIsRefused_saysSinceWhenAndWhy() throws IOException {
-        assertThat(reload.status().readConfigFiles()).containsExactly(file);
+        assertThat(reload.status().files()).containsExactly(file);
         assertThat(reload.status().readMillis()).isPositive();
         assertThat(reload.status().sinceMillis()).isNull();
 

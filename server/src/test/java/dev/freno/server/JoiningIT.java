@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.check.CheckReason;
 import dev.freno.core.reading.HostReading;
-import dev.freno.core.reading.JoiningReason;
+import dev.freno.core.reading.NewHostExclusionReason;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FreePorts;
@@ -101,7 +101,7 @@ class JoiningIT {
         stores.setHosts("graceful", first, second);
         assertThat(foundUntil("graceful", () -> stores.exceedsThreshold("graceful", second, THRESHOLD, joined)))
                 .containsExactly(CheckReason.OK);
-        assertThat(joining("graceful")).isEqualTo(JoiningReason.GRACE);
+        assertThat(joining("graceful")).isEqualTo(NewHostExclusionReason.GRACE);
 
         lab.repairReplica(1);
         Eventually.eventually("counted", LocalNode.SOON, () -> joining("graceful") == null);
@@ -109,7 +109,7 @@ class JoiningIT {
         await("graceful", CheckReason.THRESHOLD_EXCEEDED);
     }
 
-    private @Nullable JoiningReason joining(String store) {
+    private @Nullable NewHostExclusionReason joining(String store) {
         HostReading host = stores.findHostReading(store, second);
         assertThat(host).isNotNull();
         return host == null
@@ -155,7 +155,7 @@ class JoiningIT {
         try (FakeHealthEndpoint silent =
                 FakeHealthEndpoint.startWithStatus(FakeHealthEndpoint.SILENCE, "127.0.0.1", CHECKED)) {
             stores.setHosts("checked", second);
-            assertThat(joining("checked")).isEqualTo(JoiningReason.FIRST_HTTP_CHECK);
+            assertThat(joining("checked")).isEqualTo(NewHostExclusionReason.FIRST_HTTP_CHECK);
             assertThat(stores.currentFinding("checked").reason()).isEqualTo(CheckReason.NOT_COLLECTED_YET);
             assertThat(foundUntil("checked", () -> joining("checked") == null))
                     .isSubsetOf(CheckReason.NOT_COLLECTED_YET, CheckReason.OK);

@@ -1,8 +1,8 @@
 package dev.freno.server;
 
-import dev.freno.core.check.MetricFinding;
+import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.reading.HostReading;
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricReading;
 import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.Rules;
@@ -89,7 +89,7 @@ public final class StoresWithManualHosts implements AutoCloseable {
     }
 
     /** What a check finds now. */
-    MetricFinding currentFinding(String store) {
+    MetricCheckResult currentFinding(String store) {
         return Checker.evaluateStore(store(store).live().state(), MOMENTS.now())
                 .findings()
                 .getFirst();
@@ -109,7 +109,7 @@ public final class StoresWithManualHosts implements AutoCloseable {
     boolean exceedsThreshold(String store, InstanceKey host, double threshold, long fromNanos) {
         HostReading known = findHostReading(store, host);
         return known != null
-                && known.reading() instanceof Reading.Value value
+                && known.reading() instanceof MetricReading.Value value
                 && value.atNanos() >= fromNanos
                 && value.value() > threshold;
     }

@@ -161,7 +161,7 @@ class WarmFollowersIT {
             var _ = probesOfFollowersWhileTheLeaderMakesMany();
             Eventually.eventually(LocalNode.SOON, () -> {
                 LocalNode next = group.awaitLeader();
-                assertThat(memcached.get(key(STEADY))).isPresent();
+                assertThat(memcached.readValue(key(STEADY))).isPresent();
                 assertThat(sets(next)).isPositive();
                 assertThat(var(next, "consensus.leadership-changes")).isOdd();
             });
@@ -174,7 +174,7 @@ class WarmFollowersIT {
     @Test
     void check_whenLeadershipIsGone_isNever200AndNothingIsPublished() {
         Eventually.eventually(
-                "entry", LocalNode.SOON, () -> memcached.get(key(STEADY)).isPresent());
+                "entry", LocalNode.SOON, () -> memcached.readValue(key(STEADY)).isPresent());
         awaitLeader(STEADY, 200);
         try (CheckPoller watch = CheckPoller.start(leader, STEADY)) {
             watch.awaitStatus(200, System.nanoTime());
@@ -182,15 +182,17 @@ class WarmFollowersIT {
             leader.awaitStatus("/leader-check", 404);
             long gone = System.nanoTime();
             Eventually.eventually(
-                    "no entry", LocalNode.SOON, () -> memcached.get(key(STEADY)).isEmpty());
+                    "no entry",
+                    LocalNode.SOON,
+                    () -> memcached.readValue(key(STEADY)).isEmpty());
             long sets = sets(leader);
             watch.awaitAnswers(MANY, gone);
             assertThat(watch.responsesBetween(gone, System.nanoTime())).noneMatch(seen -> seen.status() == 200);
             assertThat(watch.responsesBetween(gone, System.nanoTime()))
                     .allMatch(seen -> seen.status() == 404 && seen.body().contains("NO_LEADER"));
             assertThat(sets(leader)).isEqualTo(sets);
-            assertThat(memcached.get(key(STEADY))).isEmpty();
-            assertThat(memcached.get(key(STORE))).isEmpty();
+            assertThat(memcached.readValue(key(STEADY))).isEmpty();
+            assertThat(memcached.readValue(key(STORE))).isEmpty();
         }
     }
 }

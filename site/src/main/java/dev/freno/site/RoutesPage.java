@@ -28,15 +28,15 @@ final class RoutesPage {
 
                 Any route can also answer a [Message](#body-message): %s.
                 """.formatted(
-                        textAt(api, "/info/description"), textAt(api, "/components/responses/Refused/description")));
+                jsonTextAt(api, "/info/description"), jsonTextAt(api, "/components/responses/Refused/description")));
         for (JsonNode tag : api.get("tags")) {
-            String name = textAt(tag, "/name");
-            page.append("\n## " + name + "\n\n" + textAt(tag, "/description") + "\n");
+            String name = jsonTextAt(tag, "/name");
+            page.append("\n## " + name + "\n\n" + jsonTextAt(tag, "/description") + "\n");
             // Routes with the same access level and responses share one section.
             Map<List<JsonNode>, Map<String, JsonNode>> similarRoutes = new LinkedHashMap<>();
             api.get("paths").properties().forEach(path -> {
                 JsonNode route = resolveReference(path.getValue());
-                if (textAt(route, "/get/tags/0").equals(name)) {
+                if (jsonTextAt(route, "/get/tags/0").equals(name)) {
                     List<JsonNode> kind = List.of(route.get("x-level"), route.at("/get/responses"));
                     String shown = inlineCode(path.getKey().replaceAll("\\{(\\w+)}", ":$1"));
                     similarRoutes
@@ -63,20 +63,20 @@ final class RoutesPage {
             // HTTP methods with the same summary share one table row.
             Map<String, String> methods = new LinkedHashMap<>();
             Stream.of("get", "post", "delete").filter(route::has).forEach(method -> {
-                String summary = textAt(route, "/" + method + "/summary");
+                String summary = jsonTextAt(route, "/" + method + "/summary");
                 methods.merge(summary, method.toUpperCase(Locale.ROOT), (one, other) -> one + ", " + other);
             });
             methods.forEach((summary, by) -> routeRows.add(path + " | " + by + " | " + summary));
             for (JsonNode reference : route.path("parameters")) {
                 JsonNode parameter = resolveReference(reference);
-                String sign = textAt(parameter, "/in").equals("path") ? ":" : "?";
-                parameters.put(sign + textAt(parameter, "/name"), parameter);
+                String sign = jsonTextAt(parameter, "/in").equals("path") ? ":" : "?";
+                parameters.put(sign + jsonTextAt(parameter, "/name"), parameter);
             }
         });
         page.append("\n### " + routes.keySet().iterator().next() + (routes.size() > 1 ? " and the like\n" : "\n"));
         addTable("route | by | does", routeRows);
         JsonNode first = routes.values().iterator().next();
-        page.append("\nLevel: " + textAt(first, "/x-level") + ".\n");
+        page.append("\nLevel: " + jsonTextAt(first, "/x-level") + ".\n");
         if (!parameters.isEmpty()) {
             List<String> rows = new ArrayList<>();
             parameters.forEach((name, parameter) -> rows.add(inlineCode(name) + " | "
@@ -118,12 +118,12 @@ final class RoutesPage {
         rows.forEach(row -> page.append("| " + row + " |\n"));
     }
 
-    private static String textAt(JsonNode node, String pointer) {
+    private static String jsonTextAt(JsonNode node, String pointer) {
         return node.at(pointer).asString("");
     }
 
     private static String descriptionOf(JsonNode described) {
-        return textAt(described, "/description");
+        return jsonTextAt(described, "/description");
     }
 
     private static String inlineCode(String text) {
@@ -131,12 +131,12 @@ final class RoutesPage {
     }
 
     private JsonNode resolveReference(JsonNode node) {
-        return node.has("$ref") ? api.at(textAt(node, "/$ref").substring(1)) : node;
+        return node.has("$ref") ? api.at(jsonTextAt(node, "/$ref").substring(1)) : node;
     }
 
     private String describeType(JsonNode schema) {
         if (schema.has("$ref")) {
-            String name = textAt(schema, "/$ref").replaceAll(".*/", "");
+            String name = jsonTextAt(schema, "/$ref").replaceAll(".*/", "");
             JsonNode named = resolveReference(schema);
             return named.has("properties")
                     ? "[" + name + "](#body-" + name.toLowerCase(Locale.ROOT) + ")"
@@ -144,7 +144,7 @@ final class RoutesPage {
         } else if (schema.has("enum")) {
             return joinValues(schema.get("enum"), ", ", value -> inlineCode(value.asString()));
         } else if (schema.has("const")) {
-            return inlineCode(textAt(schema, "/const"));
+            return inlineCode(jsonTextAt(schema, "/const"));
         } else if (schema.has("oneOf")) {
             return joinValues(schema.get("oneOf"), ", or ", this::describeType);
         } else if (schema.has("items")) {
@@ -154,8 +154,8 @@ final class RoutesPage {
         }
         JsonNode type = schema.path("type");
         String words = type.isArray() ? joinValues(type, " or ", JsonNode::asString) : type.asString("any");
-        String least = textAt(schema, "/minimum");
-        String most = textAt(schema, "/maximum");
+        String least = jsonTextAt(schema, "/minimum");
+        String most = jsonTextAt(schema, "/maximum");
         return words + (least.isEmpty() ? "" : most.isEmpty() ? " from " + least : " " + least + "–" + most);
     }
 

@@ -78,7 +78,7 @@ final class CancellableSession implements InvocationHandler {
         }
     }
 
-    /** Returns the cancellable session of a connection that {@link #proxy} created; null for any other connection. */
+    /** Returns the cancellable session of a connection that {@link #proxyConnection} created; null for any other connection. */
     static @Nullable CancellableSession fromProxy(Connection connection) {
         return Proxy.isProxyClass(connection.getClass())
                         && Proxy.getInvocationHandler(connection) instanceof CancellableSession session
@@ -124,7 +124,7 @@ final class CancellableSession implements InvocationHandler {
     }
 
     /** Returns the connection that the job must use: a proxy that keeps commits and cancellations from overlapping. */
-    Connection proxy() {
+    Connection proxyConnection() {
         return (Connection)
                 Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Connection.class}, this);
     }

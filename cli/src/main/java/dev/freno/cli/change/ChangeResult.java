@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param slowed how long the job paused to keep the replication lag below its limit
  */
 record ChangeResult(
-        StopSwitch.@Nullable Cause stoppedBy,
+        StopSwitch.@Nullable StopCause stoppedBy,
         @Nullable String error,
         boolean isDryRun,
         RowTotals thisRun,

@@ -9,7 +9,7 @@ import dev.freno.client.Freno;
 import dev.freno.client.NotPermittedException;
 import dev.freno.client.ThrottleListener;
 import dev.freno.client.change.ChangeJob;
-import dev.freno.client.change.Step.RestartBehavior;
+import dev.freno.client.change.StepResult.RestartBehavior;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlFailure;
 import java.io.IOException;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * thread-safe, but any thread may call {@link #stop}.
  */
 public final class ChangeRun {
-    private final Change change;
+    private final ChangeSettings change;
     private final long commandStartNanos;
     private final OutputSettings output;
     private final RunLog log;
@@ -60,7 +60,7 @@ public final class ChangeRun {
      * @param url the database's address, including the account
      * @param age how long ago the command was started
      */
-    public ChangeRun(Change change, DatabaseUrl url, Duration age, boolean isDryRun, OutputSettings output) {
+    public ChangeRun(ChangeSettings change, DatabaseUrl url, Duration age, boolean isDryRun, OutputSettings output) {
         this.change = change;
         this.commandStartNanos = System.nanoTime() - age.toNanos();
         this.database = new Database(url);
@@ -72,7 +72,7 @@ public final class ChangeRun {
 
     /** Asks the run to stop because of Ctrl-C or SIGTERM, and returns without waiting. Thread-safe. */
     public void stop() {
-        stop.requestStop(StopSwitch.Cause.SIGNAL);
+        stop.requestStop(StopSwitch.StopCause.SIGNAL);
     }
 
     /**
@@ -104,7 +104,7 @@ public final class ChangeRun {
         } catch (IOException failed) {
             throw recordFailure(failed);
         }
-        if (!isFinished && stop.cause() == StopSwitch.Cause.SIGNAL) {
+        if (!isFinished && stop.stopCause() == StopSwitch.StopCause.SIGNAL) {
             log.printBufferedLines();
         }
         return isFinished;
@@ -118,23 +118,23 @@ public final class ChangeRun {
 
     /** Returns the run's outcome as one line of JSON. Also works after {@link #logIn} or {@link #run} has thrown. */
     public String resultAsJson() {
-        return view.result(stoppedBy(), error, dryRunRows, keptRows).toJson();
+        return view.buildChangeResult(stoppedBy(), error, dryRunRows, keptRows).toJson();
     }
 
-    private StopSwitch.@Nullable Cause stoppedBy() {
+    private StopSwitch.@Nullable StopCause stoppedBy() {
         if (isFinished) {
             return null;
         }
         if (keptRows > 0) {
-            return StopSwitch.Cause.KEPT_ROWS;
+            return StopSwitch.StopCause.KEPT_ROWS;
         }
-        StopSwitch.Cause requested = stop.cause();
-        boolean isRequested = requested == StopSwitch.Cause.NEW_REPLICA || (requested != null && error == null);
-        return isRequested ? requested : StopSwitch.Cause.ERROR;
+        StopSwitch.StopCause requested = stop.stopCause();
+        boolean isRequested = requested == StopSwitch.StopCause.NEW_REPLICA || (requested != null && error == null);
+        return isRequested ? requested : StopSwitch.StopCause.ERROR;
     }
 
     private void watchReplicasAndRun() throws SQLException, IOException {
-        Change.ThrottleOptions guard = change.throttling();
+        ChangeSettings.ThrottleOptions guard = change.throttling();
         ServerRoles.requirePrimaryAndReplicas(database, guard);
         if (guard.service() == null) {
             try (WatchedDatabase node = WatchedDatabase.start(database, guard, view::printLine)) {
@@ -163,8 +163,8 @@ public final class ChangeRun {
                 : client.withListener(view).withListener(new FirstRefusalPrinter());
         try (RunMonitor monitor = new RunMonitor(view, stop);
                 JobSessions sessions = new JobSessions(database, change.timing(), view::printLine)) {
-            stop.onStopRequested(
-                    () -> sessions.canceller().startCancelling(change.timing().statementTimeout()));
+            stop.onStopRequested(() -> sessions.statementCanceller()
+                    .startCancelling(change.timing().statementTimeout()));
             if (change.timing().runTimeLimit() != null) {
                 monitor.stopAfter(change.timing().runTimeLimit());
             }
@@ -191,10 +191,10 @@ public final class ChangeRun {
     }
 
     private boolean isPostgres() {
-        return database.url().kind() == DatabaseUrl.Kind.POSTGRESQL;
+        return database.url().kind() == DatabaseUrl.DatabaseProduct.POSTGRESQL;
     }
 
-    private ChangeJob newJob(JobList.Job job) {
+    private ChangeJob newJob(JobList.PreparedJob job) {
         return new ChangeJob(
                 job.work().task(),
                 new ChangeJob.Options(
@@ -233,7 +233,7 @@ public final class ChangeRun {
             String schema = currentSchema();
             list = JobList.validateScript(change, run, output.command());
             while (list.hasNext()) {
-                JobList.Job next = list.next(schema);
+                JobList.PreparedJob next = list.next(schema);
                 try (ChangeJob job = newJob(next)) {
                     jobs.add(job);
                     loops.add(new ChunkLoop(next.work(), job, run));
@@ -244,26 +244,26 @@ public final class ChangeRun {
                 }
             }
         } catch (InterruptedException stopped) {
-            view.printStoppedSummary(describeRerun(loops, "The"));
+            view.printStoppedSummary(describeEffectOfRerun(loops, "The"));
             return;
         } catch (SQLException | IllegalArgumentException | IllegalStateException failed) {
             if (isCausedByStop(failed)) {
-                view.printStoppedSummary(describeRerun(loops, "The"));
+                view.printStoppedSummary(describeEffectOfRerun(loops, "The"));
                 return;
             }
             // Advise repeating the command only after an SQL error. The other exceptions carry their own advice.
             boolean isFixable = failed instanceof SQLException && view.hasChangedRows();
             if (view.hasChangedRows() || !(failed instanceof IllegalArgumentException)) {
-                view.printStoppedSummary(isFixable ? describeRerun(loops, "When that is fixed, the") : "");
+                view.printStoppedSummary(isFixable ? describeEffectOfRerun(loops, "When that is fixed, the") : "");
             }
             throw failed;
         }
-        run.sessions().canceller().stopCancelling();
+        run.sessions().statementCanceller().stopCancelling();
         view.printFinishedSummary();
         isFinished = true;
         list.finishScript();
         for (ChangeJob job : jobs) {
-            job.markReported();
+            job.markResultReported();
         }
     }
 
@@ -275,7 +275,7 @@ public final class ChangeRun {
      * insert all other rows a second time.
      */
     private IOException reportKeptRows(String table, JobList list, List<ChangeJob> jobs) throws SQLException {
-        String statement = list.prependSetStatements(jobs.getLast().keptRowsStatement());
+        String statement = list.prependSetStatements(jobs.getLast().skippedRowsSql());
         if (list.hasNext()) {
             view.printLine("The remaining statements of the script were not run.");
         }
@@ -287,10 +287,10 @@ public final class ChangeRun {
         if (startsAnew) {
             list.finishScript();
             for (ChangeJob job : jobs) {
-                job.markReported();
+                job.markResultReported();
             }
         }
-        return new IOException(KeptRowsMessage.build(keptRows, table, statement, output.command()));
+        return new IOException(UnchangedRowsMessage.build(keptRows, table, statement, output.command()));
     }
 
     /**
@@ -299,7 +299,7 @@ public final class ChangeRun {
      */
     private boolean isCausedByStop(Exception failed) {
         Throwable cause = failed instanceof SQLException ? failed : failed.getCause();
-        return stop.cause() != null
+        return stop.stopCause() != null
                 && cause instanceof SQLException sql
                 && SqlFailure.of(sql).kind() != SqlFailure.Kind.FINAL;
     }
@@ -308,7 +308,7 @@ public final class ChangeRun {
      * Returns a sentence that tells the user whether running the command again resumes the job or starts over. For a
      * script with several jobs, the sentence describes the job that is least safe to repeat.
      */
-    private static String describeRerun(List<ChunkLoop> loops, String opening) {
+    private static String describeEffectOfRerun(List<ChunkLoop> loops, String opening) {
         List<RestartBehavior> answers =
                 loops.stream().map(ChunkLoop::rerunBehaviour).toList();
         if (answers.contains(RestartBehavior.STARTS_OVER)) {
@@ -326,7 +326,7 @@ public final class ChangeRun {
             RowTotals rows = RowTotals.NONE;
             JobList list = JobList.validateScript(change, run, output.command());
             while (list.hasNext()) {
-                JobList.Job next = list.next(null);
+                JobList.PreparedJob next = list.next(null);
                 stop.runInterruptibly(() -> run.throttler().awaitPermission(Duration.ZERO));
                 try (ChangeJob job = newJob(next)) {
                     rows = rows.plus(new JobDryRun(next.work(), job, run).run());

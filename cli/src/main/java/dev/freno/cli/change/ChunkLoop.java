@@ -3,22 +3,22 @@ package dev.freno.cli.change;
 import dev.freno.client.Throttler;
 import dev.freno.client.change.ChangeJob;
 import dev.freno.client.change.RetryPolicy;
-import dev.freno.client.change.Step;
+import dev.freno.client.change.StepResult;
 import dev.freno.client.change.sql.SqlFailure;
 import java.sql.SQLException;
 import java.time.Duration;
 
 /** Runs one job chunk by chunk, and waits for the throttler's permission between chunks. Not thread-safe. */
 final class ChunkLoop {
-    private final Change change;
+    private final ChangeSettings change;
     private final ChangeJob job;
     private final RunContext run;
     private final ProgressPrinter view;
     private final Throttler throttler;
     private final RetryPolicy retries = new RetryPolicy();
-    private Step.RestartBehavior afterStop = Step.RestartBehavior.RESUMES;
+    private StepResult.RestartBehavior afterStop = StepResult.RestartBehavior.RESUMES;
 
-    ChunkLoop(Change change, ChangeJob job, RunContext run) {
+    ChunkLoop(ChangeSettings change, ChangeJob job, RunContext run) {
         this.change = change;
         this.job = job;
         this.run = run;
@@ -30,7 +30,7 @@ final class ChunkLoop {
      * Returns whether running the command again would resume or restart this job. A job that has changed nothing is
      * always safe to repeat.
      */
-    Step.RestartBehavior rerunBehaviour() {
+    StepResult.RestartBehavior rerunBehaviour() {
         return afterStop;
     }
 
@@ -43,12 +43,12 @@ final class ChunkLoop {
     long run() throws SQLException, InterruptedException {
         Duration chunkTime = Duration.ZERO;
         boolean needsCount = run.countsRows();
-        Step.RestartBehavior afterFirstChange = afterStop;
-        try (BackgroundCount count =
-                new BackgroundCount(job, view, run.sessions().canceller())) {
+        StepResult.RestartBehavior afterFirstChange = afterStop;
+        try (BackgroundRowCounter count =
+                new BackgroundRowCounter(job, view, run.sessions().statementCanceller())) {
             while (true) {
                 switch (job.runNextStep()) {
-                    case Step.Ready ready -> {
+                    case StepResult.Ready ready -> {
                         view.onJobStarted(change.table(), change.pastTenseVerb(), ready);
                         afterFirstChange = ready.restartBehavior();
                         if (ready.isDone()) {
@@ -56,15 +56,15 @@ final class ChunkLoop {
                         }
                         run.warnAboutTableBloat(ready.tables());
                     }
-                    case Step.RowsFound noted -> {
+                    case StepResult.RowsFound noted -> {
                         needsCount = false;
                         view.onRowsCounted(
                                 noted.rows(),
                                 view.changedRows(),
                                 noted.reason().isEmpty() ? "" : ". freno uses a key list, since " + noted.reason());
                     }
-                    case Step.Housekeeping _ -> retries.recordSuccess();
-                    case Step.ChunkDone done -> {
+                    case StepResult.Housekeeping _ -> retries.recordSuccess();
+                    case StepResult.ChunkDone done -> {
                         retries.recordSuccess();
                         run.sessions().onChunkSucceeded();
                         chunkTime = done.time();
@@ -82,12 +82,12 @@ final class ChunkLoop {
                             run.stop().runInterruptibly(count::awaitCountBriefly);
                         }
                         if (change.timing().isGentle()) {
-                            Duration rest = view.nextGentlePause(change.timing().chunkTime());
+                            Duration rest = view.pauseAfterChunk(change.timing().chunkTime());
                             run.stop().runInterruptibly(() -> Thread.sleep(rest));
                         }
-                        count.repeatIfDue();
+                        count.recountIfDue();
                     }
-                    case Step.Failed(SqlFailure failure) ->
+                    case StepResult.Failed(SqlFailure failure) ->
                         run.pauseBeforeRetry(retries, failure, "retrying a chunk: " + failure.message());
                 }
                 Duration lastChunkTime = chunkTime;

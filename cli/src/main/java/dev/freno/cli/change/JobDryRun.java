@@ -9,12 +9,12 @@ import java.time.Duration;
 
 /** The dry run of one job: changes one chunk, rolls it back, and prints what a real run would do. Not thread-safe. */
 final class JobDryRun {
-    private final Change change;
+    private final ChangeSettings change;
     private final ChangeJob job;
     private final RunContext run;
     private final ProgressPrinter view;
 
-    JobDryRun(Change change, ChangeJob job, RunContext run) {
+    JobDryRun(ChangeSettings change, ChangeJob job, RunContext run) {
         this.change = change;
         this.job = job;
         this.run = run;

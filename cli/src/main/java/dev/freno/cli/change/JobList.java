@@ -1,9 +1,9 @@
 package dev.freno.cli.change;
 
 import dev.freno.client.change.RetryPolicy;
-import dev.freno.client.change.script.Refusal;
 import dev.freno.client.change.script.Script;
 import dev.freno.client.change.script.ScriptRun;
+import dev.freno.client.change.script.SqlRefusedException;
 import dev.freno.client.change.sql.SessionSource;
 import dev.freno.client.change.sql.SqlFailure;
 import java.sql.SQLException;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * (an INSERT with its DELETE). Options such as {@code --delete-from} define a single job. Not thread-safe.
  */
 final class JobList {
-    private final Change change;
+    private final ChangeSettings change;
     private final RunContext run;
     private final Script script;
     private final ScriptRun scriptRun;
@@ -28,10 +28,12 @@ final class JobList {
      * @param sessions opens connections on which the script's {@code SET} statements are applied
      * @param name the name of the job's checkpoint; null in a dry run
      */
-    record Job(
-            Change work, SessionSource sessions, @Nullable String name) {}
+    record PreparedJob(
+            ChangeSettings work,
+            SessionSource sessions,
+            @Nullable String name) {}
 
-    private JobList(Change change, RunContext run, Script script) {
+    private JobList(ChangeSettings change, RunContext run, Script script) {
         this.change = change;
         this.run = run;
         this.script = script;
@@ -44,15 +46,15 @@ final class JobList {
      * @param command builds the user's command line with other statements, to suggest it in an error
      * @throws IllegalArgumentException with the reason, and with a command that freno would accept if there is one
      */
-    static JobList validateScript(Change change, RunContext run, Function<List<String>, String> command)
+    static JobList validateScript(ChangeSettings change, RunContext run, Function<List<String>, String> command)
             throws SQLException, InterruptedException {
         Script script;
         try {
             script = runWithRetries(
                     run, () -> Script.validate(change.task(), change.timing().isChildrenFirst(), run.sessions()));
-        } catch (Refusal refusal) {
+        } catch (SqlRefusedException refusal) {
             throw new IllegalArgumentException(
-                    refusal.getMessage() + "\n" + adviseOnRefusal(refusal, command), refusal);
+                    refusal.getMessage() + "\n" + explainRejectedStatement(refusal, command), refusal);
         }
         script.notices().forEach(run.view()::printLine);
         for (int i = 0; i < script.jobs().size(); i++) {
@@ -65,7 +67,8 @@ final class JobList {
         return new JobList(change, run, script);
     }
 
-    private static String adviseOnRefusal(Refusal refusal, Function<List<String>, String> command) {
+    private static String explainRejectedStatement(
+            SqlRefusedException refusal, Function<List<String>, String> command) {
         if (!refusal.advice().isEmpty()) {
             return "Nothing was changed. freno has checked this command, and accepts it:\n"
                     + command.apply(refusal.advice());
@@ -84,7 +87,7 @@ final class JobList {
      *
      * @param schema PostgreSQL's current schema, for the checkpoint's name; empty on MySQL; null in a dry run
      */
-    Job next(@Nullable String schema) throws SQLException, InterruptedException {
+    PreparedJob next(@Nullable String schema) throws SQLException, InterruptedException {
         Script.Job job = script.jobs().get(startedJobs);
         startedJobs++;
         if (script.jobs().size() > 1) {
@@ -92,7 +95,7 @@ final class JobList {
         }
         String name = schema == null ? null : change.checkpointName(schema, job.identity());
         SessionSource sessions = runWithRetries(run, () -> scriptRun.beginNextJob(name, run.sessions()));
-        return new Job(change.withTask(job.task()), sessions, name);
+        return new PreparedJob(change.withTask(job.task()), sessions, name);
     }
 
     /**

@@ -1,7 +1,7 @@
 package dev.freno.cli.change;
 
 import dev.freno.cli.terminal.DisplayFormat;
-import dev.freno.client.change.Step;
+import dev.freno.client.change.StepResult;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -10,10 +10,10 @@ final class JobProgress {
     /** Progress is shown as at most 99 % before the last chunk, because more rows may match than were counted. */
     private static final double MOST_SHARE = 0.99;
 
-    private final Step.Ready start;
+    private final StepResult.Ready start;
     private final CompletionForecast byRowsRead = new CompletionForecast();
     private final CompletionForecast byRowsChanged = new CompletionForecast();
-    private Step.@Nullable ChunkDone latest;
+    private StepResult.@Nullable ChunkDone latest;
 
     /** The number of matching rows that the first count found and printed; negative until that count is done. */
     private long announcedRows = -1;
@@ -23,12 +23,12 @@ final class JobProgress {
 
     private long changedAtCount;
 
-    JobProgress(Step.Ready start) {
+    JobProgress(StepResult.Ready start) {
         this.start = start;
     }
 
     /** Records a committed chunk, with the job's elapsed time and the part of that time that was spent waiting. */
-    void recordChunk(Step.ChunkDone chunk, Duration elapsed, Duration held) {
+    void recordChunk(StepResult.ChunkDone chunk, Duration elapsed, Duration held) {
         latest = chunk;
         byRowsRead.addSample(elapsed, held, chunk.seen() - start.seen());
         byRowsChanged.addSample(elapsed, held, rowsChangedInThisRun());
@@ -36,14 +36,14 @@ final class JobProgress {
 
     /** Records a count of the matching rows, and returns how many rows began to match since the previous count. */
     long recordCount(long remaining, long changedBeforeCount) {
-        long arrived = hasCount() ? remaining - remainingAtCount + changedBeforeCount - changedAtCount : 0;
-        announcedRows = hasCount() ? announcedRows : changedBeforeCount + remaining;
+        long arrived = hasMatchingRowCount() ? remaining - remainingAtCount + changedBeforeCount - changedAtCount : 0;
+        announcedRows = hasMatchingRowCount() ? announcedRows : changedBeforeCount + remaining;
         remainingAtCount = remaining;
         changedAtCount = changedBeforeCount;
         return arrived;
     }
 
-    boolean hasCount() {
+    boolean hasMatchingRowCount() {
         return announcedRows >= 0;
     }
 
@@ -52,8 +52,8 @@ final class JobProgress {
     }
 
     /** Returns how many more rows this run has changed than its first count found; 0 if it has changed fewer. */
-    long excessRows() {
-        return hasCount() ? Math.max(0, rowsChangedInThisRun() - announcedRows) : 0;
+    long rowsChangedBeyondFirstCount() {
+        return hasMatchingRowCount() ? Math.max(0, rowsChangedInThisRun() - announcedRows) : 0;
     }
 
     /**
@@ -92,7 +92,7 @@ final class JobProgress {
      * Whether a percentage can be shown for the job. The server's estimate of the table's size can be outdated or
      * missing.
      */
-    boolean hasCompletedFraction() {
+    boolean canShowPercentage() {
         return latest == null || latest.isLast() || latest.estimatedRows() > latest.seen() || expectedRows() > 0;
     }
 

@@ -61,7 +61,7 @@ final class JobSessions implements SessionSource, AutoCloseable {
                     + " THEN set_config('client_connection_check_interval', '1000', true) END";
 
     private final Database database;
-    private final Change.TimingOptions pace;
+    private final ChangeSettings.TimingOptions pace;
     private final StatementCanceller canceller;
     private @Nullable SlowStatementKiller statementLimit;
 
@@ -74,7 +74,7 @@ final class JobSessions implements SessionSource, AutoCloseable {
     private record SessionLimits(Connection connection, Duration statementTimeout) {}
 
     /** Prepares the job's sessions without connecting. {@code warnings} receives complete sentences, on any thread. */
-    JobSessions(Database database, Change.TimingOptions pace, Consumer<String> warnings) {
+    JobSessions(Database database, ChangeSettings.TimingOptions pace, Consumer<String> warnings) {
         this.database = database;
         this.pace = pace;
         this.canceller = new StatementCanceller(database, warnings);
@@ -82,7 +82,7 @@ final class JobSessions implements SessionSource, AutoCloseable {
 
     @Override
     public Connection open() throws SQLException {
-        return canceller.connect();
+        return canceller.openCancellableConnection();
     }
 
     @Override
@@ -96,7 +96,7 @@ final class JobSessions implements SessionSource, AutoCloseable {
         Duration withLockWait = statementTimeout.plus(pace.lockTimeout());
         SessionLimits limits = new SessionLimits(connection, statementTimeout);
         Map<String, String> postgresIdentity = Map.of();
-        if (database.url().kind() == DatabaseUrl.Kind.POSTGRESQL) {
+        if (database.url().kind() == DatabaseUrl.DatabaseProduct.POSTGRESQL) {
             postgresIdentity = setPostgresTimeouts(connection, withLockWait);
         } else if (!limits.equals(sessionLimits)) {
             setMySqlTimeouts(connection, statementTimeout);
@@ -161,7 +161,7 @@ final class JobSessions implements SessionSource, AutoCloseable {
 
     /** Returns a hint for the user if PostgreSQL's row level security may have hidden the table's rows from the job. */
     Optional<String> rowSecurityHint(String table) {
-        if (database.url().kind() != DatabaseUrl.Kind.POSTGRESQL) {
+        if (database.url().kind() != DatabaseUrl.DatabaseProduct.POSTGRESQL) {
             return Optional.empty();
         }
         try (Connection connection = database.connect()) {
@@ -172,7 +172,7 @@ final class JobSessions implements SessionSource, AutoCloseable {
         }
     }
 
-    StatementCanceller canceller() {
+    StatementCanceller statementCanceller() {
         return canceller;
     }
 

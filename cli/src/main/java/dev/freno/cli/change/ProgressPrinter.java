@@ -3,7 +3,7 @@ package dev.freno.cli.change;
 import dev.freno.cli.terminal.DisplayFormat;
 import dev.freno.client.Answer;
 import dev.freno.client.ThrottleListener;
-import dev.freno.client.change.Step;
+import dev.freno.client.change.StepResult;
 import dev.freno.client.change.sql.TableRowCount;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -90,7 +90,7 @@ final class ProgressPrinter implements ThrottleListener {
      * Starts tracking the next job, and prints a line if the job resumes from a checkpoint. If {@code jobTable} is
      * empty, messages name the last table that the job changes.
      */
-    synchronized void onJobStarted(String jobTable, String jobVerb, Step.Ready ready) {
+    synchronized void onJobStarted(String jobTable, String jobVerb, StepResult.Ready ready) {
         JobProgress job = new JobProgress(ready);
         jobs.add(job);
         table = jobTable.isEmpty() && !ready.tables().isEmpty()
@@ -123,7 +123,7 @@ final class ProgressPrinter implements ThrottleListener {
         if (isOver || job.isFinished()) {
             return;
         }
-        if (!job.hasCount()) {
+        if (!job.hasMatchingRowCount()) {
             long total = changedBeforeCount + remaining;
             String count = job.rowsChangedInThisRun() == 0
                     ? RowTotals.formatMatchingRows(total)
@@ -139,11 +139,11 @@ final class ProgressPrinter implements ThrottleListener {
         }
     }
 
-    synchronized void onChunkCommitted(Step.ChunkDone chunk) {
+    synchronized void onChunkCommitted(StepResult.ChunkDone chunk) {
         JobProgress job = jobs.getLast();
         job.recordChunk(chunk, Duration.ofMillis(clock.getAsLong() - jobBeganMillis), held.minus(heldBeforeJob));
         refusal = null;
-        if (job.excessRows() > 0 && !chunk.isLast()) {
+        if (job.rowsChangedBeyondFirstCount() > 0 && !chunk.isLast()) {
             printLineOnce("There are more rows than were counted, because further rows " + NEW_MATCHES);
         }
         refreshProgress();
@@ -191,7 +191,7 @@ final class ProgressPrinter implements ThrottleListener {
     }
 
     /** Returns the latest refused check if the job has been waiting for at least this long; otherwise null. */
-    synchronized @Nullable Answer refusalLastingAtLeast(Duration atLeast) {
+    synchronized @Nullable Answer refusedCheckIfWaitingFor(Duration atLeast) {
         return clock.getAsLong() - refusedMillis >= atLeast.toMillis() ? refusal : null;
     }
 
@@ -207,7 +207,7 @@ final class ProgressPrinter implements ThrottleListener {
      * Returns how long {@code --gentle} pauses after a chunk: as long as the chunk took, up to the limit. Call it
      * exactly once after each chunk.
      */
-    synchronized Duration nextGentlePause(Duration limit) {
+    synchronized Duration pauseAfterChunk(Duration limit) {
         Duration worked = elapsed().minus(held).minus(slowed);
         Duration chunk = worked.minus(workedAtLastRest);
         Duration rest = chunk.isNegative() ? Duration.ZERO : chunk.compareTo(limit) < 0 ? chunk : limit;
@@ -230,16 +230,15 @@ final class ProgressPrinter implements ThrottleListener {
 
     private static String progressBar(JobProgress job) {
         int filled = (int) (job.completedFraction() * BAR_WIDTH);
-        return job.hasCompletedFraction() ? "[" + "#".repeat(filled) + ".".repeat(BAR_WIDTH - filled) + "]  " : "";
+        return job.canShowPercentage() ? "[" + "#".repeat(filled) + ".".repeat(BAR_WIDTH - filled) + "]  " : "";
     }
 
     private String progressText(JobProgress job) {
-        String percent = DisplayFormat.percent(job.completedFraction());
-        String share =
-                job.hasCompletedFraction() ? " ".repeat("100 %".length() - percent.length()) + percent + "  " : "";
+        String percent = DisplayFormat.formatPercent(job.completedFraction());
+        String share = job.canShowPercentage() ? " ".repeat("100 %".length() - percent.length()) + percent + "  " : "";
         long heldMillis = clock.getAsLong() - refusedMillis;
         if (refusal != null && heldMillis >= SHOWN_HOLD_MILLIS) {
-            return share + "held for " + DisplayFormat.duration(heldMillis) + ": "
+            return share + "held for " + DisplayFormat.formatDuration(heldMillis) + ": "
                     + WaitReasons.describeRefusal(refusal);
         }
         RowTotals rows = job.rowsOfAllRuns();
@@ -283,7 +282,7 @@ final class ProgressPrinter implements ThrottleListener {
         RowTotals rows = rowsOfThisRun();
         printLine("Done: " + rows.describe("", verb) + (rows.tables().size() > 1 ? "," : "") + " in "
                 + formatDuration(elapsed()) + "."
-                + describeExcessRows() + describeWaits()
+                + describeRowsBeyondFirstCount() + describeWaits()
                 + (earlier.totalRows() == 0 ? "" : " Earlier runs: " + earlier.describe("", verb) + "."));
     }
 
@@ -296,18 +295,22 @@ final class ProgressPrinter implements ThrottleListener {
         isOver = true;
         boolean hasShare = jobs.size() == 1
                 && !jobs.getLast().isFinished()
-                && jobs.getLast().hasCompletedFraction();
+                && jobs.getLast().canShowPercentage();
         RowTotals earlier = sumOverJobs(JobProgress::rowsOfEarlierRuns);
         printLine("Stopped"
-                + (hasShare ? " at " + DisplayFormat.percent(jobs.getLast().completedFraction()) : "") + ": "
-                + rowsOfThisRun().describe("", verb) + "." + describeExcessRows() + describeWaits()
+                + (hasShare
+                        ? " at " + DisplayFormat.formatPercent(jobs.getLast().completedFraction())
+                        : "") + ": "
+                + rowsOfThisRun().describe("", verb) + "." + describeRowsBeyondFirstCount() + describeWaits()
                 + (refusal == null ? "" : " The job was waiting: " + WaitReasons.describeRefusal(refusal) + ".")
                 + (earlier.totalRows() == 0 ? "" : " Earlier runs: " + earlier.describe("", verb) + ".")
                 + (advice.isEmpty() ? "" : " " + advice));
     }
 
-    private String describeExcessRows() {
-        long rows = jobs.stream().mapToLong(JobProgress::excessRows).sum();
+    private String describeRowsBeyondFirstCount() {
+        long rows = jobs.stream()
+                .mapToLong(JobProgress::rowsChangedBeyondFirstCount)
+                .sum();
         return rows == 0 ? "" : " That is more than were counted: " + RowTotals.formatRows(rows) + " " + NEW_MATCHES;
     }
 
@@ -329,7 +332,7 @@ final class ProgressPrinter implements ThrottleListener {
     static String formatDuration(Duration time) {
         return time.toSeconds() < TENTHS_BELOW_SECONDS
                 ? DisplayFormat.valueWithUnit(time.toMillis() / 1e3, "s")
-                : DisplayFormat.duration(time.toMillis());
+                : DisplayFormat.formatDuration(time.toMillis());
     }
 
     /**
@@ -337,8 +340,11 @@ final class ProgressPrinter implements ThrottleListener {
      *
      * @param tried the rows that a dry run has changed and rolled back; null in a real run
      */
-    synchronized ChangeResult result(
-            StopSwitch.@Nullable Cause stoppedBy, @Nullable String error, @Nullable RowTotals tried, long keptRows) {
+    synchronized ChangeResult buildChangeResult(
+            StopSwitch.@Nullable StopCause stoppedBy,
+            @Nullable String error,
+            @Nullable RowTotals tried,
+            long keptRows) {
         return new ChangeResult(
                 stoppedBy,
                 error,

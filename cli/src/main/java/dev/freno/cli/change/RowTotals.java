@@ -77,12 +77,12 @@ record RowTotals(List<TableRowCount> tables) {
         }
         List<String> parts = tables.stream()
                 .map(count -> formatRows(count.rows()) + " " + auxiliary + pastTenseVerb(count.action()) + " "
-                        + preposition(count.action()) + " " + count.table())
+                        + prepositionForAction(count.action()) + " " + count.table())
                 .toList();
         return String.join(", ", parts.subList(0, parts.size() - 1)) + " and " + parts.getLast();
     }
 
-    private static String preposition(Action action) {
+    private static String prepositionForAction(Action action) {
         return switch (action) {
             case DELETED -> "from";
             case UPDATED -> "in";

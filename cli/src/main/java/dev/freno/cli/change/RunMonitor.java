@@ -52,7 +52,7 @@ final class RunMonitor implements AutoCloseable {
 
     void stopAfter(Duration limit) {
         var _ = timers.schedule(
-                () -> stop.requestStop(StopSwitch.Cause.DEADLINE), limit.toMillis(), TimeUnit.MILLISECONDS);
+                () -> stop.requestStop(StopSwitch.StopCause.DEADLINE), limit.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /**
@@ -64,7 +64,7 @@ final class RunMonitor implements AutoCloseable {
             if (view.isThrottled()) {
                 check.run();
             }
-            Answer refusal = view.refusalLastingAtLeast(LONG_HOLD);
+            Answer refusal = view.refusedCheckIfWaitingFor(LONG_HOLD);
             String advice = refusal == null || !canIgnoreReplicas ? "" : WaitReasons.suggestIgnoreFlag(refusal);
             if (!advice.isEmpty()) {
                 view.printLineOnce(advice);
@@ -78,7 +78,7 @@ final class RunMonitor implements AutoCloseable {
             String message = findNewReplica.get();
             if (message != null) {
                 newReplica = message;
-                stop.requestStop(StopSwitch.Cause.NEW_REPLICA);
+                stop.requestStop(StopSwitch.StopCause.NEW_REPLICA);
             }
         });
     }

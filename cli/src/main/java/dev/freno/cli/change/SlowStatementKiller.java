@@ -39,7 +39,7 @@ final class SlowStatementKiller implements AutoCloseable {
         }
     }
 
-    private synchronized @Nullable WatchedSession session() {
+    private synchronized @Nullable WatchedSession watchedSession() {
         return session;
     }
 
@@ -58,7 +58,7 @@ final class SlowStatementKiller implements AutoCloseable {
     private void pollWhileConnected() throws InterruptedException {
         try (Connection connection = database.connect()) {
             while (true) {
-                WatchedSession watched = session();
+                WatchedSession watched = watchedSession();
                 if (watched == null || !Sql.queryString(connection, SERVER).equals(watched.server)) {
                     // Kill nothing if the job has no session on this server. After a failover, the same connection id
                     // could belong to another application.

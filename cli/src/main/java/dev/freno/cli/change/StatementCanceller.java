@@ -41,12 +41,12 @@ final class StatementCanceller {
     }
 
     /** Opens a connection whose statements can be cancelled. */
-    Connection connect() throws SQLException {
-        CancellableSession session =
-                CancellableSession.of(database.connect(), database.url().kind() == DatabaseUrl.Kind.POSTGRESQL);
+    Connection openCancellableConnection() throws SQLException {
+        CancellableSession session = CancellableSession.of(
+                database.connect(), database.url().kind() == DatabaseUrl.DatabaseProduct.POSTGRESQL);
         sessions.removeIf(CancellableSession::isClosed);
         sessions.add(session);
-        return session.proxy();
+        return session.proxyConnection();
     }
 
     /**
@@ -81,7 +81,7 @@ final class StatementCanceller {
     }
 
     /** Cancels the background queries that count matching rows, and returns when those queries have ended. */
-    void cancelRowCounts() {
+    void cancelCountQueries() {
         try {
             cancel(session -> session.transactionPurpose() == TransactionPurpose.COUNT);
         } catch (InterruptedException interrupted) {

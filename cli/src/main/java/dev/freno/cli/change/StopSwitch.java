@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StopSwitch {
     /** Why a run ended before all its rows were changed. */
-    enum Cause {
+    enum StopCause {
         /** The time limit of {@code --until} or {@code --run-time} was reached. */
         DEADLINE,
         /** The user pressed Ctrl-C, or the process received SIGTERM. */
@@ -33,11 +33,11 @@ final class StopSwitch {
         void run() throws SQLException, InterruptedException;
     }
 
-    private final CompletableFuture<Cause> cause = new CompletableFuture<>();
+    private final CompletableFuture<StopCause> cause = new CompletableFuture<>();
     private @Nullable Thread waitingThread;
 
     /** Asks the run to stop, and returns without waiting. If several stops are requested, the first cause is kept. */
-    synchronized void requestStop(Cause why) {
+    synchronized void requestStop(StopCause why) {
         cause.complete(why);
         if (waitingThread != null) {
             waitingThread.interrupt();
@@ -45,7 +45,7 @@ final class StopSwitch {
     }
 
     /** Returns why the stop was requested; null if no stop was requested. */
-    @Nullable Cause cause() {
+    @Nullable StopCause stopCause() {
         return cause.isDone() ? cause.join() : null;
     }
 

@@ -49,9 +49,9 @@ final class WaitReasons {
         return switch (refusal.metric()) {
             case "load" ->
                 DisplayFormat.pluralize((int) Math.round(value), "session is", "sessions are") + " at work on " + host;
-            case "busy" -> DisplayFormat.oneDecimal(value) + " sessions are at work on " + host;
+            case "busy" -> DisplayFormat.formatWithOneDecimal(value) + " sessions are at work on " + host;
             case "slots" ->
-                "the replication slot " + host + " keeps " + DisplayFormat.percent(value)
+                "the replication slot " + host + " keeps " + DisplayFormat.formatPercent(value)
                         + " of what it may keep of the log";
             case "archiver" -> DisplayFormat.valueWithUnit(value, "B") + " of the log wait to be archived";
             default -> host + " is " + DisplayFormat.valueWithUnit(value, "s") + " behind";

@@ -31,7 +31,7 @@ final class WatchedDatabase implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     private final Database database;
-    private final Change.ThrottleOptions guard;
+    private final ChangeSettings.ThrottleOptions guard;
     private final Replicas replicas;
     private final EmbeddedNode node;
     private final String store;
@@ -41,7 +41,7 @@ final class WatchedDatabase implements AutoCloseable {
      *
      * @param print prints a line for the user; may be called on any thread
      */
-    static WatchedDatabase start(Database database, Change.ThrottleOptions guard, Consumer<String> print)
+    static WatchedDatabase start(Database database, ChangeSettings.ThrottleOptions guard, Consumer<String> print)
             throws SQLException, IOException {
         try (Connection connection = database.connect()) {
             Replicas replicas = Replicas.of(database, connection, guard);
@@ -63,7 +63,7 @@ final class WatchedDatabase implements AutoCloseable {
                                     ? "Watching no replicas"
                                     : "No replicas"
                             : "Watching " + Replicas.formatNames(replicas.names()) + ", limit "
-                                    + DisplayFormat.number(guard.maxLagSeconds()) + " s of lag");
+                                    + DisplayFormat.formatNumber(guard.maxLagSeconds()) + " s of lag");
             return new WatchedDatabase(database, guard, replicas, print);
         }
     }
@@ -74,7 +74,7 @@ final class WatchedDatabase implements AutoCloseable {
      */
     private static void requirePositionPrivilege(Database database, List<InstanceKey> replicas)
             throws IOException, SQLException {
-        if (replicas.isEmpty() || database.url().kind() != DatabaseUrl.Kind.MYSQL) {
+        if (replicas.isEmpty() || database.url().kind() != DatabaseUrl.DatabaseProduct.MYSQL) {
             return;
         }
         for (InstanceKey server : Stream.concat(Stream.of(database.url().server()), replicas.stream())
@@ -97,7 +97,8 @@ final class WatchedDatabase implements AutoCloseable {
      * @throws IllegalStateException if a server refuses the node's login although it accepts the job's, because the job
      *     would then wait forever
      */
-    WatchedDatabase(Database database, Change.ThrottleOptions guard, Replicas replicas, Consumer<String> warnings) {
+    WatchedDatabase(
+            Database database, ChangeSettings.ThrottleOptions guard, Replicas replicas, Consumer<String> warnings) {
         this.database = database;
         this.guard = guard;
         this.replicas = replicas;
@@ -149,8 +150,8 @@ final class WatchedDatabase implements AutoCloseable {
     }
 
     private static StoreConfig defineStore(
-            Database database, Change.ThrottleOptions guard, List<InstanceKey> replicas) {
-        boolean isMySql = database.url().kind() == DatabaseUrl.Kind.MYSQL;
+            Database database, ChangeSettings.ThrottleOptions guard, List<InstanceKey> replicas) {
+        boolean isMySql = database.url().kind() == DatabaseUrl.DatabaseProduct.MYSQL;
         // On MySQL, configure the primary with the key Primary, and do not list it among the probed hosts. The primary
         // may itself replicate from another server, and that lag must not throttle the job.
         List<InstanceKey> hosts = isMySql && !replicas.isEmpty()
@@ -186,7 +187,7 @@ final class WatchedDatabase implements AutoCloseable {
     @Nullable String checkForNewReplica() {
         if (guard.ignoresReplicas()
                 || !guard.replicas().isEmpty()
-                || database.url().kind() == DatabaseUrl.Kind.POSTGRESQL) {
+                || database.url().kind() == DatabaseUrl.DatabaseProduct.POSTGRESQL) {
             // There is no need to look for new replicas if the user chose the replicas with flags, or on PostgreSQL,
             // whose primary also reports the lag of new standbys.
             return null;

@@ -1,6 +1,6 @@
 package dev.freno.cli.command;
 
-import dev.freno.cli.terminal.PlainWriter;
+import dev.freno.cli.terminal.SanitizingWriter;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
@@ -55,16 +55,16 @@ public abstract class FrenoCommand implements Callable<Integer> {
 
     /** Returns standard output for human-readable text, with terminal control characters filtered out. */
     protected final PrintWriter out() {
-        return new PlainWriter(rawOut());
+        return new SanitizingWriter(unfilteredStdout());
     }
 
     /** Returns unfiltered standard output, for machine-readable text such as JSON. */
-    protected final PrintWriter rawOut() {
+    protected final PrintWriter unfilteredStdout() {
         return spec.commandLine().getOut();
     }
 
     protected final PrintWriter err() {
-        return new PlainWriter(spec.commandLine().getErr());
+        return new SanitizingWriter(spec.commandLine().getErr());
     }
 
     /** Prints one or more lines to standard error, so that they stay out of piped output. */

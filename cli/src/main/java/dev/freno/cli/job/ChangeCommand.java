@@ -1,7 +1,7 @@
 package dev.freno.cli.job;
 
-import dev.freno.cli.change.Change;
 import dev.freno.cli.change.ChangeRun;
+import dev.freno.cli.change.ChangeSettings;
 import dev.freno.cli.change.ScriptFile;
 import dev.freno.cli.command.FrenoCommand;
 import dev.freno.cli.command.Signals;
@@ -10,7 +10,7 @@ import dev.freno.cli.login.DatabaseFlags;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.login.ReplicaFlag;
 import dev.freno.cli.terminal.Terminal;
-import dev.freno.client.change.plan.Task;
+import dev.freno.client.change.plan.ChangeTask;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -193,7 +193,7 @@ public final class ChangeCommand extends FrenoCommand {
 
     @Override
     protected int run() throws IOException {
-        Change change;
+        ChangeSettings change;
         DatabaseUrl url;
         try {
             url = ReplicaFlag.addAccounts(database.url(), replicas);
@@ -221,7 +221,7 @@ public final class ChangeCommand extends FrenoCommand {
                 return !run.run() && isInterrupted.get() ? INTERRUPTED : EXIT_OK;
             } finally {
                 if (json) {
-                    rawOut().print(run.resultAsJson());
+                    unfilteredStdout().print(run.resultAsJson());
                 }
             }
         }
@@ -250,10 +250,10 @@ public final class ChangeCommand extends FrenoCommand {
         return isInterrupted;
     }
 
-    private Change buildChange(DatabaseUrl url) {
-        DatabaseUrl.Kind kind = url.kind();
-        Task task = buildTask();
-        if (kind == DatabaseUrl.Kind.MYSQL && maxLag.compareTo(LEAST_LAG) < 0) {
+    private ChangeSettings buildChange(DatabaseUrl url) {
+        DatabaseUrl.DatabaseProduct kind = url.kind();
+        ChangeTask task = buildTask();
+        if (kind == DatabaseUrl.DatabaseProduct.MYSQL && maxLag.compareTo(LEAST_LAG) < 0) {
             throw new IllegalArgumentException(
                     "--max-lag: on MySQL and MariaDB, freno cannot measure less than " + LEAST_LAG.toMillis() + "ms");
         }
@@ -277,7 +277,7 @@ public final class ChangeCommand extends FrenoCommand {
         if (service != null && store == null) {
             throw new IllegalArgumentException("--store is missing: which store does the job write to?");
         }
-        Change.ThrottleOptions guard = new Change.ThrottleOptions(
+        ChangeSettings.ThrottleOptions guard = new ChangeSettings.ThrottleOptions(
                 service,
                 store == null ? "" : store.contains("/") ? store : kind.storeType() + "/" + store,
                 app,
@@ -288,15 +288,15 @@ public final class ChangeCommand extends FrenoCommand {
                 ignoreReplicas,
                 ignored,
                 maxBusy);
-        return new Change(
+        return new ChangeSettings(
                 task,
                 name == null ? "" : name,
                 guard,
-                new Change.TimingOptions(chunkTime, lockTimeout, runTimeLimit(), gentle, childrenFirst),
+                new ChangeSettings.TimingOptions(chunkTime, lockTimeout, runTimeLimit(), gentle, childrenFirst),
                 atMost);
     }
 
-    private Task buildTask() {
+    private ChangeTask buildTask() {
         if (deleteFrom == null && update == null) {
             if (statements.isEmpty() && file == null) {
                 throw new IllegalArgumentException(
@@ -306,7 +306,7 @@ public final class ChangeCommand extends FrenoCommand {
                 throw new IllegalArgumentException(
                         "--where, --set and --move-to are only for --delete-from and --update");
             }
-            return new Task.Statements(table, readScript());
+            return new ChangeTask.Statements(table, readScript());
         }
         String changed = deleteFrom == null ? update : deleteFrom;
         if (!statements.isEmpty() || file != null || table != null || (deleteFrom != null && update != null)) {
@@ -321,7 +321,7 @@ public final class ChangeCommand extends FrenoCommand {
             if (set != null) {
                 throw new IllegalArgumentException("--set is only for --update");
             }
-            return new Task.Delete(deleteFrom, where, moveTo);
+            return new ChangeTask.Delete(deleteFrom, where, moveTo);
         }
         if (set == null || moveTo != null) {
             throw new IllegalArgumentException(
@@ -329,7 +329,7 @@ public final class ChangeCommand extends FrenoCommand {
                             ? "--set is missing: what is to change, for example --set \"state = 'old'\"?"
                             : "--move-to is only for --delete-from");
         }
-        return new Task.Update(String.valueOf(update), set, where);
+        return new ChangeTask.Update(String.valueOf(update), set, where);
     }
 
     private List<String> readScript() {

@@ -31,11 +31,11 @@ public final class CheckCommand extends SingleRequestCommand {
 
     @Override
     protected boolean hasPrintableResult(NodeResponse answer) {
-        return CheckResponse.read(answer.fields()).reason() != null;
+        return CheckResponse.fromJson(answer.fields()).reason() != null;
     }
 
     @Override
     protected void printAnswer(JsonFields answer, PrintWriter out) {
-        out.println(job.describeAnswer(CheckResponse.read(answer)));
+        out.println(job.describeAnswer(CheckResponse.fromJson(answer)));
     }
 }

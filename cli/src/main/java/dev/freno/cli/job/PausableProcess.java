@@ -136,7 +136,7 @@ final class PausableProcess implements AutoCloseable {
     /**
      * Pauses the child process again after an outside SIGCONT, such as the shell's {@code fg}, if it should be paused.
      */
-    synchronized void pauseAgainIfNeeded() {
+    synchronized void pauseAgainIfResumedExternally() {
         if (isPaused) {
             pause();
         }

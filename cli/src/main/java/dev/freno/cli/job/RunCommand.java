@@ -76,7 +76,7 @@ public final class RunCommand extends WaitingCommand {
         Signals.installHandler("TERM", () -> process.terminate("TERM"));
         Signals.installHandler("HUP", () -> process.terminate("HUP"));
         Signals.installHandler("INT", hasTerminal() ? process::resumeForCtrlC : process::interrupt);
-        Signals.installHandler("CONT", process::pauseAgainIfNeeded);
+        Signals.installHandler("CONT", process::pauseAgainIfResumedExternally);
     }
 
     private static boolean hasTerminal() {

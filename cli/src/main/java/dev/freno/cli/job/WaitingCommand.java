@@ -48,8 +48,8 @@ abstract class WaitingCommand extends NodeCommand {
             NodeRequest target =
                     job.buildRequest("/check").withParameter("wait", wait.isZero() ? null : wait.toMillis() + "ms");
             NodeResponse answer = node.sendRequest("GET", target.toString(), wait);
-            CheckResponse check = CheckResponse.read(answer.fields());
-            String reason = DisplayFormat.orEmpty(check.reason());
+            CheckResponse check = CheckResponse.fromJson(answer.fields());
+            String reason = DisplayFormat.nullToEmpty(check.reason());
             if (answer.status() == HttpURLConnection.HTTP_NOT_FOUND) {
                 // Send the next check to another node, because HTTP 404 can mean that this node has no leader.
                 node.switchToNextNode();

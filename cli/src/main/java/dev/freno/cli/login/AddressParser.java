@@ -1,6 +1,6 @@
 package dev.freno.cli.login;
 
-import dev.freno.cli.login.DatabaseUrl.Kind;
+import dev.freno.cli.login.DatabaseUrl.DatabaseProduct;
 import dev.freno.cli.login.DatabaseUrl.Transport;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -56,15 +56,15 @@ final class AddressParser {
         }
         Map<String, String> settings = new LinkedHashMap<>();
         values.forEach((name, value) ->
-                DriverOptions.addOption(settings, Kind.POSTGRESQL, name, value, name + " in the address"));
-        return DatabaseUrl.forDatabaseName(Kind.POSTGRESQL, "").withSettings(settings);
+                DriverOptions.addOption(settings, DatabaseProduct.POSTGRESQL, name, value, name + " in the address"));
+        return DatabaseUrl.forDatabaseName(DatabaseProduct.POSTGRESQL, "").withSettings(settings);
     }
 
     private static DatabaseUrl parseUrl(Matcher url) {
-        Kind kind =
+        DatabaseProduct kind =
                 switch (url.group("kind")) {
-                    case "mysql", "mysql2", "mariadb" -> Kind.MYSQL;
-                    case "postgresql", "postgres", "postgis" -> Kind.POSTGRESQL;
+                    case "mysql", "mysql2", "mariadb" -> DatabaseProduct.MYSQL;
+                    case "postgresql", "postgres", "postgis" -> DatabaseProduct.POSTGRESQL;
                     default ->
                         throw new IllegalArgumentException("'" + url.group("kind")
                                 + "' is no database that freno knows: write mysql://, mariadb:// or postgresql://");
@@ -87,12 +87,12 @@ final class AddressParser {
         }
         // As in libpq, a URL parameter such as ?port=5433 overrides the host, port, user or database before the "?".
         DatabaseUrl address = new DatabaseUrl(kind, settings, Transport.TCP, Map.of())
-                .withDefault("host", String.join(",", hosts))
-                .withDefault("port", ports.stream().allMatch(String::isEmpty) ? "" : String.join(",", ports))
-                .withDefault("dbname", urlDecode(url.group("database")))
-                .withDefault("user", urlDecode(url.group("user")))
-                .withDefault("password", urlDecode(url.group("password")));
-        return kind == Kind.MYSQL ? withMySqlSocket(address) : address;
+                .withDefaultSetting("host", String.join(",", hosts))
+                .withDefaultSetting("port", ports.stream().allMatch(String::isEmpty) ? "" : String.join(",", ports))
+                .withDefaultSetting("dbname", urlDecode(url.group("database")))
+                .withDefaultSetting("user", urlDecode(url.group("user")))
+                .withDefaultSetting("password", urlDecode(url.group("password")));
+        return kind == DatabaseProduct.MYSQL ? withMySqlSocket(address) : address;
     }
 
     /**

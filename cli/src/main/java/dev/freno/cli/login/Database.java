@@ -1,6 +1,6 @@
 package dev.freno.cli.login;
 
-import dev.freno.cli.login.DatabaseUrl.Kind;
+import dev.freno.cli.login.DatabaseUrl.DatabaseProduct;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.config.Secret;
@@ -67,7 +67,7 @@ public record Database(DatabaseUrl url) implements ServerLoginProvider {
         } catch (IOException unusableFile) {
             throw new SQLException(unusableFile.getMessage(), unusableFile);
         }
-        return server.kind() == Kind.MYSQL ? MySqlSessions.open(server) : PostgresSessions.open(server);
+        return server.kind() == DatabaseProduct.MYSQL ? MySqlSessions.open(server) : PostgresSessions.open(server);
     }
 
     @Override
@@ -96,7 +96,7 @@ public record Database(DatabaseUrl url) implements ServerLoginProvider {
      * Returns a copy of a store's configuration whose probes use this command's database user, password and TLS
      * settings.
      */
-    public StoreConfig withLogins(StoreConfig store) {
+    public StoreConfig applyLoginsToStore(StoreConfig store) {
         return new StoreConfig(
                 store.spec(),
                 ServerSettings.of(store).withLogins(this),
@@ -120,7 +120,7 @@ public record Database(DatabaseUrl url) implements ServerLoginProvider {
                     mode, mode.verifiesCertificates() ? TlsFiles.of(byTcp).caFile() : null);
         }
         try {
-            open(url.kind() == Kind.MYSQL
+            open(url.kind() == DatabaseProduct.MYSQL
                             ? byTcp.withSetting("sslMode", "trust")
                             : byTcp.withSetting("sslmode", "require"))
                     .close();
@@ -164,7 +164,7 @@ public record Database(DatabaseUrl url) implements ServerLoginProvider {
     @SuppressWarnings("SystemConsoleNull") // In JDK 25, System.console() returns null if there is no terminal.
     public Database verifyLogin() throws SQLException {
         try {
-            return new Database(ServerSearch.find(url));
+            return new Database(DatabaseServerFinder.findServer(url));
         } catch (SQLException refused) {
             boolean wantsPassphrase =
                     SqlConnection.findCause(refused, ClientCertificate.PassphraseNeeded.class) != null;
@@ -175,7 +175,8 @@ public record Database(DatabaseUrl url) implements ServerLoginProvider {
             }
             char[] secret = wantsPassphrase
                     ? console.readPassword("Passphrase of the client certificate's key: ")
-                    : console.readPassword("Password of %s at %s: ", url.user(), ServerSearch.describeEndpoint(url));
+                    : console.readPassword(
+                            "Password of %s at %s: ", url.user(), DatabaseServerFinder.describeEndpoint(url));
             if (secret == null || secret.length == 0) {
                 throw refused;
             }
@@ -210,7 +211,8 @@ public record Database(DatabaseUrl url) implements ServerLoginProvider {
      */
     public String describeServer(Connection connection) throws SQLException {
         InstanceKey server = url.server();
-        String schema = url.kind() == Kind.POSTGRESQL ? Sql.queryString(connection, "SELECT current_schema()") : "";
+        String schema =
+                url.kind() == DatabaseProduct.POSTGRESQL ? Sql.queryString(connection, "SELECT current_schema()") : "";
         DatabaseMetaData product = connection.getMetaData();
         return url.database() + " on "
                 + (server.port() == url.kind().defaultPort() ? server.host() : server)
@@ -225,7 +227,7 @@ public record Database(DatabaseUrl url) implements ServerLoginProvider {
      * @param table the table as the job's SQL names it; empty if the name is not known
      */
     public String rowSecurityHint(Connection connection, String table) throws SQLException {
-        if (url.kind() == Kind.MYSQL || table.isEmpty()) {
+        if (url.kind() == DatabaseProduct.MYSQL || table.isEmpty()) {
             return "";
         }
         try {
@@ -246,7 +248,7 @@ public record Database(DatabaseUrl url) implements ServerLoginProvider {
 
     /** Whether the account may count the active sessions of other accounts. */
     public boolean canSeeOtherSessions(Connection connection) throws SQLException {
-        if (url.kind() == Kind.POSTGRESQL) {
+        if (url.kind() == DatabaseProduct.POSTGRESQL) {
             return "t".equals(Sql.queryString(connection, "SELECT pg_has_role('pg_read_all_stats', 'usage')"));
         }
         try {
@@ -265,7 +267,7 @@ public record Database(DatabaseUrl url) implements ServerLoginProvider {
         try (Connection connection = connect(server)) {
             return isMariaDb(connection)
                     || Sql.queryString(connection, "SELECT @@global.gtid_mode").startsWith("ON")
-                    || queryWithFallback(connection, "SHOW REPLICA STATUS", "SHOW SLAVE STATUS") != null;
+                    || queryWithLegacyFallback(connection, "SHOW REPLICA STATUS", "SHOW SLAVE STATUS") != null;
         } catch (SQLException refused) {
             return refused.getErrorCode() != MISSING_RIGHT_IN_MYSQL;
         }
@@ -289,7 +291,7 @@ public record Database(DatabaseUrl url) implements ServerLoginProvider {
      * Runs a query such as {@code SHOW REPLICA STATUS}, and after a syntax error its older form, {@code SHOW SLAVE
      * STATUS}.
      */
-    public static List<Map<String, String>> queryWithFallback(Connection connection, String sql, String olderSql)
+    public static List<Map<String, String>> queryWithLegacyFallback(Connection connection, String sql, String olderSql)
             throws SQLException {
         try {
             return Sql.queryRows(connection, sql);

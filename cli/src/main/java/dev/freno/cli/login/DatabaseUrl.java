@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
  * @param replicaLogins the settings that differ on replicas, by {@code host:port} or {@link #ALL_REPLICAS}
  */
 public record DatabaseUrl(
-        Kind kind, Map<String, String> settings, Transport transport, Map<String, Map<String, String>> replicaLogins) {
+        DatabaseProduct kind,
+        Map<String, String> settings,
+        Transport transport,
+        Map<String, Map<String, String>> replicaLogins) {
     static final String ALL_REPLICAS = "*";
 
     /** The setting that marks an address as used only for monitoring, added by {@link #forMonitoring}. */
@@ -30,7 +33,7 @@ public record DatabaseUrl(
     private static final String LOCALHOST = "localhost";
 
     /** The database product: MySQL or PostgreSQL. MariaDB counts as MySQL. */
-    public enum Kind {
+    public enum DatabaseProduct {
         MYSQL("mysql", "MySQL", "mariadb", 3306, "MYSQL_PWD or ~/.my.cnf"),
         POSTGRESQL("postgresql", "PostgreSQL", "postgresql", 5432, "PGPASSWORD or ~/.pgpass");
 
@@ -42,7 +45,7 @@ public record DatabaseUrl(
         private final int port;
         private final String passwordPlaces;
 
-        Kind(String store, String section, String driver, int port, String passwordPlaces) {
+        DatabaseProduct(String store, String section, String driver, int port, String passwordPlaces) {
             this.store = store;
             this.section = section;
             this.driver = driver;
@@ -61,7 +64,7 @@ public record DatabaseUrl(
         }
 
         /** Names the variable and the file in which freno looks for a password, such as "PGPASSWORD or ~/.pgpass". */
-        public String passwordSources() {
+        public String describePasswordSources() {
             return passwordPlaces;
         }
     }
@@ -100,12 +103,12 @@ public record DatabaseUrl(
      * Returns the address that {@code psql NAME} or {@code mysql NAME} would use, without a fallback from socket to
      * TCP.
      */
-    static DatabaseUrl forDatabaseName(Kind kind, String database) {
-        return new DatabaseUrl(kind, Map.of(), Transport.SOCKET, Map.of()).withDefault("dbname", database);
+    static DatabaseUrl forDatabaseName(DatabaseProduct kind, String database) {
+        return new DatabaseUrl(kind, Map.of(), Transport.SOCKET, Map.of()).withDefaultSetting("dbname", database);
     }
 
     /** Returns a copy of this address with a default for a setting. A value that the address already has is kept. */
-    DatabaseUrl withDefault(String setting, String value) {
+    DatabaseUrl withDefaultSetting(String setting, String value) {
         return value.isEmpty() || !setting(setting).isEmpty() ? this : withSetting(setting, value);
     }
 
@@ -176,7 +179,7 @@ public record DatabaseUrl(
                 throw new IllegalArgumentException("freno cannot connect to the abstract socket " + hosts[i]
                         + ": use a socket in a directory, or TCP");
             }
-            String port = settingElement("port", isOnePort ? 0 : i);
+            String port = elementOfListSetting("port", isOnePort ? 0 : i);
             if (!port.matches("\\d{0,5}")) {
                 throw new IllegalArgumentException("the port of the database is not a number");
             }
@@ -188,7 +191,7 @@ public record DatabaseUrl(
     }
 
     /** Returns one element of a comma-separated setting, such as the second host; empty if the list is shorter. */
-    private String settingElement(String setting, int index) {
+    private String elementOfListSetting(String setting, int index) {
         String[] elements = setting(setting).split(",", -1);
         return index < elements.length ? elements[index].strip() : "";
     }
@@ -202,9 +205,9 @@ public record DatabaseUrl(
         List<DatabaseUrl> addresses = new ArrayList<>();
         for (int i = 0; i < servers.size(); i++) {
             InstanceKey server = servers.get(i);
-            DatabaseUrl address = withHostAndPort(server).withSetting("hostaddr", settingElement("hostaddr", i));
-            String host = settingElement("host", i);
-            if (kind == Kind.POSTGRESQL && host.startsWith("/")) {
+            DatabaseUrl address = withHostAndPort(server).withSetting("hostaddr", elementOfListSetting("hostaddr", i));
+            String host = elementOfListSetting("host", i);
+            if (kind == DatabaseProduct.POSTGRESQL && host.startsWith("/")) {
                 address = address.withSetting(
                                 "socket", postgresSocket(host, server.port()).toString())
                         .withTransport(Transport.SOCKET);
@@ -228,7 +231,7 @@ public record DatabaseUrl(
      */
     private DatabaseUrl withPasswordFromFile() {
         String file = setting("passfile");
-        String password = file.isEmpty() ? "" : PasswordFile.findPassword(Path.of(file), this);
+        String password = file.isEmpty() ? "" : PgpassFile.findPassword(Path.of(file), this);
         return password.isEmpty() ? this : withSetting("password", password);
     }
 
@@ -243,7 +246,7 @@ public record DatabaseUrl(
         // replica's account may lack the privileges.
         DatabaseUrl replica = withHostAndPort(server)
                 .forMonitoring()
-                .withSetting(kind == Kind.MYSQL ? "initSql" : "hostaddr", "")
+                .withSetting(kind == DatabaseProduct.MYSQL ? "initSql" : "hostaddr", "")
                 .withTransport(Transport.TCP);
         for (Map.Entry<String, String> setting : login.entrySet()) {
             replica = replica.withSetting(setting.getKey(), setting.getValue());
@@ -271,7 +274,7 @@ public record DatabaseUrl(
                     case "verify-full" -> TlsSettings.Mode.VERIFY_FULL;
                     default ->
                         throw new IllegalArgumentException("'" + tlsSetting() + "' is no TLS mode. Use "
-                                + (kind == Kind.MYSQL
+                                + (kind == DatabaseProduct.MYSQL
                                         ? "DISABLED, PREFERRED, REQUIRED, VERIFY_CA or VERIFY_IDENTITY"
                                         : "disable, allow, prefer, require, verify-ca or verify-full"));
                 };
@@ -280,7 +283,7 @@ public record DatabaseUrl(
         }
         // Verify no certificate on a Unix socket, which file permissions protect. PostgreSQL has no TLS on a socket,
         // but a MySQL account with REQUIRE SSL may need it there.
-        return kind == Kind.POSTGRESQL ? TlsSettings.Mode.DISABLED : TlsSettings.Mode.REQUIRED;
+        return kind == DatabaseProduct.POSTGRESQL ? TlsSettings.Mode.DISABLED : TlsSettings.Mode.REQUIRED;
     }
 
     /** Whether freno falls back to an unencrypted session if the server does not offer TLS. */
@@ -294,9 +297,9 @@ public record DatabaseUrl(
      * is configured.
      */
     private String tlsSetting() {
-        String mode = setting(kind == Kind.MYSQL ? "sslMode" : "sslmode");
+        String mode = setting(kind == DatabaseProduct.MYSQL ? "sslMode" : "sslmode");
         if (mode.isEmpty()) {
-            return kind == Kind.MYSQL && TlsFiles.hasCaCertificate(settings) ? "verify-ca" : Database.PREFER;
+            return kind == DatabaseProduct.MYSQL && TlsFiles.hasCaCertificate(settings) ? "verify-ca" : Database.PREFER;
         }
         return mode.toLowerCase(Locale.ROOT).replace('_', '-');
     }

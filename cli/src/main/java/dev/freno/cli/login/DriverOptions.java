@@ -114,8 +114,12 @@ final class DriverOptions {
      * @throws IllegalArgumentException if freno does not support the option
      */
     static void addOption(
-            Map<String, String> settings, DatabaseUrl.Kind kind, String option, String value, String source) {
-        boolean isMySql = kind == DatabaseUrl.Kind.MYSQL;
+            Map<String, String> settings,
+            DatabaseUrl.DatabaseProduct kind,
+            String option,
+            String value,
+            String source) {
+        boolean isMySql = kind == DatabaseUrl.DatabaseProduct.MYSQL;
         String written = option.toLowerCase(Locale.ROOT).replaceAll("[-_]", "");
         String word = (isMySql ? MYSQL_NAMES : POSTGRESQL_NAMES).getOrDefault(written, written);
         if (WITHOUT_EFFECT.contains(word) || FULFILLED.contains(word + "=" + value)) {
@@ -143,7 +147,7 @@ final class DriverOptions {
     /**
      * Returns an option's name as the JDBC driver spells it, such as {@code sslMode}; empty if there is no such option.
      */
-    private static String findDriverOptionName(DatabaseUrl.Kind kind, String word) {
+    private static String findDriverOptionName(DatabaseUrl.DatabaseProduct kind, String word) {
         String url = "jdbc:" + kind.driver + "://localhost/";
         try {
             return Stream.of(DriverManager.getDriver(url).getPropertyInfo(url, new Properties()))

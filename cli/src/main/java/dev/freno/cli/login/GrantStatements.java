@@ -1,6 +1,6 @@
 package dev.freno.cli.login;
 
-import dev.freno.cli.login.DatabaseUrl.Kind;
+import dev.freno.cli.login.DatabaseUrl.DatabaseProduct;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.server.net.ServerVersion;
 import java.sql.Connection;
@@ -70,7 +70,7 @@ final class GrantStatements {
     }
 
     String forPrivilege(Privilege right) throws SQLException {
-        if (url.kind() == Kind.POSTGRESQL) {
+        if (url.kind() == DatabaseProduct.POSTGRESQL) {
             return "GRANT pg_monitor TO " + currentAccount();
         }
         ServerVersion version = ServerVersion.parse(Sql.queryString(connection, "SELECT VERSION()"));
@@ -95,7 +95,9 @@ final class GrantStatements {
      */
     List<String> forFailure(SQLException failure) throws SQLException {
         String message = String.valueOf(failure.getMessage());
-        return url.kind() == Kind.MYSQL ? forMySqlError(failure.getErrorCode(), message) : forPostgresError(message);
+        return url.kind() == DatabaseProduct.MYSQL
+                ? forMySqlError(failure.getErrorCode(), message)
+                : forPostgresError(message);
     }
 
     private List<String> forMySqlError(int code, String message) throws SQLException {
@@ -212,7 +214,7 @@ final class GrantStatements {
      * role.
      */
     private String currentAccount() throws SQLException {
-        if (url.kind() == Kind.POSTGRESQL) {
+        if (url.kind() == DatabaseProduct.POSTGRESQL) {
             return Sql.queryString(connection, "SELECT quote_ident(current_user)");
         }
         String account = Sql.queryString(connection, "SELECT CURRENT_USER()").replace("'", "''");

@@ -1,6 +1,6 @@
 package dev.freno.cli.login;
 
-import dev.freno.cli.login.DatabaseUrl.Kind;
+import dev.freno.cli.login.DatabaseUrl.DatabaseProduct;
 import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.server.net.SqlConnection;
 import java.nio.file.Files;
@@ -71,12 +71,12 @@ final class LoginErrors {
                     + " address");
         }
         if (needsPassword(failure)) {
-            lines.add("The password comes from " + url.kind().passwordSources());
-            if (url.kind() == Kind.MYSQL) {
+            lines.add("The password comes from " + url.kind().describePasswordSources());
+            if (url.kind() == DatabaseProduct.MYSQL) {
                 lines.addAll(describeIgnoredFiles(LoginResolver.ofThisProcess().home()));
             }
         }
-        if (url.kind() == Kind.MYSQL
+        if (url.kind() == DatabaseProduct.MYSQL
                 && url.isTlsOptional()
                 && SqlConnection.findCause(failure, SSLException.class) != null) {
             lines.add("The server offers TLS, but the handshake failed. If the server has nothing newer than TLS 1.1,"
@@ -93,7 +93,7 @@ final class LoginErrors {
 
     private static List<String> describeIgnoredFiles(Path home) {
         List<String> notes = new ArrayList<>();
-        if (OptionFiles.isWorldWritable(home.resolve(".my.cnf"))) {
+        if (MySqlOptionFiles.isWorldWritable(home.resolve(".my.cnf"))) {
             notes.add("Like mysql, freno ignores ~/.my.cnf because everybody can write to it: chmod 600 ~/.my.cnf");
         }
         if (Files.exists(home.resolve(".mylogin.cnf"))) {
@@ -107,9 +107,9 @@ final class LoginErrors {
      * open the job's database, freno connects to {@code postgres}, or on MySQL to no database.
      */
     private static List<String> suggestGrants(DatabaseUrl url, SQLException failure, List<String> statements) {
-        for (String database : List.of(url.database(), url.kind() == Kind.MYSQL ? "" : "postgres")) {
+        for (String database : List.of(url.database(), url.kind() == DatabaseProduct.MYSQL ? "" : "postgres")) {
             try (Connection connection =
-                    new Database(ServerSearch.find(url.withSetting("dbname", database))).connect()) {
+                    new Database(DatabaseServerFinder.findServer(url.withSetting("dbname", database))).connect()) {
                 return new GrantStatements(connection, url, statements).forFailure(failure);
             } catch (SQLException refused) {
                 // If no login succeeds, the user sees only the server's error message, without a suggested GRANT.

@@ -1,6 +1,6 @@
 package dev.freno.cli.login;
 
-import dev.freno.cli.login.DatabaseUrl.Kind;
+import dev.freno.cli.login.DatabaseUrl.DatabaseProduct;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -88,32 +88,32 @@ public record LoginResolver(
             return fillInDefaults(DatabaseUrl.forDatabaseName(inferDatabaseKind(), ""));
         }
         if (DATABASE_NAME.matcher(text).matches()) {
-            DatabaseUrl inMySql = fillInDefaults(DatabaseUrl.forDatabaseName(Kind.MYSQL, text));
+            DatabaseUrl inMySql = fillInDefaults(DatabaseUrl.forDatabaseName(DatabaseProduct.MYSQL, text));
             return defaultsFile != null
                     ? inMySql
-                    : ServerSearch.choosePostgresOrMySql(
-                            fillInDefaults(DatabaseUrl.forDatabaseName(Kind.POSTGRESQL, text)), inMySql);
+                    : DatabaseServerFinder.choosePostgresOrMySql(
+                            fillInDefaults(DatabaseUrl.forDatabaseName(DatabaseProduct.POSTGRESQL, text)), inMySql);
         }
         DatabaseUrl address = DatabaseUrl.parse(text);
         if (!argument.isEmpty() && !address.password().isEmpty()) {
             throw new IllegalArgumentException(
                     "everybody on this machine can see a password in a command line. Put the address into"
                             + " DATABASE_URL, or the password into "
-                            + address.kind().passwordSources());
+                            + address.kind().describePasswordSources());
         }
         return fillInDefaults(address);
     }
 
-    private Kind inferDatabaseKind() {
+    private DatabaseProduct inferDatabaseKind() {
         if (defaultsFile != null) {
-            return Kind.MYSQL;
+            return DatabaseProduct.MYSQL;
         }
         if (POSTGRES_TARGET_VARIABLES.stream()
                 .allMatch(name -> environmentVariable(name).isEmpty())) {
             throw new IllegalArgumentException(
                     "--database is missing, such as --database shop or --database postgresql://job@db1/shop");
         }
-        return Kind.POSTGRESQL;
+        return DatabaseProduct.POSTGRESQL;
     }
 
     /**
@@ -122,11 +122,11 @@ public record LoginResolver(
      * @throws IllegalArgumentException naming the setting that freno cannot honour
      */
     public DatabaseUrl fillInDefaults(DatabaseUrl address) {
-        if (address.kind() == Kind.POSTGRESQL && defaultsFile != null) {
+        if (address.kind() == DatabaseProduct.POSTGRESQL && defaultsFile != null) {
             throw new IllegalArgumentException(
                     "--defaults-file is for MySQL and MariaDB. PostgreSQL has PGSERVICEFILE and PGPASSFILE");
         }
-        DatabaseUrl complete = address.kind() == Kind.POSTGRESQL
+        DatabaseUrl complete = address.kind() == DatabaseProduct.POSTGRESQL
                 ? new PostgresDefaults(this).applyTo(address)
                 : new MySqlDefaults(this).applyTo(address);
         complete.requireValid();
@@ -142,7 +142,7 @@ public record LoginResolver(
      * Copies an environment variable such as {@code PGHOST} to its connection option, unless that option is set
      * already.
      */
-    void addOptionFromVariable(Map<String, String> settings, Kind kind, String variable, String option) {
+    void addOptionFromVariable(Map<String, String> settings, DatabaseProduct kind, String variable, String option) {
         if (!environmentVariable(variable).isEmpty()) {
             DriverOptions.addOption(settings, kind, option, environmentVariable(variable), variable);
         }

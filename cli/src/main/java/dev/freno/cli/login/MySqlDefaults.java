@@ -1,8 +1,8 @@
 package dev.freno.cli.login;
 
-import dev.freno.cli.login.DatabaseUrl.Kind;
+import dev.freno.cli.login.DatabaseUrl.DatabaseProduct;
 import dev.freno.cli.login.DatabaseUrl.Transport;
-import dev.freno.cli.login.OptionFiles.Option;
+import dev.freno.cli.login.MySqlOptionFiles.Option;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -53,15 +53,16 @@ final class MySqlDefaults {
      * Fills in the settings that a MySQL address lacks: first from the option files, then from environment variables.
      */
     DatabaseUrl applyTo(DatabaseUrl address) {
-        List<Option> options = OptionFiles.read(optionFiles());
+        List<Option> options = MySqlOptionFiles.read(optionFiles());
         Map<String, String> settings = new HashMap<>(address.settings());
         addOptions(settings, options, this::isClientGroup);
-        VARIABLES.forEach((variable, option) -> login.addOptionFromVariable(settings, Kind.MYSQL, variable, option));
+        VARIABLES.forEach(
+                (variable, option) -> login.addOptionFromVariable(settings, DatabaseProduct.MYSQL, variable, option));
         Map<String, String> ofReplicas = new HashMap<>();
         addOptions(ofReplicas, options, REPLICA_GROUP::equals);
         ofReplicas.keySet().removeAll(Set.of("host", "port", "socket", "protocol", "dbname"));
         DatabaseUrl complete = address.withSettings(settings)
-                .withDefault("user", login.systemUser())
+                .withDefaultSetting("user", login.systemUser())
                 .withReplicaLogin(DatabaseUrl.ALL_REPLICAS, ofReplicas);
         if (complete.database().isEmpty()) {
             throw new IllegalArgumentException("the address names no database, such as shop in mysql://job@db1/shop");
@@ -75,7 +76,7 @@ final class MySqlDefaults {
             if (!TextFiles.isReadable(defaultsFile)) {
                 throw new IllegalArgumentException("--defaults-file: " + defaultsFile + " is not a readable file");
             }
-            if (OptionFiles.isWorldWritable(defaultsFile)) {
+            if (MySqlOptionFiles.isWorldWritable(defaultsFile)) {
                 throw new IllegalArgumentException("--defaults-file: everybody can write to " + defaultsFile
                         + ", so mysql ignores it. Run chmod 600 " + defaultsFile);
             }
@@ -115,7 +116,7 @@ final class MySqlDefaults {
         last.forEach((name, option) -> {
             if (!name.equals("ssl") && !name.equals(VERIFY) && !option.value().isEmpty()) {
                 String value = name.startsWith("ssl-") ? login.expandHome(option.value()) : option.value();
-                DriverOptions.addOption(settings, Kind.MYSQL, name, value, name + " in " + option.file());
+                DriverOptions.addOption(settings, DatabaseProduct.MYSQL, name, value, name + " in " + option.file());
             }
         });
         if (!tlsMode.isEmpty()) {
@@ -144,10 +145,10 @@ final class MySqlDefaults {
         Option ssl = options.get("ssl");
         Option verify = options.get(VERIFY);
         boolean hasAuthority = options.containsKey("ssl-ca") || options.containsKey("ssl-capath");
-        if (ssl != null && isOff(ssl)) {
+        if (ssl != null && isOptionDisabled(ssl)) {
             return "disable";
         }
-        if (verify != null && !isOff(verify)) {
+        if (verify != null && !isOptionDisabled(verify)) {
             return "verify-full";
         }
         if (hasAuthority) {
@@ -156,7 +157,7 @@ final class MySqlDefaults {
         return ssl == null ? "" : "trust";
     }
 
-    private static boolean isOff(Option option) {
+    private static boolean isOptionDisabled(Option option) {
         return OFF.contains(option.value().toLowerCase(Locale.ROOT));
     }
 

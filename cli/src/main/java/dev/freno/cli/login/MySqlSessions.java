@@ -68,7 +68,7 @@ final class MySqlSessions {
         options.setProperty("tlsSocketType", TLS_PLUGIN);
         options.setProperty("sslMode", driverSslMode(url.tlsMode()));
         RedirectedSocket.addTargetToOptions(options, url);
-        TlsFiles.of(url).addTo(options);
+        TlsFiles.of(url).addToDriverOptions(options);
         String jdbcUrl = "jdbc:mariadb://" + url.server() + "/" + (url.isForMonitoring() ? "" : url.database());
         Connection connection;
         try {
@@ -122,12 +122,12 @@ final class MySqlSessions {
     private static Connection openWithTlsIfOffered(DatabaseUrl url, String jdbcUrl, Properties options)
             throws SQLException {
         int timeoutMillis = Configuration.parse(jdbcUrl, options).connectTimeout();
-        GreetingReplaySocket socket = new GreetingReplaySocket(options);
+        HandshakeReplaySocket socket = new HandshakeReplaySocket(options);
         try {
             socket.connect(
                     new InetSocketAddress(url.server().host(), url.server().port()), timeoutMillis);
             socket.setSoTimeout(timeoutMillis);
-            if (!socket.readGreeting().offersTls()) {
+            if (!socket.readHandshakePacket().offersTls()) {
                 options.setProperty("sslMode", driverSslMode(TlsSettings.Mode.DISABLED));
             }
         } catch (IOException unreachable) {
@@ -150,21 +150,21 @@ final class MySqlSessions {
     /**
      * A socket from which freno reads MySQL's handshake packet first. The JDBC driver then reads the same packet again.
      */
-    private static final class GreetingReplaySocket extends RedirectedSocket {
+    private static final class HandshakeReplaySocket extends RedirectedSocket {
         private @Nullable MySqlGreeting greeting;
 
-        GreetingReplaySocket(Properties options) {
+        HandshakeReplaySocket(Properties options) {
             super(options);
         }
 
-        MySqlGreeting readGreeting() throws IOException {
+        MySqlGreeting readHandshakePacket() throws IOException {
             greeting = MySqlGreeting.read(super.getInputStream());
             return greeting;
         }
 
         @Override
         public InputStream getInputStream() throws IOException {
-            return greeting == null ? super.getInputStream() : greeting.prependTo(super.getInputStream());
+            return greeting == null ? super.getInputStream() : greeting.prependToStream(super.getInputStream());
         }
     }
 

@@ -1,6 +1,6 @@
 package dev.freno.cli.login;
 
-import dev.freno.cli.login.DatabaseUrl.Kind;
+import dev.freno.cli.login.DatabaseUrl.DatabaseProduct;
 import dev.freno.cli.login.DatabaseUrl.Transport;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,16 +40,17 @@ final class PostgresDefaults {
         Map<String, String> settings = new HashMap<>(address.settings());
         addServiceFileSettings(settings, settings.getOrDefault("service", login.environmentVariable("PGSERVICE")));
         for (String option : OPTIONS_WITH_VARIABLE) {
-            login.addOptionFromVariable(settings, Kind.POSTGRESQL, "PG" + option.toUpperCase(Locale.ROOT), option);
+            login.addOptionFromVariable(
+                    settings, DatabaseProduct.POSTGRESQL, "PG" + option.toUpperCase(Locale.ROOT), option);
         }
         addSessionVariables(settings);
-        DatabaseUrl url = address.withSettings(settings).withDefault("user", login.systemUser());
-        url = withDefaultSocket(
-                withTlsFiles(url.withDefault("dbname", url.user()).withDefault("host", url.setting("hostaddr"))));
+        DatabaseUrl url = address.withSettings(settings).withDefaultSetting("user", login.systemUser());
+        url = withDefaultSocket(withTlsFiles(
+                url.withDefaultSetting("dbname", url.user()).withDefaultSetting("host", url.setting("hostaddr"))));
         if (!url.password().isEmpty()) {
             return url.withSetting("passfile", "");
         }
-        url = url.withDefault("passfile", login.home().resolve(".pgpass").toString());
+        url = url.withDefaultSetting("passfile", login.home().resolve(".pgpass").toString());
         return url.withSetting("password", url.splitByServer().getFirst().password());
     }
 
@@ -61,20 +62,20 @@ final class PostgresDefaults {
         Path systemFile = pathFromVariable("PGSYSCONFDIR", login.system().postgresSettings())
                 .resolve("pg_service.conf");
         Path file = Stream.of(userFile, systemFile)
-                .filter(candidate -> !readService(candidate, service).isEmpty())
+                .filter(candidate -> !readServiceDefinition(candidate, service).isEmpty())
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(
                         "there is no service '" + service + "' in " + userFile + " or " + systemFile));
-        readService(file, service)
-                .forEach((option, value) ->
-                        DriverOptions.addOption(settings, Kind.POSTGRESQL, option, value, option + " in " + file));
+        readServiceDefinition(file, service)
+                .forEach((option, value) -> DriverOptions.addOption(
+                        settings, DatabaseProduct.POSTGRESQL, option, value, option + " in " + file));
     }
 
     private Path pathFromVariable(String variable, Path byDefault) {
         return login.environmentVariable(variable).isEmpty() ? byDefault : Path.of(login.environmentVariable(variable));
     }
 
-    private static Map<String, String> readService(Path file, String service) {
+    private static Map<String, String> readServiceDefinition(Path file, String service) {
         Map<String, String> options = new LinkedHashMap<>();
         String section = "";
         for (String line : TextFiles.readLines(file)) {
@@ -106,10 +107,10 @@ final class PostgresDefaults {
     }
 
     private DatabaseUrl withTlsFiles(DatabaseUrl url) {
-        DatabaseUrl withFiles = url.withDefault("sslrootcert", existingTlsFile("root.crt"))
-                .withDefault("sslcert", existingTlsFile("postgresql.crt"))
-                .withDefault("sslkey", existingTlsFile("postgresql.key"))
-                .withDefault("sslkey", existingTlsFile("postgresql.pk8"));
+        DatabaseUrl withFiles = url.withDefaultSetting("sslrootcert", existingTlsFile("root.crt"))
+                .withDefaultSetting("sslcert", existingTlsFile("postgresql.crt"))
+                .withDefaultSetting("sslkey", existingTlsFile("postgresql.key"))
+                .withDefaultSetting("sslkey", existingTlsFile("postgresql.pk8"));
         String authority = withFiles.setting("sslrootcert");
         if (authority.equals(TlsFiles.SYSTEM_AUTHORITIES)) {
             if (!withFiles.setting("sslmode").matches("|verify-full")) {

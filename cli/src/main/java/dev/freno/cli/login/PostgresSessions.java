@@ -32,7 +32,7 @@ final class PostgresSessions {
         }
         StartupParameterFilter.install(options);
         RedirectedSocket.addTargetToOptions(options, url);
-        TlsFiles.of(url).addTo(options);
+        TlsFiles.of(url).addToDriverOptions(options);
         String database = URLEncoder.encode(url.database(), StandardCharsets.UTF_8);
         try {
             return DriverManager.getConnection("jdbc:postgresql://" + url.server() + "/" + database, options);
@@ -42,7 +42,7 @@ final class PostgresSessions {
     }
 
     private static SQLException clarifyError(SQLException refused, DatabaseUrl url) {
-        if (url.socket() != null && ServerSearch.isUnreachable(refused) && refused.getCause() != null) {
+        if (url.socket() != null && DatabaseServerFinder.isUnreachable(refused) && refused.getCause() != null) {
             // For a Unix socket, the driver's message would wrongly name localhost and advise checking TCP/IP.
             return new SQLException(
                     "cannot connect to " + refused.getCause().getMessage(), refused.getSQLState(), refused);

@@ -1,6 +1,6 @@
 package dev.freno.cli.login;
 
-import dev.freno.cli.login.DatabaseUrl.Kind;
+import dev.freno.cli.login.DatabaseUrl.DatabaseProduct;
 import dev.freno.core.store.InstanceKey;
 import java.util.HashMap;
 import java.util.List;
@@ -16,7 +16,7 @@ public final class ReplicaFlag {
      *
      * @throws IllegalArgumentException if the host or the port is wrong; the message has no password
      */
-    public static InstanceKey parseServer(String value, Kind kind) {
+    public static InstanceKey parseServer(String value, DatabaseProduct kind) {
         if (value.matches("(?s)[\\w:+]+://.*")) {
             throw new IllegalArgumentException("--replica takes no URL: write HOST, HOST:PORT or USER@HOST:PORT");
         }
@@ -38,7 +38,7 @@ public final class ReplicaFlag {
     /**
      * Returns a warning if a value of {@code --replica} contains a password, which other users can see with {@code ps}.
      */
-    public static Optional<String> passwordWarning(List<String> values, Kind kind) {
+    public static Optional<String> passwordWarning(List<String> values, DatabaseProduct kind) {
         if (values.stream().noneMatch(value -> parseAccount(value).containsKey("password"))) {
             return Optional.empty();
         }
@@ -47,13 +47,15 @@ public final class ReplicaFlag {
     }
 
     /** Returns advice on using another account on a replica that refused the login, without a final full stop. */
-    public static String adviseOtherAccount(InstanceKey replica, Kind kind) {
+    public static String suggestOtherAccount(InstanceKey replica, DatabaseProduct kind) {
         return "To use another account there, add --replica USER@" + replica + ", with the password in "
                 + passwordFileName(kind);
     }
 
-    private static String passwordFileName(Kind kind) {
-        return kind == Kind.MYSQL ? "the group [" + MySqlDefaults.REPLICA_GROUP + "] of ~/.my.cnf" : "~/.pgpass";
+    private static String passwordFileName(DatabaseProduct kind) {
+        return kind == DatabaseProduct.MYSQL
+                ? "the group [" + MySqlDefaults.REPLICA_GROUP + "] of ~/.my.cnf"
+                : "~/.pgpass";
     }
 
     private static Map<String, String> parseAccount(String value) {

@@ -1,6 +1,6 @@
 package dev.freno.cli.login;
 
-import dev.freno.cli.login.DatabaseUrl.Kind;
+import dev.freno.cli.login.DatabaseUrl.DatabaseProduct;
 import dev.freno.server.config.PemFiles;
 import dev.freno.server.config.PemFiles.PemException;
 import java.io.IOException;
@@ -34,7 +34,7 @@ final class TlsFiles {
      * The TLS settings, with their names for PostgreSQL and MySQL. They are passed in the JDBC driver's options,
      * because the drivers instantiate their TLS plugins by name.
      */
-    private enum Setting {
+    private enum TlsSetting {
         /**
          * How the server's certificate is verified: "none", "strict", or "mariadb", with which MariaDB may also
          * authenticate a self-signed certificate through the account's password.
@@ -54,7 +54,7 @@ final class TlsFiles {
         private final String inPostgres;
         private final String inMySql;
 
-        Setting(String inPostgres, String inMySql) {
+        TlsSetting(String inPostgres, String inMySql) {
             this.inPostgres = inPostgres;
             this.inMySql = inMySql;
         }
@@ -70,7 +70,7 @@ final class TlsFiles {
         this.options = options;
     }
 
-    /** Reads the TLS settings back from the JDBC driver's options, into which {@link #addTo} has copied them. */
+    /** Reads the TLS settings back from the JDBC driver's options, into which {@link #addToDriverOptions} has copied them. */
     static TlsFiles of(Properties options) {
         return new TlsFiles(options);
     }
@@ -78,42 +78,42 @@ final class TlsFiles {
     /** Returns the TLS settings of an address, which must name a single server. */
     static TlsFiles of(DatabaseUrl url) {
         Properties options = new Properties();
-        boolean isMySql = url.kind() == Kind.MYSQL;
-        for (Setting setting : Setting.values()) {
+        boolean isMySql = url.kind() == DatabaseProduct.MYSQL;
+        for (TlsSetting setting : TlsSetting.values()) {
             options.setProperty(setting.driverOption(), url.setting(isMySql ? setting.inMySql : setting.inPostgres));
         }
         options.setProperty(
-                Setting.CHECK.driverOption(),
+                TlsSetting.CHECK.driverOption(),
                 !url.tlsMode().verifiesCertificates() ? "none" : isMySql ? "mariadb" : "strict");
         if (!isMySql && !Files.exists(Path.of(url.setting("sslcert")))) {
             // Like libpq, log in without a client certificate if its file is missing.
-            options.remove(Setting.CERTIFICATE.driverOption());
+            options.remove(TlsSetting.CERTIFICATE.driverOption());
         }
         return new TlsFiles(options);
     }
 
     static boolean hasCaCertificate(Map<String, String> mySqlSettings) {
-        return Stream.of(Setting.AUTHORITIES, Setting.AUTHORITY_DIRECTORY, Setting.TRUST_STORE)
+        return Stream.of(TlsSetting.AUTHORITIES, TlsSetting.AUTHORITY_DIRECTORY, TlsSetting.TRUST_STORE)
                 .anyMatch(setting ->
                         !mySqlSettings.getOrDefault(setting.inMySql, "").isEmpty());
     }
 
     /** Returns the name of the connection setting that holds the passphrase of the client certificate's key. */
-    static String passphraseSetting(Kind kind) {
-        return kind == Kind.MYSQL ? Setting.KEY_PASSWORD.inMySql : Setting.KEY_PASSWORD.inPostgres;
+    static String passphraseSetting(DatabaseProduct kind) {
+        return kind == DatabaseProduct.MYSQL ? TlsSetting.KEY_PASSWORD.inMySql : TlsSetting.KEY_PASSWORD.inPostgres;
     }
 
-    void addTo(Properties driverOptions) {
+    void addToDriverOptions(Properties driverOptions) {
         driverOptions.putAll(options);
     }
 
-    private String get(Setting setting) {
+    private String settingValue(TlsSetting setting) {
         return options.getProperty(setting.driverOption(), "");
     }
 
     /** Returns the PEM file with the trusted CA certificates; null if the database address names none. */
     @Nullable Path caFile() {
-        String file = get(Setting.AUTHORITIES);
+        String file = settingValue(TlsSetting.AUTHORITIES);
         return file.isEmpty() || file.equals(SYSTEM_AUTHORITIES) ? null : toPath(file);
     }
 
@@ -124,12 +124,13 @@ final class TlsFiles {
 
     /** Returns a new trust manager, which verifies the server's certificate for a single connection. */
     TrustManager trustManager() throws IOException {
-        if (get(Setting.CHECK).equals("none")) {
+        if (settingValue(TlsSetting.CHECK).equals("none")) {
             return new MariaDbX509TrustingManager();
         }
         try {
-            if (!get(Setting.TRUST_STORE).isEmpty()) {
-                return trustManager(loadKeyStore(get(Setting.TRUST_STORE), get(Setting.TRUST_STORE_PASSWORD)));
+            if (!settingValue(TlsSetting.TRUST_STORE).isEmpty()) {
+                return trustManager(loadKeyStore(
+                        settingValue(TlsSetting.TRUST_STORE), settingValue(TlsSetting.TRUST_STORE_PASSWORD)));
             }
             List<Path> files = caFiles();
             if (!files.isEmpty()) {
@@ -145,10 +146,10 @@ final class TlsFiles {
         } catch (GeneralSecurityException | PemException unusable) {
             throw new IOException(unusable.getMessage(), unusable);
         }
-        if (get(Setting.CHECK).equals("mariadb")) {
+        if (settingValue(TlsSetting.CHECK).equals("mariadb")) {
             return new MariaDbX509EphemeralTrustingManager(PemFiles.defaultTrustManager());
         }
-        if (!get(Setting.AUTHORITIES).equals(SYSTEM_AUTHORITIES)) {
+        if (!settingValue(TlsSetting.AUTHORITIES).equals(SYSTEM_AUTHORITIES)) {
             throw new IOException("the server's certificate cannot be checked without ~/.postgresql/root.crt."
                     + " Name the authority's file with sslrootcert=FILE, or use sslrootcert=system");
         }
@@ -167,7 +168,7 @@ final class TlsFiles {
      */
     private List<Path> caFiles() throws IOException {
         List<Path> files = new ArrayList<>(Stream.ofNullable(caFile()).toList());
-        String directory = get(Setting.AUTHORITY_DIRECTORY);
+        String directory = settingValue(TlsSetting.AUTHORITY_DIRECTORY);
         if (!directory.isEmpty()) {
             if (Files.isDirectory(Path.of(directory))) {
                 try (Stream<Path> listed = Files.list(Path.of(directory))) {
@@ -184,7 +185,8 @@ final class TlsFiles {
     }
 
     boolean hasClientCertificate() {
-        return !get(Setting.CERTIFICATE).isEmpty() || !keyStoreFile().isEmpty();
+        return !settingValue(TlsSetting.CERTIFICATE).isEmpty()
+                || !keyStoreFile().isEmpty();
     }
 
     /**
@@ -192,7 +194,9 @@ final class TlsFiles {
      * one.
      */
     private String keyStoreFile() {
-        return get(Setting.KEY).matches("(?i).*\\.(p12|pfx)") ? get(Setting.KEY) : get(Setting.KEY_STORE);
+        return settingValue(TlsSetting.KEY).matches("(?i).*\\.(p12|pfx)")
+                ? settingValue(TlsSetting.KEY)
+                : settingValue(TlsSetting.KEY_STORE);
     }
 
     /**
@@ -200,21 +204,22 @@ final class TlsFiles {
      */
     @Nullable KeyManager clientKeyManager() throws IOException {
         if (!keyStoreFile().isEmpty()) {
-            String password =
-                    get(Setting.KEY_STORE).isEmpty() ? get(Setting.KEY_PASSWORD) : get(Setting.KEY_STORE_PASSWORD);
-            String entryPassword = get(Setting.KEY_STORE_ENTRY_PASSWORD);
+            String password = settingValue(TlsSetting.KEY_STORE).isEmpty()
+                    ? settingValue(TlsSetting.KEY_PASSWORD)
+                    : settingValue(TlsSetting.KEY_STORE_PASSWORD);
+            String entryPassword = settingValue(TlsSetting.KEY_STORE_ENTRY_PASSWORD);
             return ClientCertificate.fromKeyStore(
                     loadKeyStore(keyStoreFile(), password),
                     entryPassword.isEmpty() ? password : entryPassword,
                     keyStoreFile());
         }
-        String certificate = get(Setting.CERTIFICATE);
+        String certificate = settingValue(TlsSetting.CERTIFICATE);
         if (certificate.isEmpty()) {
             return null;
         }
         // One PEM file can hold both the certificate and its key.
-        String key = get(Setting.KEY).isEmpty() ? certificate : get(Setting.KEY);
-        return ClientCertificate.fromFiles(toPath(certificate), toPath(key), get(Setting.KEY_PASSWORD));
+        String key = settingValue(TlsSetting.KEY).isEmpty() ? certificate : settingValue(TlsSetting.KEY);
+        return ClientCertificate.fromFiles(toPath(certificate), toPath(key), settingValue(TlsSetting.KEY_PASSWORD));
     }
 
     private static KeyStore loadKeyStore(String file, String password) throws IOException {

@@ -87,7 +87,7 @@ public final class CompareCommand extends NodeCommand {
             String leader = group.leader();
             return failWith(
                     EXIT_USAGE,
-                    ConnectionFlags.withoutLogin(otherUrl)
+                    ConnectionFlags.removeCredentialsFromUrl(otherUrl)
                             + " does not lead its group, and refuses all checks for that. "
                             + (leader.isEmpty() ? "Nobody leads it now" : leader + " leads it"));
         }
@@ -95,21 +95,21 @@ public final class CompareCommand extends NodeCommand {
         List<ListedRule> ownRules = ListedRule.fetchAll(node, false);
         List<ListedRule> rules = new ArrayList<>(ownRules);
         rules.addAll(otherRules);
-        List<Comparison> comparisons = planComparisons(node, other, rules);
+        List<CheckComparison> comparisons = planComparisons(node, other, rules);
         if (comparisons.isEmpty()) {
             return failWith(EXIT_FAILED, "neither of them has a store");
         }
         int differentRules =
                 (int) new RuleImportPlan(isOriginal, false, Instant.now().toEpochMilli())
                         .decideImports(otherRules, ownRules).stream()
-                                .filter(RuleImportPlan.ImportDecision::isDifference)
+                                .filter(RuleImportPlan.ImportDecision::differsBetweenNodes)
                                 .count();
         Duration elapsed = runComparisons(node, other, comparisons);
-        List<Comparison> checked =
-                comparisons.stream().filter(Comparison::wasChecked).toList();
-        boolean isSame = differentRules == 0 && checked.stream().noneMatch(Comparison::hasLastingDifference);
+        List<CheckComparison> checked =
+                comparisons.stream().filter(CheckComparison::wasChecked).toList();
+        boolean isSame = differentRules == 0 && checked.stream().noneMatch(CheckComparison::hasLastingDifference);
         if (json) {
-            rawOut().println(toJson(checked, elapsed, differentRules, isSame));
+            unfilteredStdout().println(toJson(checked, elapsed, differentRules, isSame));
         } else {
             printSummary(checked, elapsed, differentRules);
         }
@@ -125,7 +125,7 @@ public final class CompareCommand extends NodeCommand {
      * Returns one comparison for each pair of app and store. Without {@code --app}, each store is checked with a
      * neutral app name, and the first store also with each recent app of the other node, to reveal differing throttles.
      */
-    private List<Comparison> planComparisons(NodeClient node, NodeClient other, List<ListedRule> rules)
+    private List<CheckComparison> planComparisons(NodeClient node, NodeClient other, List<ListedRule> rules)
             throws IOException {
         List<String> storesToCheck = stores;
         if (storesToCheck.isEmpty()) {
@@ -138,10 +138,10 @@ public final class CompareCommand extends NodeCommand {
                     .filter(name -> name.indexOf('/') == name.lastIndexOf('/'))
                     .toList();
         }
-        List<Comparison> comparisons = new ArrayList<>();
+        List<CheckComparison> comparisons = new ArrayList<>();
         for (String app : apps.isEmpty() ? List.of(ANY_APP) : apps) {
             for (String store : storesToCheck) {
-                comparisons.add(new Comparison(app, store, false, isPartlyThrottled(app, rules)));
+                comparisons.add(new CheckComparison(app, store, false, isPartlyThrottled(app, rules)));
             }
         }
         if (apps.isEmpty() && !storesToCheck.isEmpty()) {
@@ -153,20 +153,20 @@ public final class CompareCommand extends NodeCommand {
                     .distinct()
                     .sorted()
                     .limit(MAX_APPS)
-                    .forEach(app -> comparisons.add(new Comparison(app, store, true, false)));
+                    .forEach(app -> comparisons.add(new CheckComparison(app, store, true, false)));
         }
         return comparisons;
     }
 
     private static boolean isPartlyThrottled(String app, List<ListedRule> rules) {
-        return rules.stream().anyMatch(rule -> rule.partlyThrottles(app));
+        return rules.stream().anyMatch(rule -> rule.throttlesShareOfChecks(app));
     }
 
     /**
      * Repeats all checks on both nodes until {@code --for} expires or the user presses Ctrl-C. Returns the elapsed
      * time.
      */
-    private Duration runComparisons(NodeClient node, NodeClient other, List<Comparison> comparisons)
+    private Duration runComparisons(NodeClient node, NodeClient other, List<CheckComparison> comparisons)
             throws InterruptedException {
         Signals.installHandler("INT", () -> isStopped = true);
         long start = System.nanoTime();
@@ -175,16 +175,18 @@ public final class CompareCommand extends NodeCommand {
                 ExecutorService otherNodeExecutor = Executors.newSingleThreadExecutor()) {
             do {
                 Duration next = now.plus(interval);
-                for (Comparison comparison : comparisons) {
+                for (CheckComparison comparison : comparisons) {
                     if (!isStopped) {
                         comparison.checkBothNodes(node, other, otherNodeExecutor, elapsedSince(start));
                     }
                 }
-                long different =
-                        comparisons.stream().filter(Comparison::hasDifferences).count();
-                terminal.redraw(List.of(now.toSeconds() + " s of " + DisplayFormat.duration(time.toMillis()) + ": "
-                        + DisplayFormat.pluralize(comparisons.size(), "check", "checks") + ", "
-                        + (different == 0 ? "no difference yet" : different + " answered differently so far")));
+                long different = comparisons.stream()
+                        .filter(CheckComparison::hasDifferences)
+                        .count();
+                terminal.redraw(
+                        List.of(now.toSeconds() + " s of " + DisplayFormat.formatDuration(time.toMillis()) + ": "
+                                + DisplayFormat.pluralize(comparisons.size(), "check", "checks") + ", "
+                                + (different == 0 ? "no difference yet" : different + " answered differently so far")));
                 TimeUnit.NANOSECONDS.sleep(next.minus(elapsedSince(start)).toNanos());
                 now = elapsedSince(start);
             } while (!isStopped && now.compareTo(time) < 0);
@@ -196,17 +198,17 @@ public final class CompareCommand extends NodeCommand {
         return Duration.ofNanos(System.nanoTime() - startNanos);
     }
 
-    void printSummary(List<Comparison> checked, Duration elapsed, int differentRules) {
-        List<Comparison> lasting =
-                checked.stream().filter(Comparison::hasLastingDifference).toList();
-        List<Comparison> momentary = checked.stream()
+    void printSummary(List<CheckComparison> checked, Duration elapsed, int differentRules) {
+        List<CheckComparison> lasting =
+                checked.stream().filter(CheckComparison::hasLastingDifference).toList();
+        List<CheckComparison> momentary = checked.stream()
                 .filter(comparison -> comparison.hasDifferences() && !comparison.hasLastingDifference())
                 .toList();
         String answers = lasting.isEmpty()
                 ? "the same answers" + (momentary.isEmpty() ? "" : ", but for moments")
                 : lasting.size() + " of them " + (lasting.size() == 1 ? "is" : "are") + " answered differently";
         out().println(DisplayFormat.pluralize(checked.size(), "check", "checks") + " for "
-                + DisplayFormat.duration(elapsed.toMillis()) + ": "
+                + DisplayFormat.formatDuration(elapsed.toMillis()) + ": "
                 + answers + "."
                 + (checked.stream().anyMatch(comparison -> comparison.wasBehind)
                         ? ""
@@ -223,45 +225,45 @@ public final class CompareCommand extends NodeCommand {
         if (differentRules > 0) {
             out().println();
             out().println(DisplayFormat.pluralize(differentRules, "rule differs", "rules differ")
-                    + ": 'freno import-rules --from " + ConnectionFlags.withoutLogin(otherUrl)
+                    + ": 'freno import-rules --from " + ConnectionFlags.removeCredentialsFromUrl(otherUrl)
                     + " --dry-run' shows more.");
         }
     }
 
-    private void printDifferences(List<Comparison> comparisons, String length, String last) {
+    private void printDifferences(List<CheckComparison> comparisons, String length, String last) {
         Table table = new Table("STORE", "APP", "HERE", "THERE", length, last);
-        for (Comparison comparison : comparisons) {
-            Comparison.DifferencePeriods differences = comparison.differences();
-            Comparison.Difference example = Objects.requireNonNull(differences.example);
+        for (CheckComparison comparison : comparisons) {
+            CheckComparison.DifferencePeriods differences = comparison.differences();
+            CheckComparison.AnswerDifference example = Objects.requireNonNull(differences.example);
             table.addRow(
                     comparison.store,
                     comparison.app.equals(ANY_APP) ? "any" : comparison.app,
                     formatAnswer(example.here()),
                     formatAnswer(example.there()),
-                    DisplayFormat.oneDecimal(differences.longest.toMillis() / 1000.0) + " s",
+                    DisplayFormat.formatWithOneDecimal(differences.longest.toMillis() / 1000.0) + " s",
                     comparison.hasLastingDifference() ? example.why() : "" + differences.count);
         }
         table.print(out());
     }
 
-    private static String formatAnswer(Comparison.ComparedAnswer answer) {
-        Comparison.MetricValue level = answer.level();
+    private static String formatAnswer(CheckComparison.ComparedAnswer answer) {
+        CheckComparison.MetricValue level = answer.level();
         return (answer.status() == 0 ? "–" : "" + answer.status())
                 + (level == null
                         ? ""
-                        : "  " + DisplayFormat.number(level.value()) + " of "
-                                + DisplayFormat.number(level.threshold()));
+                        : "  " + DisplayFormat.formatNumber(level.value()) + " of "
+                                + DisplayFormat.formatNumber(level.threshold()));
     }
 
-    private static String toJson(List<Comparison> checked, Duration elapsed, int differentRules, boolean isSame) {
+    private static String toJson(List<CheckComparison> checked, Duration elapsed, int differentRules, boolean isSame) {
         JsonWriter json = JsonWriter.startObject()
                 .put("Same", isSame)
                 .put("Seconds", elapsed.toMillis() / 1000.0)
                 .put("Checks", checked.size())
                 .openArray("Differences");
-        for (Comparison comparison : checked) {
-            Comparison.DifferencePeriods differences = comparison.differences();
-            Comparison.Difference example = differences.example;
+        for (CheckComparison comparison : checked) {
+            CheckComparison.DifferencePeriods differences = comparison.differences();
+            CheckComparison.AnswerDifference example = differences.example;
             if (example != null) {
                 json.openObject()
                         .put("Store", comparison.store)
@@ -270,8 +272,8 @@ public final class CompareCommand extends NodeCommand {
                         .put("LongestSeconds", differences.longest.toMillis() / 1000.0)
                         .put("Times", differences.count)
                         .put("Why", example.why());
-                putAnswer(json.openObject("Here"), example.here());
-                putAnswer(json.openObject("There"), example.there());
+                addAnswerToJson(json.openObject("Here"), example.here());
+                addAnswerToJson(json.openObject("There"), example.there());
                 json.closeObject();
             }
         }
@@ -281,8 +283,8 @@ public final class CompareCommand extends NodeCommand {
                 .text();
     }
 
-    private static void putAnswer(JsonWriter json, Comparison.ComparedAnswer answer) {
-        Comparison.MetricValue level = answer.level();
+    private static void addAnswerToJson(JsonWriter json, CheckComparison.ComparedAnswer answer) {
+        CheckComparison.MetricValue level = answer.level();
         json.put("StatusCode", answer.status())
                 .putIfNotNull("Value", level == null ? null : level.value())
                 .putIfNotNull("Threshold", level == null ? null : level.threshold())

@@ -54,7 +54,7 @@ public final class ImportRulesCommand extends NodeCommand {
             }
         }
         if (json) {
-            rawOut().println(toJson(steps));
+            unfilteredStdout().println(toJson(steps));
         } else {
             printSteps(steps);
         }
@@ -68,8 +68,9 @@ public final class ImportRulesCommand extends NodeCommand {
 
     private String buildRequest(ImportDecision step) {
         ListedRule rule = step.rule();
-        String reason =
-                rule.reason().isEmpty() ? "taken over from " + ConnectionFlags.withoutLogin(from) : rule.reason();
+        String reason = rule.reason().isEmpty()
+                ? "taken over from " + ConnectionFlags.removeCredentialsFromUrl(from)
+                : rule.reason();
         return new NodeRequest(rule.isHost() ? "/skip-host" : "/throttle-app", rule.name())
                 .withParameter("ttlMinutes", step.minutes())
                 .withParameter("ratio", rule.isHost() ? null : rule.ratio())
@@ -83,7 +84,7 @@ public final class ImportRulesCommand extends NodeCommand {
                 .filter(step -> step.outcome() == ImportOutcome.TAKEN)
                 .count();
         out().println(DisplayFormat.pluralize((int) taken, "rule", "rules") + (isDryRun ? " would be" : "")
-                + " taken over from " + ConnectionFlags.withoutLogin(from) + ".");
+                + " taken over from " + ConnectionFlags.removeCredentialsFromUrl(from) + ".");
         if (steps.isEmpty()) {
             return;
         }
@@ -94,7 +95,7 @@ public final class ImportRulesCommand extends NodeCommand {
             table.addRow(
                     rule.name(),
                     rule.isHost() ? "" : rule.store() == null ? "all" : rule.store(),
-                    rule.isHost() ? "skipped" : DisplayFormat.percent(rule.ratio()),
+                    rule.isHost() ? "skipped" : DisplayFormat.formatPercent(rule.ratio()),
                     rule.isPermanent()
                             ? "no end"
                             : rule.expiryMillis() < 0 ? "?" : DisplayFormat.localTime(rule.expiryMillis()),

@@ -48,7 +48,7 @@ record ListedRule(
         if (!isOriginal) {
             // Use /rules: /throttled-apps shows only one throttle per app and store, so that an alert's throttle would
             // hide an operator's.
-            RulesResponse listed = RulesResponse.read(node.fetchJson("/rules"));
+            RulesResponse listed = RulesResponse.fromJson(node.fetchJson("/rules"));
             listed.throttles().forEach(rule -> rules.add(of(rule)));
             listed.skippedHosts().forEach(rule -> rules.add(of(rule)));
             return rules;
@@ -56,14 +56,14 @@ record ListedRule(
         JsonFields throttles = node.fetchJson("/throttled-apps");
         for (String key : new TreeSet<>(throttles.keySet())) {
             String[] names = key.split("/", 2);
-            AppRuleSummary throttle = AppRuleSummary.read(throttles.getObject(key));
+            AppRuleSummary throttle = AppRuleSummary.fromJson(throttles.getObject(key));
             rules.add(new ListedRule(
                     false,
                     names[0],
                     names.length == 1 ? null : names[1],
                     Objects.requireNonNullElse(throttle.ratio(), FULL_RATIO),
                     parseExpiry(throttle.expireAt()),
-                    DisplayFormat.orEmpty(throttle.reason()),
+                    DisplayFormat.nullToEmpty(throttle.reason()),
                     false));
         }
         JsonFields hosts = node.fetchJson("/skipped-hosts");
@@ -80,7 +80,7 @@ record ListedRule(
                 rule.store(),
                 Objects.requireNonNullElse(rule.ratio(), FULL_RATIO),
                 parseExpiry(rule.expireAt()),
-                DisplayFormat.orEmpty(rule.reason()),
+                DisplayFormat.nullToEmpty(rule.reason()),
                 rule.alert() != null);
     }
 
@@ -104,7 +104,7 @@ record ListedRule(
      * Whether this throttle refuses a random share of the app's checks. A throttle on {@code batch} also covers
      * {@code batch:archive}.
      */
-    boolean partlyThrottles(String app) {
+    boolean throttlesShareOfChecks(String app) {
         String rule = AppName.normalize(name);
         return !isHost
                 && ratio > 0
@@ -116,7 +116,7 @@ record ListedRule(
      * Returns the rule's identity: the host, or the app and store. Setting a rule replaces an earlier one with the same
      * key.
      */
-    String key() {
+    String identityKey() {
         return isHost
                 ? "host " + name.toLowerCase(Locale.ROOT)
                 : "app " + AppName.normalize(name) + (store == null ? "" : "/" + store);

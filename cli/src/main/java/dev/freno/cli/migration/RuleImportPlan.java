@@ -50,7 +50,7 @@ record RuleImportPlan(boolean isOriginal, boolean replaces, long now) {
         }
 
         /** Whether this rule differs between the two nodes, or exists on only one of them. */
-        boolean isDifference() {
+        boolean differsBetweenNodes() {
             return outcome == ImportOutcome.TAKEN
                     || outcome == ImportOutcome.DIFFERENT
                     || outcome == ImportOutcome.ONLY_HERE;
@@ -79,11 +79,11 @@ record RuleImportPlan(boolean isOriginal, boolean replaces, long now) {
     List<ImportDecision> decideImports(List<ListedRule> there, List<ListedRule> here) {
         Map<String, ListedRule> left = new LinkedHashMap<>();
         // Ignore throttles set by alerts: they coexist with operators' throttles, and only Alertmanager ends them.
-        here.stream().filter(rule -> !rule.isFromAlert()).forEach(rule -> left.put(rule.key(), rule));
+        here.stream().filter(rule -> !rule.isFromAlert()).forEach(rule -> left.put(rule.identityKey(), rule));
         Map<String, ListedRule> strictest = new HashMap<>();
         there.stream()
                 .filter(rule -> !rule.isFromAlert())
-                .forEach(rule -> strictest.merge(rule.key(), rule, this::pickStricter));
+                .forEach(rule -> strictest.merge(rule.identityKey(), rule, this::pickStricterRule));
         List<ImportDecision> steps = new ArrayList<>();
         for (ListedRule rule : there) {
             if (rule.isFromAlert()) {
@@ -91,17 +91,17 @@ record RuleImportPlan(boolean isOriginal, boolean replaces, long now) {
                         rule, ImportOutcome.LEFT_OUT, "no: an alert holds it: Alertmanager has to tell this freno"));
                 continue;
             }
-            ListedRule twin = strictest.getOrDefault(rule.key(), rule);
-            ListedRule existing = twin.equals(rule) ? left.remove(rule.key()) : null;
+            ListedRule twin = strictest.getOrDefault(rule.identityKey(), rule);
+            ListedRule existing = twin.equals(rule) ? left.remove(rule.identityKey()) : null;
             String against = twin.equals(rule) ? reasonNotToImport(rule) : "is the same name here as " + twin.name();
             if (against != null) {
                 steps.add(new ImportDecision(rule, ImportOutcome.LEFT_OUT, "no: " + against));
-            } else if (existing != null && isSame(rule, existing)) {
+            } else if (existing != null && areRulesEquivalent(rule, existing)) {
                 steps.add(new ImportDecision(rule, ImportOutcome.SAME, "is here already"));
             } else if (existing == null || replaces) {
                 steps.add(new ImportDecision(rule, ImportOutcome.TAKEN, remainingMinutes(rule), "yes"));
             } else {
-                String ratio = existing.isHost() ? "" : DisplayFormat.percent(existing.ratio()) + " ";
+                String ratio = existing.isHost() ? "" : DisplayFormat.formatPercent(existing.ratio()) + " ";
                 String end = existing.isPermanent()
                         ? "without an end"
                         : "until " + DisplayFormat.localTime(existing.expiryMillis());
@@ -119,7 +119,7 @@ record RuleImportPlan(boolean isOriginal, boolean replaces, long now) {
      * Picks the stricter of two rules whose names are different spellings of the same app or host. The import then
      * never releases an app that was throttled.
      */
-    private ListedRule pickStricter(ListedRule one, ListedRule other) {
+    private ListedRule pickStricterRule(ListedRule one, ListedRule other) {
         Comparator<ListedRule> order = Comparator.<ListedRule, Boolean>comparing(
                         rule -> reasonNotToImport(rule) == null)
                 .thenComparingDouble(ListedRule::ratio)
@@ -127,7 +127,7 @@ record RuleImportPlan(boolean isOriginal, boolean replaces, long now) {
         return order.compare(other, one) > 0 ? other : one;
     }
 
-    private static boolean isSame(ListedRule rule, ListedRule existing) {
+    private static boolean areRulesEquivalent(ListedRule rule, ListedRule existing) {
         return rule.ratio() == existing.ratio()
                 && rule.isPermanent() == existing.isPermanent()
                 && Math.abs(rule.expiryMillis() - existing.expiryMillis()) <= SAME_END;
@@ -148,7 +148,7 @@ record RuleImportPlan(boolean isOriginal, boolean replaces, long now) {
         } else if (rule.isHost()) {
             return rule.isPermanent() ? "no host is skipped for ever here" : null;
         } else if (rule.ratio() < 0 || rule.ratio() > 1) {
-            return "its ratio is " + DisplayFormat.number(rule.ratio());
+            return "its ratio is " + DisplayFormat.formatNumber(rule.ratio());
         } else if (AppName.isInternal(rule.name())) {
             return "freno's own checks cannot be throttled";
         } else if (store != null && store.contains("/")) {

@@ -1,7 +1,7 @@
 package dev.freno.cli.node;
 
 import dev.freno.cli.command.CommandGroup;
-import dev.freno.cli.command.Configurations;
+import dev.freno.cli.command.ConfigFileSupport;
 import dev.freno.cli.command.HelpFlag;
 import dev.freno.cli.terminal.Table;
 import dev.freno.server.access.AccessFile;
@@ -78,34 +78,36 @@ public final class AccessCommand extends CommandGroup {
          * Returns the files from which logins are read: the access file of {@code --file}, or else the node's
          * configuration.
          */
-        private ConfigSources sources() {
-            return Configurations.sources(file == null ? config : file);
+        private ConfigSources configSources() {
+            return ConfigFileSupport.sources(file == null ? config : file);
         }
 
-        private Path path() throws IOException {
-            Path named =
-                    file == null ? ConfigLoader.findAccessFile(sources(), Configurations.environmentVariables()) : file;
+        private Path accessFilePath() throws IOException {
+            Path named = file == null
+                    ? ConfigLoader.findAccessFile(configSources(), ConfigFileSupport.environmentVariables())
+                    : file;
             if (named != null) {
                 return named.toAbsolutePath();
             }
-            Path beside = sources().readConfigFiles().stream()
+            Path beside = configSources().files().stream()
                     .filter(Files::exists)
                     .reduce((earlier, later) -> later)
-                    .orElse(ConfigSources.DEFAULT.readConfigFiles().getFirst());
+                    .orElse(ConfigSources.DEFAULT.files().getFirst());
             throw new IOException("the configuration names no AccessFile. Add this line to it:\n  \"AccessFile\": \""
                     + beside.toAbsolutePath().resolveSibling("freno.access.json") + "\",\nor name a file by --file.");
         }
 
         /** Returns the logins in the access file, plus those in the node's configuration if it refers to that file. */
         private AccessSettings logins() throws IOException {
-            ConfigSources node = Configurations.sources(config);
-            Path named = ConfigLoader.findAccessFile(node, Configurations.environmentVariables());
+            ConfigSources node = ConfigFileSupport.sources(config);
+            Path named = ConfigLoader.findAccessFile(node, ConfigFileSupport.environmentVariables());
             boolean isOfNode = file == null
                     || (named != null
                             && named.toFile()
                                     .getCanonicalFile()
                                     .equals(file.toFile().getCanonicalFile()));
-            return ConfigLoader.loadAccessSettings(isOfNode ? node : sources(), Configurations.environmentVariables());
+            return ConfigLoader.loadAccessSettings(
+                    isOfNode ? node : configSources(), ConfigFileSupport.environmentVariables());
         }
     }
 
@@ -133,7 +135,7 @@ public final class AccessCommand extends CommandGroup {
         }
         return call(() -> {
             try {
-                Path path = flags.path();
+                Path path = flags.accessFilePath();
                 boolean isNew = !Files.exists(path);
                 AccessFile file = AccessFile.read(path);
                 String done = change.applyTo(file);
@@ -160,10 +162,10 @@ public final class AccessCommand extends CommandGroup {
      */
     private static String makeReadableForNode(Path path, AccessFileFlags flags) {
         String only = "Only " + System.getProperty("user.name") + " can read it. ";
-        ConfigSources sources = Configurations.sources(flags.config);
+        ConfigSources sources = ConfigFileSupport.sources(flags.config);
         ServiceUser node = ServiceUser.of(
                 sources,
-                ConfigLoader.loadLocalSettings(sources, Configurations.environmentVariables())
+                ConfigLoader.loadLocalSettings(sources, ConfigFileSupport.environmentVariables())
                         .dataDirectory());
         if (node == null || !node.differsFromCurrentUser()) {
             return only + "If the node runs as somebody else, as root: "
@@ -303,27 +305,27 @@ public final class AccessCommand extends CommandGroup {
 
     @Command(description = "List all logins and what each may do.")
     int list(@Mixin AccessFileFlags flags, @Mixin HelpFlag helpFlag) {
-        NodeConfig config = Configurations.printProblemsAndGetConfig(
-                Configurations.load(flags.sources(), FlagOverrides.NONE), err());
+        NodeConfig config = ConfigFileSupport.printProblemsAndGetConfig(
+                ConfigFileSupport.load(flags.configSources(), FlagOverrides.NONE), err());
         if (config == null) {
             return EXIT_FAILED;
         }
         AccessSettings access = config.access();
         Table table = new Table("NAME", "LOGS IN BY", "MAY", "FOR");
         if (flags.file == null) {
-            table.addRow(loginRow("everybody", "-", access.anonymous(), List.of()));
+            table.addRow(formatLoginRow("everybody", "-", access.anonymous(), List.of()));
         }
         List<String[]> rows = new ArrayList<>();
-        access.users().forEach((name, user) -> rows.add(loginRow(name, "password", user.readLevel(), List.of())));
-        access.tokens().forEach((name, token) -> rows.add(loginRow(name, "token", token.readLevel(), token.apps())));
-        access.certificates().forEach((name, level) -> rows.add(loginRow(name, "certificate", level, List.of())));
+        access.users().forEach((name, user) -> rows.add(formatLoginRow(name, "password", user.level(), List.of())));
+        access.tokens().forEach((name, token) -> rows.add(formatLoginRow(name, "token", token.level(), token.apps())));
+        access.certificates().forEach((name, level) -> rows.add(formatLoginRow(name, "certificate", level, List.of())));
         rows.sort(Comparator.comparing(row -> row[0]));
         rows.forEach(table::addRow);
         table.print(out());
         return EXIT_OK;
     }
 
-    private static String[] loginRow(String name, String login, AccessLevel level, Collection<String> apps) {
+    private static String[] formatLoginRow(String name, String login, AccessLevel level, Collection<String> apps) {
         String may = level == AccessLevel.OPEN ? "nothing" : level.text();
         return new String[] {name, login, may, String.join(", ", new TreeSet<>(apps))};
     }

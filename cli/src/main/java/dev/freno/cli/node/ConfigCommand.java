@@ -1,7 +1,7 @@
 package dev.freno.cli.node;
 
 import dev.freno.cli.command.CommandGroup;
-import dev.freno.cli.command.Configurations;
+import dev.freno.cli.command.ConfigFileSupport;
 import dev.freno.cli.command.HelpFlag;
 import dev.freno.cli.command.Signals;
 import dev.freno.cli.log.LogLevels;
@@ -24,9 +24,9 @@ import dev.freno.server.config.ConfigProblem;
 import dev.freno.server.config.MigrationNotes;
 import dev.freno.server.config.NodeConfig;
 import dev.freno.server.net.JsonFields;
+import dev.freno.server.responses.ConfigReloadStatus;
 import dev.freno.server.responses.DebugVarsResponse;
 import dev.freno.server.responses.GroupResponse;
-import dev.freno.server.responses.ReloadStatus;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -83,7 +83,7 @@ public final class ConfigCommand extends CommandGroup {
     }
 
     private int initFromTemplate(String file) throws IOException {
-        write(file, readTemplate());
+        writeConfigFile(file, readTemplate());
         if (!file.equals(STANDARD_OUTPUT)) {
             out().println("Wrote " + file + ". The database in it is 127.0.0.1:3306:");
             out().println("put your replicas there, and an account. Then:");
@@ -96,20 +96,20 @@ public final class ConfigCommand extends CommandGroup {
         LogLevels.logErrorsOnly();
         ReplicaDiscoveryFlags.DiscoveredStore found = flags.discoverStore(line);
         try (DiscoveredDatabase store = found.store()) {
-            if (!store.problems().isEmpty()) {
-                throw new IOException(String.join("\n", store.problems())
+            if (!store.describeUnwatchableReplicas().isEmpty()) {
+                throw new IOException(String.join("\n", store.describeUnwatchableReplicas())
                         + "\nNothing was written, because the store would lack a replica.");
             }
             GeneratedConfiguration configuration = new GeneratedConfiguration(found.database(), store, System.getenv());
-            write(file, configuration.fillTemplate(readTemplate()));
+            writeConfigFile(file, configuration.fillTemplate(readTemplate()));
             if (file.equals(STANDARD_OUTPUT)) {
-                configuration.remainingSteps().forEach(note -> printToStderr("note: " + note));
+                configuration.remainingSetupSteps().forEach(note -> printToStderr("note: " + note));
                 return EXIT_OK;
             }
             printToStdout(store.description() + "\n" + store.describeReplicas());
-            configuration.remainingSteps().forEach(this::printToStdout);
+            configuration.remainingSetupSteps().forEach(this::printToStdout);
             out().println("Wrote " + file + ". Then:");
-            printNextSteps(file, DatabaseService.storeUrlPath(store.storeKey()));
+            printNextSteps(file, SingleDatabaseNode.storeUrlPath(store.storeKey()));
             return EXIT_OK;
         }
     }
@@ -120,7 +120,7 @@ public final class ConfigCommand extends CommandGroup {
         }
     }
 
-    private void write(String file, String text) throws IOException {
+    private void writeConfigFile(String file, String text) throws IOException {
         if (file.equals(STANDARD_OUTPUT)) {
             out().print(text);
             return;
@@ -159,9 +159,9 @@ public final class ConfigCommand extends CommandGroup {
             @Mixin HelpFlag helpFlag)
             throws InterruptedException {
         Path file = config.path();
-        ConfigSources sources = Configurations.sources(file);
-        ConfigResult result = Configurations.load(sources, FlagOverrides.NONE);
-        NodeConfig checked = Configurations.printProblemsAndGetConfig(result, out());
+        ConfigSources sources = ConfigFileSupport.sources(file);
+        ConfigResult result = ConfigFileSupport.load(sources, FlagOverrides.NONE);
+        NodeConfig checked = ConfigFileSupport.printProblemsAndGetConfig(result, out());
         List<ConfigProblem> originalNotes = MigrationNotes.of(sources, Features.PLUGINS);
         originalNotes.forEach(note -> out().println("note: " + note));
         if (checked == null) {
@@ -196,7 +196,7 @@ public final class ConfigCommand extends CommandGroup {
         }
         CertificateExpiryMonitor.findExpiryWarnings(checked, Instant.now())
                 .forEach(warning -> out().println("warning: " + warning));
-        return !connect || ConnectCheck.run(checked.stores(), out()) ? EXIT_OK : EXIT_FAILED;
+        return !connect || DatabaseConnectionCheck.run(checked.stores(), out()) ? EXIT_OK : EXIT_FAILED;
     }
 
     /**
@@ -209,14 +209,15 @@ public final class ConfigCommand extends CommandGroup {
             return "";
         }
         try {
-            ReloadStatus running =
-                    GroupResponse.read(node.client(null).get("/group").fields()).configuration();
+            ConfigReloadStatus running = GroupResponse.fromJson(
+                            node.client(null).get("/group").fields())
+                    .configuration();
             List<String> read = running.files();
-            if (sources.readConfigFiles().stream()
+            if (sources.files().stream()
                     .noneMatch(file -> read.contains(file.toAbsolutePath().toString()))) {
                 return "";
             }
-            long newest = FileStamp.of(sources.readConfigFiles()).values().stream()
+            long newest = FileStamp.of(sources.files()).values().stream()
                     .mapToLong(FileStamp::modifiedMillis)
                     .max()
                     .orElse(0);
@@ -232,7 +233,7 @@ public final class ConfigCommand extends CommandGroup {
     private static String describeStoreHints(LocalNodeAddress node) {
         NodeStatus now = new NodeStatus();
         try {
-            now.applyMessage(node.client(null).get("/now").fields());
+            now.applyStatusUpdate(node.client(null).get("/now").fields());
         } catch (NoAnswerException e) {
             return "";
         }
@@ -248,10 +249,10 @@ public final class ConfigCommand extends CommandGroup {
      */
     private static String describeChangedVariables(LocalNodeAddress node) {
         try {
-            long process = DebugVarsResponse.read(
+            long process = DebugVarsResponse.fromJson(
                             node.client(null).get("/debug/vars").fields())
                     .processId();
-            String outdated = Configurations.changedSinceStart(process);
+            String outdated = ConfigFileSupport.variablesChangedSinceStart(process);
             return outdated.isEmpty() ? "" : "\n" + outdated;
         } catch (NoAnswerException e) {
             return "";
@@ -289,7 +290,7 @@ public final class ConfigCommand extends CommandGroup {
             throws InterruptedException {
         Path file = config.path();
         return call(() -> {
-            ConfigSources sources = Configurations.sources(file);
+            ConfigSources sources = ConfigFileSupport.sources(file);
             LocalNodeAddress own = LocalNodeAddress.of(sources);
             String token = System.getenv(ConnectionFlags.TOKEN);
             String login = token == null || token.isBlank() ? null : "Bearer " + token.strip();
@@ -297,10 +298,10 @@ public final class ConfigCommand extends CommandGroup {
 
             boolean isNamed = httpPort != null || pid != null;
             String readError = isNamed ? null : findReadError(sources);
-            ReloadStatus running = null;
+            ConfigReloadStatus running = null;
             String unknown = "the node does not report it";
             try {
-                running = GroupResponse.read(fetchReport(client, "/group")).configuration();
+                running = GroupResponse.fromJson(fetchReport(client, "/group")).configuration();
             } catch (IOException e) {
                 if (pid == null) {
                     throw readError == null ? e : new IOException(readError, e);
@@ -308,7 +309,7 @@ public final class ConfigCommand extends CommandGroup {
                 unknown = e.getMessage();
             }
             long process = pid == null ? fetchProcessId(client) : pid;
-            if (file != null && running != null && !isNamed && !isUsedByNode(file, running)) {
+            if (file != null && running != null && !isNamed && !isFileUsedByNode(file, running)) {
                 throw new IOException(
                         readError != null
                                 ? readError
@@ -320,13 +321,14 @@ public final class ConfigCommand extends CommandGroup {
             Signals.sendSighup(process);
             if (before == null) {
                 FlagOverrides flags = new FlagOverrides(null, null, raftBind, raftNodes, false);
-                NodeConfig read = Configurations.printProblemsAndGetConfig(Configurations.load(sources, flags), err());
+                NodeConfig read =
+                        ConfigFileSupport.printProblemsAndGetConfig(ConfigFileSupport.load(sources, flags), err());
                 return read == null
                         ? EXIT_FAILED
                         : failWith(
                                 EXIT_FAILED, "SIGHUP sent to " + process + ", but the result is unknown: " + unknown);
             }
-            ReloadStatus after = awaitReload(client, before);
+            ConfigReloadStatus after = awaitReload(client, before);
             List<String> refused = after.refused();
             if (!refused.isEmpty()) {
                 throw new IOException(
@@ -337,7 +339,7 @@ public final class ConfigCommand extends CommandGroup {
             if (!later.isEmpty()) {
                 out().println(later);
             }
-            String outdated = Configurations.changedSinceStart(process);
+            String outdated = ConfigFileSupport.variablesChangedSinceStart(process);
             if (!outdated.isEmpty()) {
                 out().println(outdated);
             }
@@ -350,7 +352,7 @@ public final class ConfigCommand extends CommandGroup {
      * is no error, or if this user only lacks permission to read the file.
      */
     private static @Nullable String findReadError(ConfigSources sources) {
-        ConfigProblem found = ConfigLoader.loadLocalSettings(sources, Configurations.environmentVariables())
+        ConfigProblem found = ConfigLoader.loadLocalSettings(sources, ConfigFileSupport.environmentVariables())
                 .unreadable();
         return found == null || found.isPermissionDenied() ? null : found.toString();
     }
@@ -359,7 +361,7 @@ public final class ConfigCommand extends CommandGroup {
      * Whether the running node uses this configuration file; also true if the node's report cannot rule that out. A
      * node with another configuration may be listening on the default port.
      */
-    private static boolean isUsedByNode(Path file, ReloadStatus running) throws IOException {
+    private static boolean isFileUsedByNode(Path file, ConfigReloadStatus running) throws IOException {
         List<String> read = running.files();
         for (String other : read) {
             Path path = Path.of(other);
@@ -372,11 +374,13 @@ public final class ConfigCommand extends CommandGroup {
         return read.isEmpty();
     }
 
-    private static ReloadStatus awaitReload(NodeClient client, long before) throws IOException, InterruptedException {
+    private static ConfigReloadStatus awaitReload(NodeClient client, long before)
+            throws IOException, InterruptedException {
         long end = System.nanoTime() + RELOAD_LIMIT.toNanos();
         while (System.nanoTime() < end) {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-            ReloadStatus now = GroupResponse.read(fetchReport(client, "/group")).configuration();
+            ConfigReloadStatus now =
+                    GroupResponse.fromJson(fetchReport(client, "/group")).configuration();
             if (now.readAtMillis() != null && now.readAtMillis() != before) {
                 return now;
             }
@@ -390,7 +394,7 @@ public final class ConfigCommand extends CommandGroup {
      * container. Another user's process is accepted, because its command is not visible.
      */
     private static long fetchProcessId(NodeClient client) throws IOException {
-        long id = DebugVarsResponse.read(fetchReport(client, "/debug/vars")).processId();
+        long id = DebugVarsResponse.fromJson(fetchReport(client, "/debug/vars")).processId();
         if (ProcessHandle.of(id)
                 .filter(process -> process.info().command().orElse("java").endsWith("java"))
                 .isEmpty()) {

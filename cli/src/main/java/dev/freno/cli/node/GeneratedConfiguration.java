@@ -26,14 +26,14 @@ record GeneratedConfiguration(Database database, DiscoveredDatabase store, Map<S
                 + (isMySql()
                         ? "The primary and the replicas that freno has found. Add each new replica to Hosts."
                         : "The primary reports the lag of its standbys. " + "To follow a failover, list all servers.")
-                + "\n  \"Stores\": " + store.toJson(loginKeys(), "  ") + "\n}\n";
+                + "\n  \"Stores\": " + store.toJson(loginConfigKeys(), "  ") + "\n}\n";
     }
 
     /**
      * Returns the steps left to the user before a node can use the generated file, such as setting the password
      * variable.
      */
-    List<String> remainingSteps() {
+    List<String> remainingSetupSteps() {
         List<String> notes = new ArrayList<>(database.describeUnconfigurableSettings());
         if (!database.url().password().isEmpty()) {
             notes.add("The file takes the password from the variable " + passwordVariable()
@@ -43,10 +43,10 @@ record GeneratedConfiguration(Database database, DiscoveredDatabase store, Map<S
     }
 
     private boolean isMySql() {
-        return database.url().kind() == DatabaseUrl.Kind.MYSQL;
+        return database.url().kind() == DatabaseUrl.DatabaseProduct.MYSQL;
     }
 
-    private Map<String, Object> loginKeys() {
+    private Map<String, Object> loginConfigKeys() {
         Map<String, Object> keys = new LinkedHashMap<>();
         keys.put("User", database.url().user());
         if (!database.url().password().isEmpty()) {

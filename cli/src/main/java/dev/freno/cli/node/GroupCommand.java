@@ -1,7 +1,7 @@
 package dev.freno.cli.node;
 
 import dev.freno.cli.command.CommandGroup;
-import dev.freno.cli.command.Configurations;
+import dev.freno.cli.command.ConfigFileSupport;
 import dev.freno.cli.command.HelpFlag;
 import dev.freno.cli.log.LogLevels;
 import dev.freno.cli.request.LocalNodeAddress;
@@ -10,9 +10,9 @@ import dev.freno.server.config.ConfigLoader.FlagOverrides;
 import dev.freno.server.config.GroupSecret;
 import dev.freno.server.config.GroupSettings;
 import dev.freno.server.config.NodeConfig;
-import dev.freno.server.group.GroupReport;
 import dev.freno.server.group.GroupStartException;
-import dev.freno.server.group.PeerState;
+import dev.freno.server.group.RaftGroupReport;
+import dev.freno.server.group.RaftPeerState;
 import dev.freno.server.group.mysql.BackendInspection;
 import dev.freno.server.group.mysql.BackendReport;
 import dev.freno.server.group.raft.GroupChangeException;
@@ -44,17 +44,17 @@ public final class GroupCommand extends CommandGroup {
     int status(@Mixin NodeFlags node, @Mixin HelpFlag helpFlag) {
         return run(node, this::printBackendStatus, group -> {
             GroupResponse response = fetchFromLocalNode(node);
-            GroupReport reportOfNode =
-                    response == null ? null : GroupTables.toReport(response, RaftAdmin.configuredMembers(group));
-            GroupReport report = reportOfNode == null ? RaftAdmin.of(group).status() : reportOfNode;
+            RaftGroupReport reportOfNode =
+                    response == null ? null : GroupStatusPrinter.toReport(response, RaftAdmin.configuredMembers(group));
+            RaftGroupReport report = reportOfNode == null ? RaftAdmin.of(group).status() : reportOfNode;
             if (!node.hasConfiguration()
-                    && report.nodes().values().stream().allMatch(PeerState.Unreachable.class::isInstance)) {
+                    && report.nodes().values().stream().allMatch(RaftPeerState.Unreachable.class::isInstance)) {
                 printToStderr(
                         "error: there is no configuration here, and no node answers on this machine. Run this on a node of"
                                 + " the group, or name its configuration with --config");
                 return false;
             }
-            return GroupTables.print(report, out(), err());
+            return GroupStatusPrinter.print(report, out(), err());
         });
     }
 
@@ -68,7 +68,7 @@ public final class GroupCommand extends CommandGroup {
         }
         try {
             LocalNodeAddress own = LocalNodeAddress.of(node.configSources());
-            return own.hasLocalToken() ? GroupResponse.read(own.client(null).fetchJson("/group?look=true")) : null;
+            return own.hasLocalToken() ? GroupResponse.fromJson(own.client(null).fetchJson("/group?look=true")) : null;
         } catch (IOException unreachable) {
             return null;
         }
@@ -79,7 +79,7 @@ public final class GroupCommand extends CommandGroup {
             NodeConfig.NodeIdentity identity = config.identity();
             BackendReport report = BackendInspection.inspect(
                     backend, identity.domain(), identity.shareDomain(), new SystemTimeSource());
-            return GroupTables.print(report, out(), err()) ? EXIT_OK : EXIT_FAILED;
+            return GroupStatusPrinter.print(report, out(), err()) ? EXIT_OK : EXIT_FAILED;
         } catch (IllegalArgumentException e) {
             return failWith(EXIT_FAILED, "the MySQL backend cannot be used: " + e.getMessage());
         }
@@ -95,7 +95,7 @@ public final class GroupCommand extends CommandGroup {
             @Parameters(paramLabel = LABEL, description = "Raft address of the node.") String address,
             @Mixin NodeFlags node,
             @Mixin HelpFlag helpFlag) {
-        return run(node, this::refuseWithBackend, group -> {
+        return run(node, this::rejectForMySqlBackend, group -> {
             RaftAdmin.of(group).addMember(address, this::printProgress);
             return true;
         });
@@ -111,7 +111,7 @@ public final class GroupCommand extends CommandGroup {
             @Parameters(paramLabel = LABEL, description = "Raft address of the member.") String address,
             @Mixin NodeFlags node,
             @Mixin HelpFlag helpFlag) {
-        return run(node, this::refuseWithBackend, group -> {
+        return run(node, this::rejectForMySqlBackend, group -> {
             RaftAdmin.of(group).removeMember(address, this::printProgress);
             return true;
         });
@@ -126,7 +126,7 @@ public final class GroupCommand extends CommandGroup {
             @Parameters(paramLabel = LABEL, arity = "0..1", description = "The next leader (default: any).") @Nullable String target,
             @Mixin NodeFlags node,
             @Mixin HelpFlag helpFlag) {
-        return run(node, this::refuseWithBackend, group -> {
+        return run(node, this::rejectForMySqlBackend, group -> {
             RaftAdmin.of(group).transferLeadership(target, this::printProgress);
             return true;
         });
@@ -142,7 +142,7 @@ public final class GroupCommand extends CommandGroup {
         return EXIT_OK;
     }
 
-    private int refuseWithBackend(NodeConfig config, GroupSettings.MySqlBackend backend) {
+    private int rejectForMySqlBackend(NodeConfig config, GroupSettings.MySqlBackend backend) {
         return failWith(
                 EXIT_FAILED,
                 "with a MySQL backend there are no members to change: a node takes part as soon as it is configured with"
@@ -155,8 +155,8 @@ public final class GroupCommand extends CommandGroup {
             RaftOperation withRaft) {
         LogLevels.logErrorsOnly();
         FlagOverrides overrides = new FlagOverrides(null, null, node.raftBind, node.raftNodes, false);
-        NodeConfig config =
-                Configurations.printProblemsAndGetConfig(Configurations.load(node.configSources(), overrides), err());
+        NodeConfig config = ConfigFileSupport.printProblemsAndGetConfig(
+                ConfigFileSupport.load(node.configSources(), overrides), err());
         if (config == null) {
             return EXIT_FAILED;
         }

@@ -20,7 +20,7 @@ public final class HealthCommand extends NodeCommand {
         }
         String notInForce = "";
         try {
-            GroupResponse group = GroupResponse.read(node.get("/group").fields());
+            GroupResponse group = GroupResponse.fromJson(node.get("/group").fields());
             group.warnings().forEach(warning -> out().println(warning + "."));
             notInForce = ReloadMessages.summaryLine(group.configuration());
         } catch (NoAnswerException unsupported) {

@@ -37,10 +37,10 @@ final class HeapTrimmer {
                         && pool.getName().equals(TENURED)
                         && pool.isUsageThresholdSupported())
                 .findFirst()
-                .ifPresent(pool -> new HeapTrimmer(pool).watch());
+                .ifPresent(pool -> new HeapTrimmer(pool).watchHeapUsage());
     }
 
-    private void watch() {
+    private void watchHeapUsage() {
         NotificationEmitter memory = (NotificationEmitter) ManagementFactory.getMemoryMXBean();
         memory.addNotificationListener((notification, handback) -> onMemoryNotification(notification), null, null);
         updateUsageThreshold();

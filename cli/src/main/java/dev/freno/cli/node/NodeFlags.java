@@ -1,6 +1,6 @@
 package dev.freno.cli.node;
 
-import dev.freno.cli.command.Configurations;
+import dev.freno.cli.command.ConfigFileSupport;
 import dev.freno.server.config.ConfigLoader.ConfigSources;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,10 +40,10 @@ final class NodeFlags {
     boolean hasConfiguration() {
         return raftBind != null
                 || raftNodes != null
-                || configSources().readConfigFiles().stream().anyMatch(Files::exists);
+                || configSources().files().stream().anyMatch(Files::exists);
     }
 
     ConfigSources configSources() {
-        return Configurations.sources(config);
+        return ConfigFileSupport.sources(config);
     }
 }

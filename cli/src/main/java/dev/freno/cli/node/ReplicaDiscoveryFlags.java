@@ -5,7 +5,7 @@ import dev.freno.cli.login.DatabaseFlags;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.login.ReplicaFlag;
 import dev.freno.cli.watch.DiscoveredDatabase;
-import dev.freno.cli.watch.WatchOptions;
+import dev.freno.cli.watch.ReplicaWatchOptions;
 import dev.freno.core.store.InstanceKey;
 import java.io.IOException;
 import java.time.Duration;
@@ -47,7 +47,8 @@ final class ReplicaDiscoveryFlags {
     /** The result of {@code --database}: the verified login, and the store with the discovered replicas. */
     record DiscoveredStore(Database database, DiscoveredDatabase store) {}
 
-    private record Options(Duration maxLag, List<InstanceKey> replicas, List<String> ignored) implements WatchOptions {
+    private record Options(Duration maxLag, List<InstanceKey> replicas, List<String> ignored)
+            implements ReplicaWatchOptions {
         @Override
         public boolean ignoresReplicas() {
             return false;
@@ -87,8 +88,9 @@ final class ReplicaDiscoveryFlags {
      */
     DiscoveredStore discoverStore(CommandLine line) throws IOException {
         try {
-            DatabaseUrl.Kind kind = address.url().kind();
-            if (maxLag.isZero() || (kind == DatabaseUrl.Kind.MYSQL && maxLag.compareTo(LEAST_MYSQL_LAG) < 0)) {
+            DatabaseUrl.DatabaseProduct kind = address.url().kind();
+            if (maxLag.isZero()
+                    || (kind == DatabaseUrl.DatabaseProduct.MYSQL && maxLag.compareTo(LEAST_MYSQL_LAG) < 0)) {
                 throw new IllegalArgumentException("--max-lag is too low to be measured: use 100ms or more");
             }
             List<InstanceKey> named = replicas.stream()

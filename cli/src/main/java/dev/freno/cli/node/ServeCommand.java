@@ -1,6 +1,6 @@
 package dev.freno.cli.node;
 
-import dev.freno.cli.command.Configurations;
+import dev.freno.cli.command.ConfigFileSupport;
 import dev.freno.cli.command.FrenoCommand;
 import dev.freno.cli.log.LogLevels;
 import dev.freno.cli.watch.DiscoveredDatabase;
@@ -71,7 +71,7 @@ public final class ServeCommand extends FrenoCommand {
         }
         flags.setLogLevel();
         try (DiscoveredDatabase served = database.discoverStore(line).store()) {
-            return new DatabaseService(node, served, this::printToStdout).run(flags.stack, line.getErr());
+            return new SingleDatabaseNode(node, served, this::printToStdout).run(flags.stack, line.getErr());
         }
     }
 
@@ -159,9 +159,8 @@ public final class ServeCommand extends FrenoCommand {
             }
             ConfigSources sources = node.configSources();
             if (configuration.stores().isEmpty()) {
-                List<Path> read = sources.readConfigFiles().stream()
-                        .filter(Files::isRegularFile)
-                        .toList();
+                List<Path> read =
+                        sources.files().stream().filter(Files::isRegularFile).toList();
                 line.getErr()
                         .println("warning: no stores are configured; "
                                 + (read.isEmpty()
@@ -171,14 +170,14 @@ public final class ServeCommand extends FrenoCommand {
                                         : "add them to " + read.getLast()));
             }
             ConfigReloader.WatchedFiles files = new ConfigReloader.WatchedFiles(
-                    sources.readConfigFiles(), () -> Configurations.load(sources, configOverrides()));
-            return new Daemon(configuration, files, stack).run(line.getErr());
+                    sources.files(), () -> ConfigFileSupport.load(sources, configOverrides()));
+            return new NodeDaemon(configuration, files, stack).run(line.getErr());
         }
 
         /** Loads the node's configuration. If it is invalid, prints the errors and returns null. */
         public @Nullable NodeConfig loadConfig(CommandLine line) {
-            ConfigResult result = Configurations.load(node.configSources(), configOverrides());
-            NodeConfig config = Configurations.printProblemsAndGetConfig(result, line.getErr());
+            ConfigResult result = ConfigFileSupport.load(node.configSources(), configOverrides());
+            NodeConfig config = ConfigFileSupport.printProblemsAndGetConfig(result, line.getErr());
             if (result instanceof ConfigResult.Invalid invalid) {
                 invalid.problems().stream()
                         .filter(ConfigProblem::isPermissionDenied)

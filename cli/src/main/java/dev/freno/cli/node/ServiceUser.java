@@ -84,7 +84,7 @@ record ServiceUser(UserPrincipal user, GroupPrincipal group) {
      * drafts.
      */
     private static List<Path> installedConfigFiles(ConfigSources sources) {
-        return existingFiles(sources.readConfigFiles()).stream()
+        return existingFiles(sources.files()).stream()
                 .filter(file -> file.startsWith(ETC))
                 .toList();
     }
@@ -173,7 +173,7 @@ record ServiceUser(UserPrincipal user, GroupPrincipal group) {
         try {
             List<String> problems =
                     new ArrayList<>(user.findPermissionProblems(existingFiles(read), existingFiles(written)));
-            if (data != null && !user.ownsRecursively(data)) {
+            if (data != null && !user.ownsDirectoryTree(data)) {
                 problems.add(user.describeUnwritablePath(data));
             }
             return problems;
@@ -210,11 +210,11 @@ record ServiceUser(UserPrincipal user, GroupPrincipal group) {
                 .forEach(directory -> tests.add("x:" + directory));
         read.forEach(file -> tests.add("r:" + file));
         write.forEach(file -> tests.add("w:" + file));
-        List<String> failed = runFileTests(tests);
+        List<String> failed = testFileAccess(tests);
         boolean isShutOut = failed.stream().anyMatch(test -> test.startsWith("x:"));
         return failed.stream()
                 .filter(test -> !isShutOut || test.startsWith("x:"))
-                .map(test -> describeFailedTest(test.charAt(0), test.substring(2)))
+                .map(test -> describeFailedAccessTest(test.charAt(0), test.substring(2)))
                 .toList();
     }
 
@@ -222,7 +222,7 @@ record ServiceUser(UserPrincipal user, GroupPrincipal group) {
      * Whether the node's user owns a directory and all its contents. A run as root can leave files that the node cannot
      * change.
      */
-    boolean ownsRecursively(Path directory) throws IOException {
+    boolean ownsDirectoryTree(Path directory) throws IOException {
         if (!Files.exists(directory)) {
             return true;
         }
@@ -246,7 +246,7 @@ record ServiceUser(UserPrincipal user, GroupPrincipal group) {
                 + group.getName() + " " + path;
     }
 
-    private String describeFailedTest(char test, String file) {
+    private String describeFailedAccessTest(char test, String file) {
         String whom = "user " + user.getName() + " may not ";
         return switch (test) {
             case 'x' -> whom + "enter " + file + ": chmod o+x " + file;
@@ -255,7 +255,7 @@ record ServiceUser(UserPrincipal user, GroupPrincipal group) {
         };
     }
 
-    private List<String> runFileTests(List<String> tests) throws IOException {
+    private List<String> testFileAccess(List<String> tests) throws IOException {
         List<String> line = new ArrayList<>();
         if (differsFromCurrentUser()) {
             boolean isNumber = user.getName().matches("\\d+");

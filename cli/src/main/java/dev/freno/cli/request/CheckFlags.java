@@ -64,7 +64,7 @@ public final class CheckFlags {
         if (!blockingStore.isEmpty() && !blockingStore.equals(check.metricName())) {
             return "it requires " + blockingStore + ": " + check.message();
         }
-        String reason = DisplayFormat.orEmpty(check.reason());
+        String reason = DisplayFormat.nullToEmpty(check.reason());
         return switch (reason) {
             case "OK", "THRESHOLD_EXCEEDED" ->
                 host + " is at " + formatNumber(check.value()) + ", the threshold is "
@@ -78,6 +78,6 @@ public final class CheckFlags {
     }
 
     private static String formatNumber(@Nullable Double number) {
-        return number == null ? "?" : DisplayFormat.number(number);
+        return number == null ? "?" : DisplayFormat.formatNumber(number);
     }
 }

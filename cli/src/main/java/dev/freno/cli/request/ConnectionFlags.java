@@ -1,6 +1,6 @@
 package dev.freno.cli.request;
 
-import dev.freno.cli.command.Configurations;
+import dev.freno.cli.command.ConfigFileSupport;
 import dev.freno.server.config.PemFiles;
 import dev.freno.server.config.PemFiles.PemException;
 import java.io.Console;
@@ -99,7 +99,7 @@ public final class ConnectionFlags {
     }
 
     /** Removes the user name and password from a URL, so that the URL can be printed. */
-    public static String withoutLogin(String url) {
+    public static String removeCredentialsFromUrl(String url) {
         return url.replaceFirst("^(\\w+://)?.*@", "$1");
     }
 
@@ -125,7 +125,7 @@ public final class ConnectionFlags {
         if (config != null && !Files.isReadable(config)) {
             throw new IllegalArgumentException("--config: cannot read " + config);
         }
-        LocalNodeAddress own = LocalNodeAddress.of(Configurations.sources(config));
+        LocalNodeAddress own = LocalNodeAddress.of(ConfigFileSupport.sources(config));
         String login = authorization(null);
         return authorities == null ? own.client(login) : own.client(login, tlsConfigurer());
     }
@@ -141,7 +141,8 @@ public final class ConnectionFlags {
         } catch (URISyntaxException e) {
             // Drop the URISyntaxException, because its message could contain a password.
         }
-        throw new IllegalArgumentException("'" + withoutLogin(text) + "' is no address of a node, such as " + EXAMPLE);
+        throw new IllegalArgumentException(
+                "'" + removeCredentialsFromUrl(text) + "' is no address of a node, such as " + EXAMPLE);
     }
 
     private @Nullable String authorization(@Nullable String inUrl) {

@@ -1,7 +1,7 @@
 package dev.freno.cli.request;
 
-import dev.freno.cli.command.Configurations;
-import dev.freno.server.access.LocalAccess;
+import dev.freno.cli.command.ConfigFileSupport;
+import dev.freno.server.access.LocalAccessFile;
 import dev.freno.server.config.ConfigLoader;
 import dev.freno.server.config.ConfigLoader.ConfigSources;
 import dev.freno.server.config.ConfigLoader.LocalSettings;
@@ -47,9 +47,9 @@ public record LocalNodeAddress(
     private static final String STATE_DIRECTORY_IN_HOME = ".local/state/freno";
 
     public static LocalNodeAddress of(ConfigSources sources) {
-        LocalSettings settings = ConfigLoader.loadLocalSettings(sources, Configurations.environmentVariables());
+        LocalSettings settings = ConfigLoader.loadLocalSettings(sources, ConfigFileSupport.environmentVariables());
         Path directory = settings.dataDirectory();
-        LocalAccess access = directory == null ? null : readLocalAccess(directory);
+        LocalAccessFile access = directory == null ? null : readLocalAccess(directory);
         if (access != null && isLocalUrl(access.url())) {
             return new LocalNodeAddress(
                     List.of(access.url()), ", where it has last listened", access.token(), settings.web());
@@ -66,9 +66,9 @@ public record LocalNodeAddress(
                 : atDefaultPorts(settings.file() + " names " + url + ", which is not on this machine");
     }
 
-    private static @Nullable LocalAccess readLocalAccess(Path directory) {
-        LocalAccess access = LocalAccess.read(directory);
-        return access == null ? LocalAccess.read(directory.resolve(STATE_DIRECTORY_IN_HOME)) : access;
+    private static @Nullable LocalAccessFile readLocalAccess(Path directory) {
+        LocalAccessFile access = LocalAccessFile.read(directory);
+        return access == null ? LocalAccessFile.read(directory.resolve(STATE_DIRECTORY_IN_HOME)) : access;
     }
 
     private static LocalNodeAddress atDefaultPorts(String why) {

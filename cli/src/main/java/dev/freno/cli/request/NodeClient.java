@@ -77,13 +77,13 @@ public final class NodeClient {
          * refused app.
          */
         public int status() {
-            Integer statusInBody = StatusResponse.read(fields).statusCode();
+            Integer statusInBody = StatusResponse.fromJson(fields).statusCode();
             return httpStatus == 200 && statusInBody != null ? statusInBody : httpStatus;
         }
 
         /** Returns the message in the response's body, such as the reason for an error; empty if there is none. */
         public String message() {
-            return StatusResponse.read(fields).message();
+            return StatusResponse.fromJson(fields).message();
         }
 
         public boolean isOk() {
@@ -138,15 +138,15 @@ public final class NodeClient {
      * @param wait how long the node may hold the request; added to the timeout
      */
     public NodeResponse sendRequest(String method, String target, Duration wait) throws NoAnswerException {
-        return callFirstAvailable(baseUrl -> {
+        return callFirstAvailableNode(baseUrl -> {
             HttpURLConnection connection = connect(baseUrl, method, target, requestTimeout(target, wait));
             int status = connection.getResponseCode();
-            try (InputStream body = openBody(connection)) {
+            try (InputStream body = openResponseBody(connection)) {
                 String text = new String(body.readNBytes(MAX_RESPONSE_BYTES), StandardCharsets.UTF_8);
                 JsonFields fields = JsonFields.parseOrNull(text);
                 if (fields == null
                         || (target.startsWith("/check/")
-                                && StatusResponse.read(fields).statusCode() == null)) {
+                                && StatusResponse.fromJson(fields).statusCode() == null)) {
                     throw new IOException("what listens there is no freno node: it answers with status " + status);
                 }
                 if (status == HttpURLConnection.HTTP_NOT_FOUND) {
@@ -170,7 +170,7 @@ public final class NodeClient {
 
     /** Sends a HEAD request and returns the HTTP status. */
     public int status(String target) throws NoAnswerException {
-        return callFirstAvailable(
+        return callFirstAvailableNode(
                 baseUrl -> connect(baseUrl, "HEAD", target, REQUEST_TIMEOUT).getResponseCode());
     }
 
@@ -181,7 +181,7 @@ public final class NodeClient {
      * @return the response body; closing it disconnects
      */
     public InputStream openStream(String target, Duration readTimeout) throws NoAnswerException {
-        return callFirstAvailable(baseUrl -> {
+        return callFirstAvailableNode(baseUrl -> {
             HttpURLConnection connection = connect(baseUrl, "GET", target, readTimeout);
             int status = connection.getResponseCode();
             if (status != HttpURLConnection.HTTP_OK) {
@@ -200,7 +200,7 @@ public final class NodeClient {
         T sendRequest(String baseUrl) throws IOException;
     }
 
-    private <T> T callFirstAvailable(NodeCall<T> call) throws NoAnswerException {
+    private <T> T callFirstAvailableNode(NodeCall<T> call) throws NoAnswerException {
         List<String> failures = new ArrayList<>();
         for (int tried = 0; tried < baseUrls.size(); tried++) {
             String baseUrl = baseUrls.get(currentIndex);
@@ -254,7 +254,7 @@ public final class NodeClient {
         return connection;
     }
 
-    private static InputStream openBody(HttpURLConnection connection) throws IOException {
+    private static InputStream openResponseBody(HttpURLConnection connection) throws IOException {
         InputStream error = connection.getErrorStream();
         return error == null ? connection.getInputStream() : error;
     }

@@ -34,7 +34,7 @@ public abstract class NodeCommand extends FrenoCommand {
             return failWith(EXIT_NO_ANSWER, e.getMessage() + adviceIfUnreachable());
         } catch (RefusedException e) {
             return failWith(exitCodeFor(e.answer()), describeRefusal(e.answer()));
-        } catch (NodeRequest.NameException e) {
+        } catch (NodeRequest.InvalidNameException e) {
             return failWith(EXIT_USAGE, String.valueOf(e.getMessage()));
         }
     }
@@ -59,7 +59,7 @@ public abstract class NodeCommand extends FrenoCommand {
     protected final ConsensusStatusResponse fetchConsensusStatus(NodeClient other, String flag)
             throws NoAnswerException, RefusedException {
         try {
-            return ConsensusStatusResponse.read(other.fetchJson("/consensus/status"));
+            return ConsensusStatusResponse.fromJson(other.fetchJson("/consensus/status"));
         } catch (RefusedException e) {
             if (e.answer().httpStatus() != HttpURLConnection.HTTP_UNAUTHORIZED) {
                 throw e;
@@ -122,7 +122,7 @@ public abstract class NodeCommand extends FrenoCommand {
             NodeRequest target = buildRequest(node);
             NodeResponse answer = node.sendRequest(target.method, target.toString(), Duration.ZERO);
             if (json) {
-                rawOut().print(answer.body());
+                unfilteredStdout().print(answer.body());
             } else if (hasPrintableResult(answer)) {
                 printAnswer(answer.fields(), out());
                 printExtraOutput(node, out());

@@ -13,10 +13,10 @@ public final class NodeRequest {
     private char separator = '?';
 
     /** Thrown if the name of an app, store or host cannot be a URL path segment. The message is meant for the user. */
-    public static final class NameException extends IllegalArgumentException {
+    public static final class InvalidNameException extends IllegalArgumentException {
         private static final long serialVersionUID = 1;
 
-        public NameException(String name) {
+        public InvalidNameException(String name) {
             super(
                     name.isEmpty()
                             ? "a name is empty: apps, stores and hosts need one"
@@ -28,13 +28,13 @@ public final class NodeRequest {
     /**
      * Begins a request to {@code path}, with each name appended as a URL-encoded segment.
      *
-     * @throws NameException if a name is empty, contains a slash, or is "." or ".."
+     * @throws InvalidNameException if a name is empty, contains a slash, or is "." or ".."
      */
     public NodeRequest(String path, String... names) {
         text = new StringBuilder(path);
         for (String name : names) {
             if (name.isEmpty() || name.indexOf('/') >= 0 || name.equals(".") || name.equals("..")) {
-                throw new NameException(name);
+                throw new InvalidNameException(name);
             }
             text.append('/').append(urlEncode(name));
         }

@@ -25,7 +25,7 @@ public final class RuleCommands {
         @Option(names = "--reason", paramLabel = "TEXT", description = "Reason, shown by freno events and the page.")
         private @Nullable String reason;
 
-        final NodeRequest target(String method, String path, String name, @Nullable Duration duration) {
+        final NodeRequest buildRuleRequest(String method, String path, String name, @Nullable Duration duration) {
             return new NodeRequest(path, name)
                     .withMethod(method)
                     .withParameter("ttlMinutes", duration == null ? null : roundUpToMinutes(duration))
@@ -48,8 +48,8 @@ public final class RuleCommands {
 
         @Override
         protected final void printAnswer(JsonFields answer, PrintWriter out) {
-            StatusResponse result = StatusResponse.read(answer);
-            out.println(DisplayFormat.localizeTimestamps(DisplayFormat.orEmpty(result.done())));
+            StatusResponse result = StatusResponse.fromJson(answer);
+            out.println(DisplayFormat.localizeTimestamps(DisplayFormat.nullToEmpty(result.done())));
             if (result.warning() != null) {
                 out.flush();
                 printToStderr("warning: " + result.warning());
@@ -63,8 +63,8 @@ public final class RuleCommands {
          * Builds the {@code /skip-host} request, without the store's type: {@code db1@postgresql/orders} becomes
          * {@code db1@orders}.
          */
-        final NodeRequest target(String method, String host, @Nullable Duration duration) {
-            return target(method, "/skip-host", host.replaceFirst("@[^/]*/", "@"), duration);
+        final NodeRequest buildRuleRequest(String method, String host, @Nullable Duration duration) {
+            return buildRuleRequest(method, "/skip-host", host.replaceFirst("@[^/]*/", "@"), duration);
         }
     }
 
@@ -85,19 +85,19 @@ public final class RuleCommands {
         /**
          * Builds the request for an app's rule. The store's type is removed, because rules name stores without a type.
          */
-        final NodeRequest target(String method, String path, @Nullable Duration duration) {
+        final NodeRequest buildRuleRequest(String method, String path, @Nullable Duration duration) {
             String name = store == null ? null : store.substring(store.indexOf('/') + 1);
             if (name != null && name.isBlank()) {
                 // An empty --store often comes from an unset shell variable. The node would apply the rule to all
                 // stores.
-                throw new NodeRequest.NameException("");
+                throw new NodeRequest.InvalidNameException("");
             }
-            return target(method, path, app, duration).withParameter("store_name", name);
+            return buildRuleRequest(method, path, app, duration).withParameter("store_name", name);
         }
     }
 
     @Command(description = "Hold an app: refuse all of its checks, or a share.")
-    public static final class Throttle extends AppRuleCommand {
+    public static final class ThrottleAppCommand extends AppRuleCommand {
         @Option(
                 names = "--for",
                 paramLabel = "TIME",
@@ -116,21 +116,21 @@ public final class RuleCommands {
          */
         @Override
         protected NodeRequest buildRequest() {
-            return target("POST", "/throttle-app", duration)
+            return buildRuleRequest("POST", "/throttle-app", duration)
                     .withParameter("ratio", ratio == null && duration != null ? "1" : ratio);
         }
     }
 
     @Command(description = "End a throttle.")
-    public static final class Unthrottle extends AppRuleCommand {
+    public static final class UnthrottleAppCommand extends AppRuleCommand {
         @Override
         protected NodeRequest buildRequest() {
-            return target("DELETE", "/throttle-app", null);
+            return buildRuleRequest("DELETE", "/throttle-app", null);
         }
     }
 
     @Command(description = {"Let an app write although a store is behind.", "All other apps keep waiting."})
-    public static final class Exempt extends AppRuleCommand {
+    public static final class ExemptAppCommand extends AppRuleCommand {
         @Option(
                 names = "--for",
                 paramLabel = "TIME",
@@ -139,20 +139,20 @@ public final class RuleCommands {
 
         @Override
         protected NodeRequest buildRequest() {
-            return target("POST", "/exempt-app", duration);
+            return buildRuleRequest("POST", "/exempt-app", duration);
         }
     }
 
     @Command(description = "End an exemption.")
-    public static final class Unexempt extends AppRuleCommand {
+    public static final class UnexemptAppCommand extends AppRuleCommand {
         @Override
         protected NodeRequest buildRequest() {
-            return target("DELETE", "/exempt-app", null);
+            return buildRuleRequest("DELETE", "/exempt-app", null);
         }
     }
 
     @Command(description = "Leave out a host, for example during maintenance.")
-    public static final class SkipHost extends HostRuleCommand {
+    public static final class SkipHostCommand extends HostRuleCommand {
         @Parameters(
                 paramLabel = "HOST",
                 description = "Host, or HOST:PORT; HOST@STORE leaves it out of one store only.")
@@ -163,18 +163,18 @@ public final class RuleCommands {
 
         @Override
         protected NodeRequest buildRequest() {
-            return target("POST", host, duration);
+            return buildRuleRequest("POST", host, duration);
         }
     }
 
     @Command(description = "Include a skipped host again.")
-    public static final class RecoverHost extends HostRuleCommand {
+    public static final class RecoverHostCommand extends HostRuleCommand {
         @Parameters(paramLabel = "HOST", description = "Host, as it was skipped.")
         private String host = "";
 
         @Override
         protected NodeRequest buildRequest() {
-            return target("DELETE", host, null);
+            return buildRuleRequest("DELETE", host, null);
         }
     }
 }

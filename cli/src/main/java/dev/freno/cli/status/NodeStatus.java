@@ -4,11 +4,11 @@ import dev.freno.cli.request.CheckFlags;
 import dev.freno.cli.terminal.DisplayFormat;
 import dev.freno.server.config.TextSanitizer;
 import dev.freno.server.net.JsonFields;
+import dev.freno.server.responses.ActiveRuleEntry;
+import dev.freno.server.responses.ConfigReloadStatus;
 import dev.freno.server.responses.EventLine;
-import dev.freno.server.responses.LiveRule;
 import dev.freno.server.responses.LiveUpdate;
 import dev.freno.server.responses.NodeSummary;
-import dev.freno.server.responses.ReloadStatus;
 import dev.freno.server.responses.StoreStatus;
 import dev.freno.server.responses.StoreStatus.HostRow;
 import java.util.ArrayList;
@@ -28,17 +28,17 @@ import org.jspecify.annotations.Nullable;
 public final class NodeStatus {
     private static final int MAX_EVENTS = 50;
 
-    private final NavigableMap<String, Store> stores = new TreeMap<>();
+    private final NavigableMap<String, DisplayedStore> stores = new TreeMap<>();
     private long nowMillis;
     private NodeSummary node = NodeSummary.UNKNOWN;
-    private List<LiveRule> throttles = List.of();
-    private List<LiveRule> exemptions = List.of();
-    private List<LiveRule> skippedHosts = List.of();
+    private List<ActiveRuleEntry> throttles = List.of();
+    private List<ActiveRuleEntry> exemptions = List.of();
+    private List<ActiveRuleEntry> skippedHosts = List.of();
     private List<EventLine> events = List.of();
 
     /** Applies a snapshot or an update in the format of {@code /now}, with its texts sanitized by {@link TextSanitizer}. */
-    public void applyMessage(JsonFields message) {
-        LiveUpdate update = LiveUpdate.read(message.sanitize());
+    public void applyStatusUpdate(JsonFields message) {
+        LiveUpdate update = LiveUpdate.fromJson(message.sanitize());
         if (update.isFullSnapshot()) {
             stores.clear();
             events = List.of();
@@ -49,16 +49,17 @@ public final class NodeStatus {
         exemptions = Objects.requireNonNullElse(update.exemptions(), exemptions);
         skippedHosts = Objects.requireNonNullElse(update.skippedHosts(), skippedHosts);
         update.removedStores().forEach(stores::remove);
-        update.stores().forEach(store -> stores.merge(store.name(), Store.of(store), Store::mergeUpdate));
+        update.stores()
+                .forEach(store -> stores.merge(store.name(), DisplayedStore.of(store), DisplayedStore::mergeUpdate));
         events = Stream.concat(update.events().stream(), events.stream())
                 .limit(MAX_EVENTS)
                 .toList();
     }
 
     /** Returns the stores sorted by name, with those that refuse writes first. */
-    public List<Store> stores() {
-        List<Store> all = new ArrayList<>(stores.values());
-        all.sort(Comparator.comparing(Store::acceptsWrites));
+    public List<DisplayedStore> stores() {
+        List<DisplayedStore> all = new ArrayList<>(stores.values());
+        all.sort(Comparator.comparing(DisplayedStore::acceptsWrites));
         return all;
     }
 
@@ -70,12 +71,12 @@ public final class NodeStatus {
      * Returns the WRITES column: whether the store accepts writes, or for how long it has refused them. Without a
      * leader, no store accepts writes.
      */
-    String describeWrites(Store store) {
+    String describeWriteAvailability(DisplayedStore store) {
         if (store.acceptsWrites()) {
             return hasLeader() ? "takes" : "no leader";
         }
         Long since = store.status.refusingSinceMillis();
-        return "refuses" + (since == null ? "" : ", " + DisplayFormat.duration(nowMillis - since));
+        return "refuses" + (since == null ? "" : ", " + DisplayFormat.formatDuration(nowMillis - since));
     }
 
     /** Returns the first line of the status, such as "1 of 3 stores refuses writes". */
@@ -100,7 +101,7 @@ public final class NodeStatus {
     }
 
     /** Returns the node's report on whether its configuration files are applied, for {@link ReloadMessages}. */
-    ReloadStatus configuration() {
+    ConfigReloadStatus reloadReport() {
         return node.configuration();
     }
 
@@ -110,12 +111,12 @@ public final class NodeStatus {
 
     /** Formats an event as one line with its time, text, author and reason. */
     static String formatEvent(EventLine event) {
-        String text = DisplayFormat.orEmpty(event.text());
-        String author = event.by() == null ? DisplayFormat.orEmpty(event.from()) : event.by();
+        String text = DisplayFormat.nullToEmpty(event.text());
+        String author = event.by() == null ? DisplayFormat.nullToEmpty(event.from()) : event.by();
         return DisplayFormat.localTime(DisplayFormat.parseEpochMillis(event.at())) + "  "
                 + DisplayFormat.localizeTimestamps(text).replaceFirst("\\.$", "")
-                + DisplayFormat.authorAndReason(
-                        text.contains(" " + author + " ") ? "" : author, DisplayFormat.orEmpty(event.reason()));
+                + DisplayFormat.formatAuthorAndReason(
+                        text.contains(" " + author + " ") ? "" : author, DisplayFormat.nullToEmpty(event.reason()));
     }
 
     /** Describes each throttle, exemption and skipped host in a sentence without a full stop. */
@@ -126,7 +127,7 @@ public final class NodeStatus {
                 .toList();
     }
 
-    private static String describeRule(LiveRule rule) {
+    private static String describeRule(ActiveRuleEntry rule) {
         String onStore = rule.store() == null ? "" : " on " + rule.store();
         Double ratio = rule.ratio();
         String effect;
@@ -135,14 +136,15 @@ public final class NodeStatus {
         } else if (ratio == null) {
             effect = " is exempt" + onStore + ", it may write although the store is behind,";
         } else {
-            effect = " is throttled" + onStore + (ratio == 1 ? "" : " by " + DisplayFormat.percent(ratio));
+            effect = " is throttled" + onStore + (ratio == 1 ? "" : " by " + DisplayFormat.formatPercent(ratio));
         }
         return rule.name()
                 + effect
                 + (rule.expiryMillis() == null
                         ? ", without an end"
                         : " until " + DisplayFormat.localTime(rule.expiryMillis()))
-                + DisplayFormat.authorAndReason(DisplayFormat.orEmpty(rule.by()), DisplayFormat.orEmpty(rule.reason()));
+                + DisplayFormat.formatAuthorAndReason(
+                        DisplayFormat.nullToEmpty(rule.by()), DisplayFormat.nullToEmpty(rule.reason()));
     }
 
     /** Returns the node's recent events, newest first. */
@@ -162,32 +164,32 @@ public final class NodeStatus {
      * @param loadHistory the highest load in each 5-second step, by the step's end in epoch milliseconds; null if a
      *     value was missing
      */
-    public record Store(StoreStatus status, NavigableMap<Long, @Nullable Double> loadHistory) {
+    public record DisplayedStore(StoreStatus status, NavigableMap<Long, @Nullable Double> loadHistory) {
         private static final long STEP_MILLIS = 5_000;
         private static final int MAX_HISTORY_STEPS = 180;
         private static final int MAX_LISTED_APPS = 3;
         private static final String CHART_BARS = "▁▂▃▄▅▆";
 
-        static Store of(StoreStatus status) {
+        static DisplayedStore of(StoreStatus status) {
             NavigableMap<Long, @Nullable Double> loadHistory = new TreeMap<>();
             List<@Nullable Double> loads = status.recentLoads().loads();
             Long end = status.recentLoads().endMillis();
             for (int i = 0; i < loads.size() && end != null; i++) {
                 loadHistory.put(end - (loads.size() - 1 - i) * STEP_MILLIS, loads.get(i));
             }
-            return new Store(status, loadHistory);
+            return new DisplayedStore(status, loadHistory);
         }
 
         /**
          * Merges a newer report of the store into this one. An update carries only the new part of the load history.
          */
-        Store mergeUpdate(Store newer) {
+        DisplayedStore mergeUpdate(DisplayedStore newer) {
             NavigableMap<Long, @Nullable Double> all = new TreeMap<>(loadHistory);
             all.putAll(newer.loadHistory);
             while (all.size() > MAX_HISTORY_STEPS) {
                 all.pollFirstEntry();
             }
-            return new Store(newer.status, all);
+            return new DisplayedStore(newer.status, all);
         }
 
         public String name() {
@@ -209,7 +211,7 @@ public final class NodeStatus {
         /** Returns the store's load: its metric value as a multiple of the threshold. */
         String formatLoad() {
             Double load = status.load();
-            return load == null ? "" : DisplayFormat.oneDecimal(load);
+            return load == null ? "" : DisplayFormat.formatWithOneDecimal(load);
         }
 
         /**
@@ -241,29 +243,29 @@ public final class NodeStatus {
         }
 
         String formatValue() {
-            return DisplayFormat.valueWithUnit(status.value(), DisplayFormat.orEmpty(status.unit()));
+            return DisplayFormat.valueWithUnit(status.value(), DisplayFormat.nullToEmpty(status.unit()));
         }
 
         String formatThreshold() {
             Double threshold = status.threshold();
             return threshold == null
                     ? ""
-                    : DisplayFormat.thresholdWithUnit(threshold, DisplayFormat.orEmpty(status.unit()));
+                    : DisplayFormat.thresholdWithUnit(threshold, DisplayFormat.nullToEmpty(status.unit()));
         }
 
         /**
          * Returns why the store refuses writes: the host and its failure, or else the store's message. Empty if writes
          * are allowed.
          */
-        String describeCause() {
+        String describeRefusalCause() {
             if (acceptsWrites()) {
                 return "";
             }
             if (isRecovering()) {
                 return status.message();
             }
-            String host = DisplayFormat.orEmpty(status.host());
-            String cause = (host + " " + DisplayFormat.orEmpty(status.failure())).strip();
+            String host = DisplayFormat.nullToEmpty(status.host());
+            String cause = (host + " " + DisplayFormat.nullToEmpty(status.failure())).strip();
             String detail = status.hosts().stream()
                     .filter(row -> row.name().equals(host))
                     .findFirst()
@@ -291,9 +293,9 @@ public final class NodeStatus {
                 return name() + " takes writes.";
             }
             String why = status.value() != null && !isRecovering()
-                    ? DisplayFormat.orEmpty(status.host()) + " is at " + formatValue() + ", the threshold is "
+                    ? DisplayFormat.nullToEmpty(status.host()) + " is at " + formatValue() + ", the threshold is "
                             + formatThreshold()
-                    : describeCause();
+                    : describeRefusalCause();
             return name() + " refuses writes: " + why + ".";
         }
     }

@@ -11,8 +11,8 @@ import dev.freno.server.net.JsonFields;
 import dev.freno.server.responses.EventLine;
 import dev.freno.server.responses.EventsResponse;
 import dev.freno.server.responses.ExplainResponse;
-import dev.freno.server.responses.LastCheck;
-import dev.freno.server.responses.MissingRange;
+import dev.freno.server.responses.LastAppCheck;
+import dev.freno.server.responses.MissingTimeRange;
 import dev.freno.server.responses.StoreStatus;
 import dev.freno.server.responses.StoreStatus.HostRow;
 import dev.freno.server.responses.StoreStatus.OtherHostRow;
@@ -44,7 +44,7 @@ public final class QueryCommands {
                 "2:wrong arguments, or a login is missing",
                 "3:no node answers, so it must wait"
             })
-    public static final class Explain extends SingleRequestCommand {
+    public static final class ExplainCommand extends SingleRequestCommand {
         @Mixin
         private CheckFlags job = new CheckFlags();
 
@@ -55,7 +55,7 @@ public final class QueryCommands {
 
         @Override
         protected void printAnswer(JsonFields answer, PrintWriter out) {
-            ExplainResponse explanation = ExplainResponse.read(answer);
+            ExplainResponse explanation = ExplainResponse.fromJson(answer);
             out.println(DisplayFormat.localizeTimestamps(explanation.text()));
             if (explanation.advice() != null) {
                 out.println("What to do: " + explanation.advice());
@@ -70,7 +70,7 @@ public final class QueryCommands {
                 "Show which stores take writes, and which apps wait.",
                 "LOAD is how near a store is to refusing writes: above 1 it refuses, or is about to."
             })
-    public static final class Status extends SingleRequestCommand {
+    public static final class StatusCommand extends SingleRequestCommand {
         private static final int MAX_LISTED_APPS = 10;
         private static final int MAX_LISTED_RULES = 10;
         private static final double HOUR_MILLIS = 3_600_000;
@@ -86,9 +86,9 @@ public final class QueryCommands {
         @Override
         protected void printAnswer(JsonFields answer, PrintWriter out) {
             NodeStatus nodeStatus = new NodeStatus();
-            nodeStatus.applyMessage(answer);
+            nodeStatus.applyStatusUpdate(answer);
             out.println(nodeStatus.headline() + ".");
-            String reloadWarning = ReloadMessages.summaryLine(nodeStatus.configuration());
+            String reloadWarning = ReloadMessages.summaryLine(nodeStatus.reloadReport());
             if (!reloadWarning.isEmpty()) {
                 out.println(reloadWarning + ".");
             }
@@ -104,20 +104,20 @@ public final class QueryCommands {
                 return;
             }
             Table table = new Table("STORE", "WRITES", "LOAD", "VALUE", "OF", "WAITING", "BECAUSE OF");
-            for (NodeStatus.Store store : nodeStatus.stores()) {
+            for (NodeStatus.DisplayedStore store : nodeStatus.stores()) {
                 table.addRow(
                         store.name(),
-                        nodeStatus.describeWrites(store),
+                        nodeStatus.describeWriteAvailability(store),
                         store.formatLoad(),
                         store.formatValue(),
                         store.formatThreshold(),
                         store.describeWaitingApps(),
-                        store.describeCause());
+                        store.describeRefusalCause());
             }
             out.println();
             table.print(out);
-            for (NodeStatus.Store store : nodeStatus.stores()) {
-                String hint = DisplayFormat.orEmpty(store.status().hint());
+            for (NodeStatus.DisplayedStore store : nodeStatus.stores()) {
+                String hint = DisplayFormat.nullToEmpty(store.status().hint());
                 if (!hint.isEmpty()) {
                     out.println(store.name() + ": " + hint + ".");
                 }
@@ -136,7 +136,7 @@ public final class QueryCommands {
         protected void printExtraOutput(NodeClient node, PrintWriter out) {
             WaitingAppsResponse lastHour;
             try {
-                lastHour = WaitingAppsResponse.read(
+                lastHour = WaitingAppsResponse.fromJson(
                         node.get("/history/apps?from=-1h").fields());
             } catch (NoAnswerException unsupported) {
                 return;
@@ -150,9 +150,9 @@ public final class QueryCommands {
                 table.addRow(
                         app.app(),
                         CheckFlags.displayName(app.store()),
-                        DisplayFormat.percent(app.time().totalMillis() / HOUR_MILLIS),
-                        DisplayFormat.duration(app.time().totalMillis()),
-                        DisplayFormat.duration(app.time().longestMillis()),
+                        DisplayFormat.formatPercent(app.time().totalMillis() / HOUR_MILLIS),
+                        DisplayFormat.formatDuration(app.time().totalMillis()),
+                        DisplayFormat.formatDuration(app.time().longestMillis()),
                         app.time().cause());
             }
             out.println();
@@ -164,15 +164,15 @@ public final class QueryCommands {
             // unreachable node may have that record. A node that was down allowed no checks, so a gap in its history
             // needs no warning.
             lastHour.missing().stream()
-                    .filter(missing -> !missing.why().equals(MissingRange.NOT_RECORDED))
+                    .filter(missing -> !missing.why().equals(MissingTimeRange.NOT_RECORDED))
                     .map(missing -> missing.node() + " " + missing.why())
                     .distinct()
                     .forEach(gap -> err().println("warning: " + gap + ": apps may have been held for less"));
         }
 
-        private static void printHosts(List<NodeStatus.Store> stores, PrintWriter out) {
+        private static void printHosts(List<NodeStatus.DisplayedStore> stores, PrintWriter out) {
             Table table = new Table("STORE", "HOST", "VALUE", "COUNTS", "NOTE");
-            for (NodeStatus.Store store : stores) {
+            for (NodeStatus.DisplayedStore store : stores) {
                 StoreStatus status = store.status();
                 status.hosts().forEach(host -> addHostRow(table, store, host, status.unit()));
                 if (status.otherHosts() != null) {
@@ -185,24 +185,25 @@ public final class QueryCommands {
             table.print(out);
         }
 
-        private static void addHostRow(Table table, NodeStatus.Store store, HostRow host, @Nullable String unit) {
-            String failure = DisplayFormat.orEmpty(host.failure());
-            String exclusion = DisplayFormat.orEmpty(host.exclusion())
+        private static void addHostRow(
+                Table table, NodeStatus.DisplayedStore store, HostRow host, @Nullable String unit) {
+            String failure = DisplayFormat.nullToEmpty(host.failure());
+            String exclusion = DisplayFormat.nullToEmpty(host.exclusion())
                     .toLowerCase(Locale.ROOT)
                     .replace('_', ' ');
             table.addRow(
                     store.name(),
                     host.name(),
                     failure.isEmpty()
-                            ? DisplayFormat.valueWithUnit(host.value(), DisplayFormat.orEmpty(unit))
+                            ? DisplayFormat.valueWithUnit(host.value(), DisplayFormat.nullToEmpty(unit))
                             : failure,
                     exclusion.isEmpty() ? "yes" : "no: " + exclusion,
-                    DisplayFormat.orEmpty(host.detail()));
+                    DisplayFormat.nullToEmpty(host.detail()));
         }
     }
 
     @Command(description = "List what happened in the group, newest last.")
-    public static final class Events extends SingleRequestCommand {
+    public static final class ListEventsCommand extends SingleRequestCommand {
         @Option(
                 names = "--since",
                 paramLabel = "TIME",
@@ -235,16 +236,16 @@ public final class QueryCommands {
 
         @Override
         protected void printAnswer(JsonFields answer, PrintWriter out) {
-            EventsResponse response = EventsResponse.read(answer);
+            EventsResponse response = EventsResponse.fromJson(answer);
             List<EventLine> events = response.events().reversed();
             events.forEach(event -> out.println(NodeStatus.formatEvent(event)));
             if (events.isEmpty()) {
-                out.println("Nothing happened within " + DisplayFormat.duration(since.toMillis()) + ".");
+                out.println("Nothing happened within " + DisplayFormat.formatDuration(since.toMillis()) + ".");
             }
             if (response.hasMore()) {
                 err().println("warning: older events are not shown: add --limit 5000, --app or --store");
             }
-            for (MissingRange missing : response.missing()) {
+            for (MissingTimeRange missing : response.missing()) {
                 err().println("warning: " + missing.node() + " " + missing.why()
                         + ": events that only it knows are missing");
             }
@@ -252,7 +253,7 @@ public final class QueryCommands {
     }
 
     @Command(description = "List the apps that have asked lately, and from where.")
-    public static final class Recent extends SingleRequestCommand {
+    public static final class RecentAppsCommand extends SingleRequestCommand {
         @Option(names = "--since", paramLabel = "TIME", description = "Only in this time, such as 10m (default: 1d).")
         private @Nullable Duration since;
 
@@ -280,22 +281,22 @@ public final class QueryCommands {
          */
         @Override
         protected void printExtraOutput(NodeClient node, PrintWriter out) {
-            List<MissingRange> unreachable;
+            List<MissingTimeRange> unreachable;
             try {
-                unreachable = EventsResponse.read(
+                unreachable = EventsResponse.fromJson(
                                 node.get("/events?from=-1s&limit=1").fields())
                         .missing();
             } catch (NoAnswerException unsupported) {
                 return;
             }
-            for (MissingRange missing : unreachable) {
+            for (MissingTimeRange missing : unreachable) {
                 err().println("warning: " + missing.node() + " " + missing.why()
                         + ": checks that only it has answered are missing");
             }
         }
 
         private static long lastCheckSeconds(JsonFields answer, String name) {
-            return LastCheck.read(answer.getObject(name)).checkedAtEpoch();
+            return LastAppCheck.fromJson(answer.getObject(name)).checkedAtEpoch();
         }
     }
 }

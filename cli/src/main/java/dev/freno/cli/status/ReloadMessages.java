@@ -1,7 +1,7 @@
 package dev.freno.cli.status;
 
 import dev.freno.cli.terminal.DisplayFormat;
-import dev.freno.server.responses.ReloadStatus;
+import dev.freno.server.responses.ConfigReloadStatus;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -13,12 +13,12 @@ public final class ReloadMessages {
      * Returns one line about a rejected reload and about keys that need a restart; empty if the configuration is fully
      * applied.
      */
-    public static String summaryLine(ReloadStatus configuration) {
+    public static String summaryLine(ConfigReloadStatus configuration) {
         List<String> refused = configuration.refused();
         List<String> sentences = new ArrayList<>();
         if (!refused.isEmpty()) {
             int more = refused.size() - 1;
-            sentences.add("The node has refused its configuration" + formatSince(configuration)
+            sentences.add("The node has refused its configuration" + formatOutdatedSince(configuration)
                     + ", and goes on as before: "
                     + refused.getFirst()
                     + (more == 0 ? "" : ", and " + DisplayFormat.pluralize(more, "reason", "reasons") + " more"));
@@ -36,14 +36,14 @@ public final class ReloadMessages {
      *
      * @param changedMillis the latest modification time of the configuration files
      */
-    public static String describeUnappliedConfig(ReloadStatus configuration, long changedMillis) {
+    public static String describeUnappliedConfig(ConfigReloadStatus configuration, long changedMillis) {
         Long readAt = configuration.readAtMillis();
         List<String> refused = configuration.refused();
         if (readAt != null && readAt != 0 && readAt < changedMillis) {
             return ". The running node has not read it yet, and does within seconds";
         }
         if (!refused.isEmpty()) {
-            return ". But the running node has refused it" + formatSince(configuration) + ":\n  "
+            return ". But the running node has refused it" + formatOutdatedSince(configuration) + ":\n  "
                     + String.join("\n  ", refused);
         }
         String later = describePendingRestart(configuration);
@@ -53,13 +53,13 @@ public final class ReloadMessages {
     /**
      * Returns " at TIME" for the moment since which the running configuration differs from the files; empty if unknown.
      */
-    private static String formatSince(ReloadStatus configuration) {
+    private static String formatOutdatedSince(ConfigReloadStatus configuration) {
         Long since = configuration.sinceMillis();
         return since == null ? "" : " at " + DisplayFormat.localTime(since);
     }
 
     /** Returns a sentence that lists the changed configuration keys that need a restart; empty if there are none. */
-    public static String describePendingRestart(ReloadStatus configuration) {
+    public static String describePendingRestart(ConfigReloadStatus configuration) {
         List<String> keys = configuration.afterRestart();
         return keys.isEmpty() ? "" : "Changed on the disk, in force after a restart: " + String.join(", ", keys);
     }

@@ -35,12 +35,12 @@ public final class WatchCommand extends NodeCommand {
     @Override
     protected int run(NodeClient node) throws IOException, InterruptedException {
         NodeStatus nodeStatus = new NodeStatus();
-        nodeStatus.applyMessage(node.fetchJson("/now"));
+        nodeStatus.applyStatusUpdate(node.fetchJson("/now"));
         try (Terminal terminal = Terminal.forStandardOutput(plain, System.getenv())) {
             StatusDisplay view = new StatusDisplay(terminal);
             view.showStatus(nodeStatus, null);
             while (!terminal.hasWriteError()) {
-                view.showStatus(nodeStatus, followStream(node, nodeStatus, view));
+                view.showStatus(nodeStatus, followEventStream(node, nodeStatus, view));
                 TimeUnit.SECONDS.sleep(1);
             }
             return EXIT_OK;
@@ -48,10 +48,10 @@ public final class WatchCommand extends NodeCommand {
     }
 
     /** Displays the node's event stream until the stream ends, and returns the reason why it ended. */
-    private static String followStream(NodeClient node, NodeStatus nodeStatus, StatusDisplay view) {
+    private static String followEventStream(NodeClient node, NodeStatus nodeStatus, StatusDisplay view) {
         try (BufferedReader lines = new BufferedReader(
                 new InputStreamReader(node.openStream("/events/stream", STREAM_TIMEOUT), StandardCharsets.UTF_8))) {
-            return followStream(lines, STREAM_TIMEOUT, nodeStatus, view);
+            return followEventStream(lines, STREAM_TIMEOUT, nodeStatus, view);
         } catch (IOException e) {
             return String.valueOf(e.getMessage());
         }
@@ -61,7 +61,7 @@ public final class WatchCommand extends NodeCommand {
      * Displays updates until the stream ends or carries only keep-alive lines for {@code timeout}, and returns the
      * reason.
      */
-    static String followStream(BufferedReader lines, Duration timeout, NodeStatus nodeStatus, StatusDisplay view)
+    static String followEventStream(BufferedReader lines, Duration timeout, NodeStatus nodeStatus, StatusDisplay view)
             throws IOException {
         long lastMessageNanos = System.nanoTime();
         for (String line = lines.readLine(); line != null && !view.terminal.hasWriteError(); line = lines.readLine()) {
@@ -69,7 +69,7 @@ public final class WatchCommand extends NodeCommand {
                     line.startsWith(DATA_PREFIX) ? JsonFields.parseOrNull(line.substring(DATA_PREFIX.length())) : null;
             if (message != null) {
                 lastMessageNanos = System.nanoTime();
-                nodeStatus.applyMessage(message);
+                nodeStatus.applyStatusUpdate(message);
                 view.showStatus(nodeStatus, null);
             } else if (System.nanoTime() - lastMessageNanos > timeout.toNanos()) {
                 return "the node answers, but shows nothing new; its log has the reason";
@@ -112,7 +112,7 @@ public final class WatchCommand extends NodeCommand {
                 terminal.redraw(renderScreen(nodeStatus, staleNotice));
             } else if (disconnectReason == null && nodeStatus.hasLeader()) {
                 lastPrinted.remove("");
-                for (NodeStatus.Store store : nodeStatus.stores()) {
+                for (NodeStatus.DisplayedStore store : nodeStatus.stores()) {
                     String waiting = store.describeWaitingApps().isEmpty()
                             ? ""
                             : " Waiting: " + store.describeWaitingApps() + ".";
@@ -148,7 +148,7 @@ public final class WatchCommand extends NodeCommand {
                             ? terminal.colourize(Colour.BOLD, nodeStatus.headline()) + "  "
                                     + terminal.colourize(Colour.GREY, DisplayFormat.localTime(nodeStatus.nowMillis()))
                             : terminal.colourize(Colour.YELLOW, staleNotice));
-            String reloadWarning = ReloadMessages.summaryLine(nodeStatus.configuration());
+            String reloadWarning = ReloadMessages.summaryLine(nodeStatus.reloadReport());
             if (!reloadWarning.isEmpty()) {
                 lines.add(terminal.colourize(Colour.YELLOW, reloadWarning));
             }
@@ -157,11 +157,11 @@ public final class WatchCommand extends NodeCommand {
             List<String> rules = nodeStatus.describeRules();
             int ruleLines = Math.min(rules.size(), Math.max(1, availableRows / 4));
             int storeLines = Math.max(2, availableRows - (ruleLines == 0 ? 0 : ruleLines + 1));
-            addTruncated(
+            addTruncatedLines(
                     lines, renderStores(nodeStatus, window.columns() >= MIN_COLUMNS_FOR_CAUSE), storeLines, "stores");
             if (!rules.isEmpty()) {
                 lines.add("");
-                addTruncated(lines, rules, ruleLines, "rules");
+                addTruncatedLines(lines, rules, ruleLines, "rules");
             }
             int remainingRows = window.rows() - lines.size() - 2;
             if (remainingRows > 0 && !nodeStatus.events().isEmpty()) {
@@ -173,7 +173,7 @@ public final class WatchCommand extends NodeCommand {
             return lines;
         }
 
-        private static void addTruncated(List<String> lines, List<String> all, int maxLines, String itemsName) {
+        private static void addTruncatedLines(List<String> lines, List<String> all, int maxLines, String itemsName) {
             if (all.size() <= maxLines) {
                 lines.addAll(all);
             } else {
@@ -185,14 +185,14 @@ public final class WatchCommand extends NodeCommand {
         private List<String> renderStores(NodeStatus nodeStatus, boolean showsCause) {
             Table table =
                     new Table("STORE", "WRITES", "LAST 15 MIN", "LOAD", "WAITING", showsCause ? "BECAUSE OF" : "");
-            for (NodeStatus.Store store : nodeStatus.stores()) {
+            for (NodeStatus.DisplayedStore store : nodeStatus.stores()) {
                 table.addRow(
                         Terminal.truncateWithEllipsis(store.name(), NAME_COLUMNS),
-                        nodeStatus.describeWrites(store),
+                        nodeStatus.describeWriteAvailability(store),
                         store.drawLoadChart(CHART_COLUMNS),
                         store.formatLoad(),
                         store.describeWaitingApps(),
-                        showsCause ? store.describeCause() : "");
+                        showsCause ? store.describeRefusalCause() : "");
             }
             List<String> lines = new ArrayList<>(table.lines());
             lines.set(0, terminal.colourize(Colour.GREY, lines.getFirst()));

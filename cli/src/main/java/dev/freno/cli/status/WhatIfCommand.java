@@ -8,7 +8,7 @@ import dev.freno.cli.terminal.DisplayFormat;
 import dev.freno.cli.terminal.Table;
 import dev.freno.server.net.JsonFields;
 import dev.freno.server.responses.MetricHistory;
-import dev.freno.server.responses.MissingRange;
+import dev.freno.server.responses.MissingTimeRange;
 import dev.freno.server.responses.WhatIfResponse;
 import dev.freno.server.responses.WhatIfResponse.SimulatedApp;
 import java.io.IOException;
@@ -110,7 +110,7 @@ public final class WhatIfCommand extends NodeCommand.SingleRequestCommand {
                     .withParameter("to", to)
                     .withParameter("points", steps)
                     .withParameter("hosts", false);
-            for (MetricHistory series : MetricHistory.readAll(node.fetchJson(request.toString()))) {
+            for (MetricHistory series : MetricHistory.listFromJson(node.fetchJson(request.toString()))) {
                 name = name == null ? series.name() : name;
                 if (series.name().equals(name)) {
                     series.values().stream()
@@ -133,16 +133,16 @@ public final class WhatIfCommand extends NodeCommand.SingleRequestCommand {
 
     @Override
     protected void printAnswer(JsonFields answer, PrintWriter out) {
-        WhatIfResponse result = WhatIfResponse.read(answer);
+        WhatIfResponse result = WhatIfResponse.fromJson(answer);
         long fromMillis = DisplayFormat.parseEpochMillis(result.from());
-        String unit = DisplayFormat.orEmpty(result.unit());
+        String unit = DisplayFormat.nullToEmpty(result.unit());
         Double recordedThreshold = result.recordedThreshold();
         out.println(store + " with a threshold of " + DisplayFormat.thresholdWithUnit(result.threshold(), unit)
                 + (recordedThreshold == null
                         ? ""
                         : " instead of " + DisplayFormat.thresholdWithUnit(recordedThreshold, unit))
                 + (result.metric().equals("default") ? "" : " for " + result.metric()) + ", in the last "
-                + DisplayFormat.duration(DisplayFormat.parseEpochMillis(result.to()) - fromMillis)
+                + DisplayFormat.formatDuration(DisplayFormat.parseEpochMillis(result.to()) - fromMillis)
                         .replace(" 00 min", "")
                 + ":");
         out.println();
@@ -160,7 +160,7 @@ public final class WhatIfCommand extends NodeCommand.SingleRequestCommand {
             out.println("Nothing is known before "
                     + DisplayFormat.localTime(DisplayFormat.parseEpochMillis(recordedFrom)) + ".");
         }
-        for (MissingRange missing : result.missing()) {
+        for (MissingTimeRange missing : result.missing()) {
             err().println("warning: " + missing.node() + " " + missing.why() + ": what only it knows is missing");
         }
     }
@@ -170,9 +170,9 @@ public final class WhatIfCommand extends NodeCommand.SingleRequestCommand {
         for (SimulatedApp app : apps.subList(0, Math.min(MAX_LISTED_APPS, apps.size()))) {
             table.addRow(
                     app.app(),
-                    DisplayFormat.duration(app.simulated().totalMillis()),
-                    DisplayFormat.duration(app.recorded().totalMillis()),
-                    DisplayFormat.duration(app.simulated().longestMillis()),
+                    DisplayFormat.formatDuration(app.simulated().totalMillis()),
+                    DisplayFormat.formatDuration(app.recorded().totalMillis()),
+                    DisplayFormat.formatDuration(app.simulated().longestMillis()),
                     app.simulated().cause());
         }
         table.print(out);

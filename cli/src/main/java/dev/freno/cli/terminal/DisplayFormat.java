@@ -24,43 +24,43 @@ public final class DisplayFormat {
             return "no value";
         }
         if (unit.equals("B")) {
-            return value < 1e9 ? Math.round(value / 1e6) + " MB" : oneDecimal(value / 1e9) + " GB";
+            return value < 1e9 ? Math.round(value / 1e6) + " MB" : formatWithOneDecimal(value / 1e9) + " GB";
         }
         if (unit.equals("%")) {
-            return percent(value);
+            return formatPercent(value);
         }
         if (!unit.equals("s")) {
-            return number(value);
+            return formatNumber(value);
         }
         return value >= 600
                 ? Math.round(value / 60) + " min"
-                : (value < 10 ? oneDecimal(value) : "" + Math.round(value)) + " s";
+                : (value < 10 ? formatWithOneDecimal(value) : "" + Math.round(value)) + " s";
     }
 
     /** Formats a threshold with its unit. Unlike measured values, seconds keep up to three decimals. */
     public static String thresholdWithUnit(double value, String unit) {
         return unit.equals("B") || unit.equals("%")
                 ? valueWithUnit(value, unit)
-                : (number(value) + " " + unit).stripTrailing();
+                : (formatNumber(value) + " " + unit).stripTrailing();
     }
 
     /** Returns the text, or "" for null, so that a field which a node has omitted is printed as nothing. */
-    public static String orEmpty(@Nullable String text) {
+    public static String nullToEmpty(@Nullable String text) {
         return text == null ? "" : text;
     }
 
-    public static String oneDecimal(double value) {
+    public static String formatWithOneDecimal(double value) {
         return Double.toString(Math.round(value * 10) / 10.0);
     }
 
     /** Formats a number with at most three decimals, and with none from 100 upwards. */
-    public static String number(double value) {
+    public static String formatNumber(double value) {
         double rounded = Math.abs(value) >= 100 ? Math.rint(value) : Math.rint(value * 1_000) / 1_000;
         return rounded == Math.rint(rounded) ? Long.toString((long) rounded) : Double.toString(rounded);
     }
 
     /** Formats a duration, such as "12 s", "20 min" or "3 h 05 min". */
-    public static String duration(long millis) {
+    public static String formatDuration(long millis) {
         long minutes = Math.round((double) millis / MINUTE);
         if (millis < MINUTE) {
             return Math.max(0, millis / SECOND) + " s";
@@ -93,12 +93,12 @@ public final class DisplayFormat {
         return count + " " + (count == 1 ? one : more);
     }
 
-    public static String percent(double share) {
+    public static String formatPercent(double share) {
         return Math.round(share * 100) + " %";
     }
 
     /** Formats the author and reason of a rule or event as " (alice: maintenance)". Empty parts are omitted. */
-    public static String authorAndReason(String by, String reason) {
+    public static String formatAuthorAndReason(String by, String reason) {
         return by.isEmpty() && reason.isEmpty()
                 ? ""
                 : " (" + by + (by.isEmpty() || reason.isEmpty() ? "" : ": ") + reason + ")";

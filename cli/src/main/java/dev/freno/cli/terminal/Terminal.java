@@ -94,7 +94,7 @@ public final class Terminal implements AutoCloseable {
         List<String> shown = lines.subList(Math.max(0, lines.size() - height), lines.size()).stream()
                 .map(line -> truncateWithEllipsis(sanitizeKeepingColours(line), size.columns() - 1))
                 .toList();
-        StringBuilder frame = new StringBuilder(HIDE_CURSOR).append(cursorToFrameTop(size));
+        StringBuilder frame = new StringBuilder(HIDE_CURSOR).append(cursorUpSequence(size));
         shown.forEach(line -> frame.append(CLEAR_LINE).append(line).append('\n'));
         out.print(frame.append(CLEAR_BELOW));
         out.flush();
@@ -103,7 +103,7 @@ public final class Terminal implements AutoCloseable {
 
     private void erase() {
         if (!drawn.isEmpty()) {
-            out.print(cursorToFrameTop(windowSize()) + CLEAR_BELOW + SHOW_CURSOR);
+            out.print(cursorUpSequence(windowSize()) + CLEAR_BELOW + SHOW_CURSOR);
             drawn = List.of();
         }
     }
@@ -112,7 +112,7 @@ public final class Terminal implements AutoCloseable {
      * Returns the escape sequence that moves the cursor to the first line of the progress display, allowing for lines
      * that the terminal has rewrapped after a resize.
      */
-    private String cursorToFrameTop(WindowSize size) {
+    private String cursorUpSequence(WindowSize size) {
         int rows = drawn.stream()
                 .mapToInt(line -> 1 + Math.max(0, visibleLength(line) - 1) / size.columns())
                 .sum();

@@ -39,7 +39,7 @@ public final class DiscoveredDatabase implements AutoCloseable {
     private static final Duration CHANGE_INTERVAL = Duration.ofMillis(100);
 
     private final Database database;
-    private final WatchOptions options;
+    private final ReplicaWatchOptions options;
     private final String title;
 
     /** The standbys that a PostgreSQL primary reported at the start, or the replicas that {@code --replica} names. */
@@ -64,13 +64,14 @@ public final class DiscoveredDatabase implements AutoCloseable {
     private record StoreHosts(
             DiscoveredReplicas found, @Nullable InstanceKey lonePrimary) {}
 
-    private DiscoveredDatabase(Database database, WatchOptions options, Connection primary) throws SQLException {
+    private DiscoveredDatabase(Database database, ReplicaWatchOptions options, Connection primary) throws SQLException {
         this.database = database;
         this.options = options;
         this.title = database.describeServer(primary);
         this.tracker = isMySql() && options.replicas().isEmpty() ? new ReplicaTracker(database, options) : null;
-        this.atStart =
-                tracker == null ? Replicas.of(database, primary, options) : Replicas.allWatchable(List.of(), List.of());
+        this.atStart = tracker == null
+                ? Replicas.of(database, primary, options)
+                : Replicas.ofWatchableReplicas(List.of(), List.of());
         this.found = tracker == null
                 ? new DiscoveredReplicas(
                         atStart.addresses(),
@@ -86,7 +87,7 @@ public final class DiscoveredDatabase implements AutoCloseable {
      *
      * @throws IOException with a message for the user, if the server is no primary or a query fails
      */
-    public static DiscoveredDatabase discover(Database database, WatchOptions options) throws IOException {
+    public static DiscoveredDatabase discover(Database database, ReplicaWatchOptions options) throws IOException {
         try {
             ServerRoles.requirePrimaryAndReplicas(database, options);
             try (Connection primary = database.connect()) {
@@ -98,7 +99,7 @@ public final class DiscoveredDatabase implements AutoCloseable {
     }
 
     private boolean isMySql() {
-        return database.url().kind() == DatabaseUrl.Kind.MYSQL;
+        return database.url().kind() == DatabaseUrl.DatabaseProduct.MYSQL;
     }
 
     private StoreHosts currentHosts(Predicate<InstanceKey> isSkipped) {
@@ -193,9 +194,9 @@ public final class DiscoveredDatabase implements AutoCloseable {
                 : found.replicas().stream().map(InstanceKey::toString).toList();
         if (!names.isEmpty()) {
             return "Watching " + Replicas.formatNames(names) + ", limit "
-                    + DisplayFormat.number(options.maxLagSeconds()) + " s of lag";
+                    + DisplayFormat.formatNumber(options.maxLagSeconds()) + " s of lag";
         }
-        if (!problems().isEmpty()) {
+        if (!describeUnwatchableReplicas().isEmpty()) {
             return "Watching no replicas yet";
         }
         return "No replicas to watch"
@@ -203,7 +204,7 @@ public final class DiscoveredDatabase implements AutoCloseable {
     }
 
     /** Returns an error message with a remedy for the replicas that cannot be watched; empty if all can be watched. */
-    public List<String> problems() {
+    public List<String> describeUnwatchableReplicas() {
         return atStart.problem().isEmpty()
                 ? List.copyOf(found.unwatchable().values())
                 : List.of(database.url().server() + " " + atStart.problem());
@@ -215,7 +216,8 @@ public final class DiscoveredDatabase implements AutoCloseable {
                 ? found.unwatchable().entrySet().stream()
                         .map(DiscoveredDatabase::formatWarning)
                         .toList()
-                : List.of("Warning: " + problems().getFirst() + "\n  Checks are refused until that is fixed.");
+                : List.of("Warning: " + describeUnwatchableReplicas().getFirst()
+                        + "\n  Checks are refused until that is fixed.");
     }
 
     private static String formatWarning(Map.Entry<InstanceKey, String> replica) {
@@ -244,7 +246,7 @@ public final class DiscoveredDatabase implements AutoCloseable {
             if (!latest.equals(before)) {
                 served = latest;
                 reload.run();
-                printChanges(before.found(), latest.found(), print);
+                printReplicaChanges(before.found(), latest.found(), print);
             }
         });
     }
@@ -255,7 +257,7 @@ public final class DiscoveredDatabase implements AutoCloseable {
         worker.runPeriodicallyAfterDelay(interval, step);
     }
 
-    private void printChanges(DiscoveredReplicas before, DiscoveredReplicas latest, Consumer<String> print) {
+    private void printReplicaChanges(DiscoveredReplicas before, DiscoveredReplicas latest, Consumer<String> print) {
         if (!latest.replicas().equals(before.replicas())) {
             print.accept(describeReplicas());
         }

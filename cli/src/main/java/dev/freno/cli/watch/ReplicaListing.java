@@ -14,10 +14,10 @@ import java.util.Map;
 /**
  * The replicas that are connected to a MySQL or MariaDB server, as that server lists them. Immutable.
  *
- * @param problem for {@link Outcome#REFUSED} and {@link Outcome#MAYBE_REPLICAS}, why the replicas cannot be listed and
+ * @param problem for {@link ListingOutcome#REFUSED} and {@link ListingOutcome#MAYBE_REPLICAS}, why the replicas cannot be listed and
  *     what to do, as the rest of a sentence that begins with the server's name; otherwise empty
  */
-record ReplicaListing(Outcome outcome, List<ListedReplica> replicas, String problem) {
+record ReplicaListing(ListingOutcome outcome, List<ListedReplica> replicas, String problem) {
     private static final int VALIDATION_SECONDS = 5;
 
     /** ER_HOST_NOT_PRIVILEGED: no account at all may log in from freno's machine. */
@@ -29,7 +29,7 @@ record ReplicaListing(Outcome outcome, List<ListedReplica> replicas, String prob
     private static final String DUMP_THREADS =
             "SELECT host FROM information_schema.processlist WHERE command LIKE 'Binlog Dump%'";
 
-    enum Outcome {
+    enum ListingOutcome {
         /** {@code SHOW REPLICAS} has returned the replicas, possibly none. */
         LISTED,
         /**
@@ -89,18 +89,18 @@ record ReplicaListing(Outcome outcome, List<ListedReplica> replicas, String prob
         boolean isMariaDb = Database.isMariaDb(source);
         String groupProblem = isMariaDb ? "" : findGroupReplicationProblem(source);
         if (!groupProblem.isEmpty()) {
-            return new ReplicaListing(Outcome.REFUSED, List.of(), groupProblem);
+            return new ReplicaListing(ListingOutcome.REFUSED, List.of(), groupProblem);
         }
         String count = isMariaDb ? Database.queryVariable(source, "SHOW GLOBAL STATUS LIKE 'Slaves_connected'") : "";
         if (count.equals("0")) {
-            return new ReplicaListing(Outcome.NONE_CONNECTED, List.of(), "");
+            return new ReplicaListing(ListingOutcome.NONE_CONNECTED, List.of(), "");
         }
         try {
             List<Map<String, String>> rows = isMariaDb
                     ? Sql.queryRows(source, "SHOW SLAVE HOSTS")
-                    : Database.queryWithFallback(source, "SHOW REPLICAS", "SHOW SLAVE HOSTS");
+                    : Database.queryWithLegacyFallback(source, "SHOW REPLICAS", "SHOW SLAVE HOSTS");
             return new ReplicaListing(
-                    Outcome.LISTED,
+                    ListingOutcome.LISTED,
                     rows.stream().map(row -> parseRow(row, database)).toList(),
                     "");
         } catch (SQLException refused) {
@@ -108,7 +108,7 @@ record ReplicaListing(Outcome outcome, List<ListedReplica> replicas, String prob
                 throw refused;
             }
             return new ReplicaListing(
-                    count.isEmpty() ? Outcome.MAYBE_REPLICAS : Outcome.REFUSED,
+                    count.isEmpty() ? ListingOutcome.MAYBE_REPLICAS : ListingOutcome.REFUSED,
                     List.of(),
                     (count.isEmpty() ? "may have replicas" : "has " + Replicas.formatCount(Integer.parseInt(count)))
                             + ", and '" + database.url().user() + "' may not ask which: "
@@ -164,7 +164,7 @@ record ReplicaListing(Outcome outcome, List<ListedReplica> replicas, String prob
                         ? ". Create the account on that replica, and run there: "
                                 + database.grantStatement(source, Privilege.READ_POSITION)
                                 + ". "
-                                + ReplicaFlag.adviseOtherAccount(
+                                + ReplicaFlag.suggestOtherAccount(
                                         address, database.url().kind())
                         : "")
                 + ")";

@@ -3,7 +3,7 @@ package dev.freno.cli.watch;
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.Privilege;
 import dev.freno.cli.watch.ReplicaListing.ListedReplica;
-import dev.freno.cli.watch.ReplicaListing.Outcome;
+import dev.freno.cli.watch.ReplicaListing.ListingOutcome;
 import dev.freno.core.store.InstanceKey;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -31,7 +31,7 @@ final class ReplicaTracker implements AutoCloseable {
     private static final String UNLISTED = "unlisted-replicas";
 
     private final Database database;
-    private final WatchOptions options;
+    private final ReplicaWatchOptions options;
     private final TrackedServer primary;
 
     /** The tracked servers: first the primary of {@code --database}, then the replicas in order of discovery. */
@@ -70,7 +70,7 @@ final class ReplicaTracker implements AutoCloseable {
 
     private record UnwatchableReplica(InstanceKey name, String reason) {}
 
-    ReplicaTracker(Database database, WatchOptions options) {
+    ReplicaTracker(Database database, ReplicaWatchOptions options) {
         this.database = database;
         this.options = options;
         this.primary = new TrackedServer(database, database.url().server(), "");
@@ -129,16 +129,16 @@ final class ReplicaTracker implements AutoCloseable {
         // Jobs must wait if a server has replicas that freno cannot list, or if the primary may have such replicas. A
         // replica that merely denies SHOW REPLICAS blocks no job: its account may have fewer privileges, and a replica
         // seldom has replicas of its own.
-        boolean isRefused =
-                listing.outcome() == Outcome.REFUSED || (isPrimary && listing.outcome() == Outcome.MAYBE_REPLICAS);
+        boolean isRefused = listing.outcome() == ListingOutcome.REFUSED
+                || (isPrimary && listing.outcome() == ListingOutcome.MAYBE_REPLICAS);
         if (isRefused || !galera.isEmpty()) {
             listingProblems.put(server.address(), server.address() + " " + (isRefused ? listing.problem() : galera));
             server.reconnectLater();
-            return new ReplicaListing(Outcome.REFUSED, List.of(), listing.problem());
+            return new ReplicaListing(ListingOutcome.REFUSED, List.of(), listing.problem());
         }
         // Only a successful SHOW REPLICAS clears an earlier listing error. If no replica is connected now, the replicas
         // that could not be listed may merely have disconnected, and jobs must keep waiting for them.
-        if (listing.outcome() == Outcome.LISTED) {
+        if (listing.outcome() == ListingOutcome.LISTED) {
             listingProblems.remove(server.address());
         }
         readRole(server, connection);
@@ -198,7 +198,7 @@ final class ReplicaTracker implements AutoCloseable {
             } else if (!isTracked(replica.serverId())) {
                 notFound.put(replica, failure);
                 List<InstanceKey> ignored =
-                        candidates.stream().filter(options::ignores).toList();
+                        candidates.stream().filter(options::ignoresServer).toList();
                 ignoredAddresses.addAll(ignored);
                 if (!ignored.isEmpty()) {
                     perhapsIgnored.add(replica);
@@ -234,7 +234,7 @@ final class ReplicaTracker implements AutoCloseable {
     private @Nullable UnwatchableReplica locateReplica(
             ListedReplica replica, List<InstanceKey> candidates, Connection source) throws SQLException {
         List<InstanceKey> untried = candidates.stream()
-                .filter(address -> !servers.containsKey(address) && !options.ignores(address))
+                .filter(address -> !servers.containsKey(address) && !options.ignoresServer(address))
                 .toList();
         List<String> failures = new ArrayList<>();
         for (InstanceKey address : untried) {

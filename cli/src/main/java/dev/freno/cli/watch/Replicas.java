@@ -36,12 +36,12 @@ public record Replicas(Set<String> connected, List<String> names, List<InstanceK
             """;
 
     /** Creates a list of replicas all of which freno can watch. */
-    public static Replicas allWatchable(List<String> names, List<InstanceKey> addresses) {
+    public static Replicas ofWatchableReplicas(List<String> names, List<InstanceKey> addresses) {
         return new Replicas(Set.of(), names, addresses, "");
     }
 
     /** Creates an empty list for a primary whose replicas cannot be listed, with the reason for the user. */
-    public static Replicas unlistable(String why) {
+    public static Replicas ofListingFailure(String why) {
         return new Replicas(Set.of("unknown"), List.of(), List.of(), why);
     }
 
@@ -49,14 +49,14 @@ public record Replicas(Set<String> connected, List<String> names, List<InstanceK
      * Returns the replicas that {@code --replica} names, or else discovers the primary's. Omits those in {@code
      * --ignore}.
      */
-    public static Replicas of(Database database, Connection primary, WatchOptions options) throws SQLException {
+    public static Replicas of(Database database, Connection primary, ReplicaWatchOptions options) throws SQLException {
         List<InstanceKey> named = options.replicas();
         if (options.ignoresReplicas()) {
-            return allWatchable(List.of(), List.of());
+            return ofWatchableReplicas(List.of(), List.of());
         }
         Replicas all = !named.isEmpty()
-                ? allWatchable(named.stream().map(InstanceKey::toString).toList(), named)
-                : database.url().kind() == DatabaseUrl.Kind.POSTGRESQL
+                ? ofWatchableReplicas(named.stream().map(InstanceKey::toString).toList(), named)
+                : database.url().kind() == DatabaseUrl.DatabaseProduct.POSTGRESQL
                         ? findStandbys(primary)
                         : findMySqlReplicas(database, primary, options);
         return all.withoutIgnored(options.ignored());
@@ -70,12 +70,14 @@ public record Replicas(Set<String> connected, List<String> names, List<InstanceK
                                 && !ignored.contains("standby." + name)
                                 && !ignored.contains(name.replaceFirst(":\\d+$", "")))
                         .toList(),
-                addresses.stream().filter(login -> !isInList(login, ignored)).toList(),
+                addresses.stream()
+                        .filter(login -> !isServerInList(login, ignored))
+                        .toList(),
                 problem);
     }
 
     /** Whether a list of host names contains this server, with or without its port. */
-    static boolean isInList(InstanceKey server, List<String> names) {
+    static boolean isServerInList(InstanceKey server, List<String> names) {
         return names.contains(server.toString()) || names.contains(server.host());
     }
 
@@ -95,9 +97,10 @@ public record Replicas(Set<String> connected, List<String> names, List<InstanceK
         String role = Sql.queryString(primary, "SELECT quote_ident(current_user)");
         return standbys.stream()
                         .anyMatch(standby -> standby.getOrDefault("state", "").isEmpty())
-                ? unlistable("has " + formatCount(standbys.size()) + ", and '" + role
+                ? ofListingFailure("has " + formatCount(standbys.size()) + ", and '" + role
                         + "' may not see how far behind they are: GRANT pg_monitor TO " + role)
-                : allWatchable(standbys.stream().map(Replicas::standbyName).toList(), List.of());
+                : ofWatchableReplicas(
+                        standbys.stream().map(Replicas::standbyName).toList(), List.of());
     }
 
     /**
@@ -111,11 +114,11 @@ public record Replicas(Set<String> connected, List<String> names, List<InstanceK
                 .replaceFirst("^standby\\.", "");
     }
 
-    private static Replicas findMySqlReplicas(Database database, Connection primary, WatchOptions options)
+    private static Replicas findMySqlReplicas(Database database, Connection primary, ReplicaWatchOptions options)
             throws SQLException {
         ReplicaListing listing = ReplicaListing.read(database, primary);
         if (!listing.problem().isEmpty()) {
-            return unlistable(listing.problem());
+            return ofListingFailure(listing.problem());
         }
         Set<String> listedIds = new LinkedHashSet<>();
         Set<InstanceKey> addresses = new LinkedHashSet<>();
@@ -126,7 +129,7 @@ public record Replicas(Set<String> connected, List<String> names, List<InstanceK
             }
         }
         int candidates = addresses.size();
-        addresses.removeIf(options::ignores);
+        addresses.removeIf(options::ignoresServer);
         Map<InstanceKey, String> serverIds = new LinkedHashMap<>();
         List<String> failures = new ArrayList<>();
         for (InstanceKey address : addresses) {

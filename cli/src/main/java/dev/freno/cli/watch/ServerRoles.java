@@ -50,16 +50,16 @@ public final class ServerRoles {
      *
      * @throws IOException if a server has another role; the message suggests a correction
      */
-    public static void requirePrimaryAndReplicas(Database database, WatchOptions options)
+    public static void requirePrimaryAndReplicas(Database database, ReplicaWatchOptions options)
             throws SQLException, IOException {
         try (Connection connection = database.connect()) {
-            if (database.url().kind() == DatabaseUrl.Kind.POSTGRESQL) {
+            if (database.url().kind() == DatabaseUrl.DatabaseProduct.POSTGRESQL) {
                 requirePostgreSqlPrimary(database, connection);
             } else {
                 requireMySqlPrimary(database, connection, options.ignored());
             }
             for (InstanceKey replica : options.replicas()) {
-                if (!Replicas.isInList(replica, options.ignored())) {
+                if (!Replicas.isServerInList(replica, options.ignored())) {
                     requireReplica(database, connection, replica);
                 }
             }
@@ -70,9 +70,9 @@ public final class ServerRoles {
      * Whether a node can detect that this MySQL or MariaDB server is the primary. Detection fails if the account may
      * not read the replication status, or if the server replicates from another primary that {@code --ignore} names.
      */
-    static boolean isRecognizableAsPrimary(Connection connection, WatchOptions options) throws SQLException {
+    static boolean isRecognizableAsPrimary(Connection connection, ReplicaWatchOptions options) throws SQLException {
         List<ReplicationSource> sources = readReplicationSources(connection);
-        return sources != null && sources.stream().noneMatch(source -> options.ignores(source.address));
+        return sources != null && sources.stream().noneMatch(source -> options.ignoresServer(source.address));
     }
 
     /** Whether a MySQL or MariaDB server is writable and has no replication source, as after a promotion. */
@@ -103,7 +103,7 @@ public final class ServerRoles {
         List<ReplicationSource> sources = readReplicationSources(connection);
         for (ReplicationSource source : sources == null ? List.<ReplicationSource>of() : sources) {
             // A primary may have a replication source, if two primaries replicate from each other.
-            if (!Replicas.isInList(source.address, ignored)
+            if (!Replicas.isServerInList(source.address, ignored)
                     && !Boolean.TRUE.equals(replicatesFrom(database, source.address, identity, MAX_CHAIN_DEPTH))) {
                 throw new IOException(server + " is a replica of " + source.address
                         + ": write to that one. If both are primaries, add --ignore " + source.address);
@@ -123,7 +123,7 @@ public final class ServerRoles {
             throws SQLException, IOException {
         boolean isReplica;
         try (Connection connection = database.connect(replica)) {
-            if (database.url().kind() == DatabaseUrl.Kind.POSTGRESQL) {
+            if (database.url().kind() == DatabaseUrl.DatabaseProduct.POSTGRESQL) {
                 isReplica = Sql.queryString(connection, STANDBY).equals("t")
                         && Sql.queryString(connection, CLUSTER).equals(Sql.queryString(primary, CLUSTER));
             } else {
@@ -140,7 +140,7 @@ public final class ServerRoles {
                     "--replica " + replica + ": " + SqlFailure.of(refused).message()
                             + (Database.isLoginRefused(refused)
                                     ? "\n"
-                                            + ReplicaFlag.adviseOtherAccount(
+                                            + ReplicaFlag.suggestOtherAccount(
                                                     replica, database.url().kind())
                                     : ""),
                     refused);
@@ -184,7 +184,7 @@ public final class ServerRoles {
         try {
             List<Map<String, String>> channels = Database.isMariaDb(connection)
                     ? Sql.queryRows(connection, "SHOW ALL SLAVES STATUS")
-                    : Database.queryWithFallback(connection, "SHOW REPLICA STATUS", "SHOW SLAVE STATUS");
+                    : Database.queryWithLegacyFallback(connection, "SHOW REPLICA STATUS", "SHOW SLAVE STATUS");
             return channels.stream()
                     .filter(channel -> !channel.getOrDefault("channel_name", "").startsWith("group_replication_")
                             && !sourceColumn(channel, "host").isEmpty())

@@ -27,7 +27,7 @@ public final class StoreDefinition {
 
     private final Database database;
     private final String name;
-    private final WatchOptions options;
+    private final ReplicaWatchOptions options;
     private final Map<String, Object> cluster = new LinkedHashMap<>();
     private final Map<String, Object> metrics = new LinkedHashMap<>();
     private final List<InstanceKey> hosts;
@@ -36,12 +36,12 @@ public final class StoreDefinition {
      * Starts a store configuration with this name and these hosts. Unless metrics are added, the store has the default
      * ones.
      */
-    public StoreDefinition(Database database, String name, List<InstanceKey> hosts, WatchOptions options) {
+    public StoreDefinition(Database database, String name, List<InstanceKey> hosts, ReplicaWatchOptions options) {
         this.database = database;
         this.name = name;
         this.hosts = List.copyOf(hosts);
         this.options = options;
-        if (database.url().kind() == DatabaseUrl.Kind.POSTGRESQL) {
+        if (database.url().kind() == DatabaseUrl.DatabaseProduct.POSTGRESQL) {
             cluster.put("Database", database.url().database());
         }
         cluster.put("ThrottleThreshold", options.maxLagSeconds());
@@ -96,7 +96,7 @@ public final class StoreDefinition {
      */
     public StoreConfig toStore() {
         String stores = toJson(Map.of("User", database.url().user()), "");
-        return database.withLogins(
+        return database.applyLoginsToStore(
                 ConfigLoader.parseStores(stores, Map.of(), Features.PLUGINS).getFirst());
     }
 
@@ -129,7 +129,7 @@ public final class StoreDefinition {
      * also matches the replication slot and the standby of that name.
      */
     private Stream<String> toIgnorePatterns(String ignored) {
-        return database.url().kind() == DatabaseUrl.Kind.POSTGRESQL
+        return database.url().kind() == DatabaseUrl.DatabaseProduct.POSTGRESQL
                 ? Stream.of("=" + ignored, "=slot." + ignored, "=standby." + ignored)
                 : Stream.of("=" + ignored);
     }

@@ -126,7 +126,7 @@ class DatabaseIT {
             try (Connection session = sessions.open()) {
                 session.setAutoCommit(false);
                 sessions.prepareTransaction(session, SessionSource.TransactionPurpose.SEARCH);
-                sessions.canceller().startCancelling(Duration.ZERO);
+                sessions.statementCanceller().startCancelling(Duration.ZERO);
                 assertThatExceptionOfType(SQLException.class)
                         .isThrownBy(() -> Sql.queryString(session, "SELECT pg_sleep(600)"))
                         .withMessageContaining("due to user request");
@@ -144,7 +144,7 @@ class DatabaseIT {
     void cancel_duringACommit_leavesTheCommitAlone() throws Exception {
         Database database = job(lab.primary().address(), "");
         CancellableSession session = CancellableSession.of(database.connect(), true);
-        try (Connection writer = session.proxy();
+        try (Connection writer = session.proxyConnection();
                 Connection other = database.connect()) {
             Sql.execute(other, "create table slow_commit (id int)");
             Sql.execute(
@@ -178,8 +178,8 @@ class DatabaseIT {
         }
     }
 
-    private static Change.ThrottleOptions watching(InstanceKey... replicas) {
-        return new Change.ThrottleOptions(
+    private static ChangeSettings.ThrottleOptions watching(InstanceKey... replicas) {
+        return new ChangeSettings.ThrottleOptions(
                 null, "", "change", Duration.ofSeconds(1), List.of(replicas), false, List.of(), null);
     }
 
@@ -238,7 +238,8 @@ class DatabaseIT {
                         + lab.certificates().orElseThrow().authority());
         database.connect().close();
         List<String> warnings = new CopyOnWriteArrayList<>();
-        new WatchedDatabase(database, watching(), Replicas.allWatchable(List.of(), List.of()), warnings::add).close();
+        new WatchedDatabase(database, watching(), Replicas.ofWatchableReplicas(List.of(), List.of()), warnings::add)
+                .close();
         assertThat(warnings).isEmpty();
     }
 

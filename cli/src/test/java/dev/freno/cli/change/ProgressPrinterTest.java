@@ -7,7 +7,7 @@ import dev.freno.cli.terminal.WindowSize;
 import dev.freno.client.Answer;
 import dev.freno.client.CheckService;
 import dev.freno.client.Freno;
-import dev.freno.client.change.Step;
+import dev.freno.client.change.StepResult;
 import dev.freno.client.change.sql.TableRowCount;
 import dev.freno.client.change.sql.TableRowCount.Action;
 import java.io.ByteArrayOutputStream;
@@ -43,16 +43,18 @@ class ProgressPrinterTest {
         return List.of(new TableRowCount("orders", Action.DELETED, rows));
     }
 
-    private static Step.Ready ready(String key, String since, long seen, long changed, boolean isDone) {
-        return new Step.Ready(key, since, seen, changed, false, isDone, deleted(changed), Step.RestartBehavior.RESUMES);
+    private static StepResult.Ready ready(String key, String since, long seen, long changed, boolean isDone) {
+        return new StepResult.Ready(
+                key, since, seen, changed, false, isDone, deleted(changed), StepResult.RestartBehavior.RESUMES);
     }
 
-    private static Step.ChunkDone chunk(long seen, long estimate, long changed, boolean isLast) {
+    private static StepResult.ChunkDone chunk(long seen, long estimate, long changed, boolean isLast) {
         return chunk(seen, estimate, deleted(changed), isLast);
     }
 
-    private static Step.ChunkDone chunk(long seen, long estimate, List<TableRowCount> tables, boolean isLast) {
-        return new Step.ChunkDone(2, seen, estimate, tables.getFirst().rows(), "", Duration.ZERO, isLast, tables, 0);
+    private static StepResult.ChunkDone chunk(long seen, long estimate, List<TableRowCount> tables, boolean isLast) {
+        return new StepResult.ChunkDone(
+                2, seen, estimate, tables.getFirst().rows(), "", Duration.ZERO, isLast, tables, 0);
     }
 
     private void begin() {
@@ -99,14 +101,14 @@ class ProgressPrinterTest {
     void rest_isAsLongAsTheChunkWithoutItsWait_upToALimit() {
         Duration most = Duration.ofMillis(50);
         now += 10;
-        assertThat(view.nextGentlePause(most)).isEqualTo(Duration.ofMillis(10));
+        assertThat(view.pauseAfterChunk(most)).isEqualTo(Duration.ofMillis(10));
         now += 10 + 300 + 20;
         view.waited(Duration.ofMillis(300), answer("db2:3306", "lag"));
-        assertThat(view.nextGentlePause(most)).isEqualTo(Duration.ofMillis(20));
+        assertThat(view.pauseAfterChunk(most)).isEqualTo(Duration.ofMillis(20));
         now += 20 + 400;
-        assertThat(view.nextGentlePause(most)).isEqualTo(most);
+        assertThat(view.pauseAfterChunk(most)).isEqualTo(most);
         now -= 3_600_000;
-        assertThat(view.nextGentlePause(most)).isZero();
+        assertThat(view.pauseAfterChunk(most)).isZero();
     }
 
     @Test
@@ -256,7 +258,7 @@ class ProgressPrinterTest {
         view.onJobStarted(
                 "orders",
                 "changed",
-                new Step.Ready("", "", 0, 0, false, false, List.of(), Step.RestartBehavior.RESUMES));
+                new StepResult.Ready("", "", 0, 0, false, false, List.of(), StepResult.RestartBehavior.RESUMES));
         view.onChunkCommitted(chunk(
                 432,
                 432,
@@ -277,7 +279,7 @@ class ProgressPrinterTest {
         view.onJobStarted(
                 "users",
                 "changed",
-                new Step.Ready("", "", 0, 0, false, false, List.of(), Step.RestartBehavior.RESUMES));
+                new StepResult.Ready("", "", 0, 0, false, false, List.of(), StepResult.RestartBehavior.RESUMES));
         view.onChunkCommitted(chunk(1, 1, List.of(new TableRowCount("users", Action.UPDATED, 1)), true));
         view.printFinishedSummary();
         assertThat(said()).isEqualTo("Done: 5 rows deleted from orders and 1 row updated in users, in 0.0 s.");

@@ -3,7 +3,7 @@ package dev.freno.cli.change;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.cli.watch.Replicas;
-import dev.freno.core.reading.FailureKind;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.StoreKey;
 import dev.freno.server.events.Event;
@@ -34,8 +34,8 @@ class ReplicasTest {
         Replicas joined = Replicas.matchByServerId(
                 Set.of("2", "3", "4"), 0, Map.of(DB2, "2", DB3, "3"), List.of("db4 (refused)"));
         assertThat(joined.hasNewUnwatchableReplica(before)).isTrue();
-        Replicas unlisted = Replicas.unlistable("has a replica, and 'job' may not ask which");
-        assertThat(unlisted.hasNewUnwatchableReplica(Replicas.allWatchable(List.of(), List.of())))
+        Replicas unlisted = Replicas.ofListingFailure("has a replica, and 'job' may not ask which");
+        assertThat(unlisted.hasNewUnwatchableReplica(Replicas.ofWatchableReplicas(List.of(), List.of())))
                 .isTrue();
         Replicas down = Replicas.matchByServerId(Set.of("2", "3"), 0, Map.of(DB2, "2"), List.of("db3 (refused)"));
         assertThat(down.hasNewUnwatchableReplica(before)).isFalse();
@@ -70,9 +70,10 @@ class ReplicasTest {
         StoreKey store = new StoreKey("postgresql", "main");
         InstanceKey server = new InstanceKey("db1", 5432);
         WatchedDatabase.warnAboutEvent(
-                new Event.HostFails(store, server, "busy", FailureKind.AUTH, "grant pg_monitor to it"), warnings::add);
+                new Event.HostFails(store, server, "busy", ProbeFailureKind.AUTH, "grant pg_monitor to it"),
+                warnings::add);
         WatchedDatabase.warnAboutEvent(
-                new Event.HostFails(store, server, "busy", FailureKind.TIMEOUT, "after 1 s"), warnings::add);
+                new Event.HostFails(store, server, "busy", ProbeFailureKind.TIMEOUT, "after 1 s"), warnings::add);
         assertThat(warnings)
                 .containsExactly(
                         "Warning: db1:5432: access denied (grant pg_monitor to it). The job waits until that is fixed.");

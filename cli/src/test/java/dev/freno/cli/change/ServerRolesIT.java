@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Test;
 /** The servers and sessions of a job on MariaDB. */
 class ServerRolesIT {
     /** Statements may take a second, and wait for a lock for half of one. */
-    static final Change.TimingOptions PACE =
-            new Change.TimingOptions(Duration.ofMillis(50), Duration.ofMillis(500), null, false, false);
+    static final ChangeSettings.TimingOptions PACE =
+            new ChangeSettings.TimingOptions(Duration.ofMillis(50), Duration.ofMillis(500), null, false, false);
 
     private final MariaDbCluster lab = SharedTestCluster.reset();
 
@@ -60,7 +60,8 @@ class ServerRolesIT {
                 .toList();
         ServerRoles.requirePrimaryAndReplicas(
                 database,
-                new Change.ThrottleOptions(null, "", "change", Duration.ofSeconds(1), named, false, ignored, null));
+                new ChangeSettings.ThrottleOptions(
+                        null, "", "change", Duration.ofSeconds(1), named, false, ignored, null));
     }
 
     /** The rows were deleted on the replica alone, and its replication stopped at the next change of one of them. */

@@ -12,19 +12,19 @@ class StopSwitchTest {
     /** An interrupt would close a Unix socket in the middle of a commit. */
     @Test
     void request_outsideOfAWait_interruptsNoThread_andEndsTheNextWait() {
-        stop.requestStop(StopSwitch.Cause.DEADLINE);
-        stop.requestStop(StopSwitch.Cause.SIGNAL);
+        stop.requestStop(StopSwitch.StopCause.DEADLINE);
+        stop.requestStop(StopSwitch.StopCause.SIGNAL);
         assertThat(Thread.currentThread().isInterrupted()).isFalse();
         assertThatExceptionOfType(InterruptedException.class)
                 .isThrownBy(() -> stop.runInterruptibly(new CountDownLatch(1)::await));
-        assertThat(stop.cause()).isEqualTo(StopSwitch.Cause.DEADLINE);
+        assertThat(stop.stopCause()).isEqualTo(StopSwitch.StopCause.DEADLINE);
     }
 
     @Test
     void request_duringAWait_endsIt() {
         assertThatExceptionOfType(InterruptedException.class)
                 .isThrownBy(() -> stop.runInterruptibly(() -> {
-                    Thread.ofVirtual().start(() -> stop.requestStop(StopSwitch.Cause.SIGNAL));
+                    Thread.ofVirtual().start(() -> stop.requestStop(StopSwitch.StopCause.SIGNAL));
                     new CountDownLatch(1).await();
                 }));
     }
@@ -32,7 +32,7 @@ class StopSwitchTest {
     @Test
     void request_justAsAWaitEnds_leavesNoInterruptBehind() {
         assertThatExceptionOfType(InterruptedException.class)
-                .isThrownBy(() -> stop.runInterruptibly(() -> stop.requestStop(StopSwitch.Cause.SIGNAL)));
+                .isThrownBy(() -> stop.runInterruptibly(() -> stop.requestStop(StopSwitch.StopCause.SIGNAL)));
         assertThat(Thread.currentThread().isInterrupted()).isFalse();
     }
 }

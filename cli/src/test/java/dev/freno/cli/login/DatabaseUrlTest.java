@@ -24,7 +24,7 @@ class DatabaseUrlTest {
         "jdbc:postgresql://db1/shop, POSTGRESQL, db1, 5432",
         "mysql2://db1/shop?reconnect=true&pool=5, MYSQL, db1, 3306"
     })
-    void parse_takesWhatPeopleWrite(String text, DatabaseUrl.Kind kind, String host, int port) {
+    void parse_takesWhatPeopleWrite(String text, DatabaseUrl.DatabaseProduct kind, String host, int port) {
         DatabaseUrl url = DatabaseUrl.parse(text);
         assertThat(url.kind()).isEqualTo(kind);
         assertThat(url.server()).isEqualTo(new InstanceKey(host, port));

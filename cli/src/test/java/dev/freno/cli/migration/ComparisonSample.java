@@ -1,8 +1,8 @@
 package dev.freno.cli.migration;
 
 import dev.freno.cli.Freno;
-import dev.freno.cli.migration.Comparison.ComparedAnswer;
-import dev.freno.cli.migration.Comparison.MetricValue;
+import dev.freno.cli.migration.CheckComparison.ComparedAnswer;
+import dev.freno.cli.migration.CheckComparison.MetricValue;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
@@ -22,15 +22,15 @@ public final class ComparisonSample {
      * times, each time noticed first by the other node.
      */
     public static String print(String otherUrl) {
-        Comparison any = new Comparison("freno-compare", "mysql/orders", false, false);
-        Comparison other = new Comparison("freno-compare", "mysql/users", false, false);
-        Comparison report = new Comparison("report", "mysql/orders", true, false);
+        CheckComparison any = new CheckComparison("freno-compare", "mysql/orders", false, false);
+        CheckComparison other = new CheckComparison("freno-compare", "mysql/users", false, false);
+        CheckComparison report = new CheckComparison("report", "mysql/orders", true, false);
         for (int i = 0; i < 120; i++) {
             Duration at = Duration.ofMillis(500L * i);
             boolean isSeenThere = i % 20 == 10;
-            any.add(at, measured(200, 0.735), isSeenThere ? measured(429, 6.134) : measured(200, 0.735));
-            other.add(at, measured(429, 1.5), measured(429, 1.5));
-            report.add(at, measured(200, 0.053), new ComparedAnswer(417, null, "App denied", ""));
+            any.recordAnswers(at, measured(200, 0.735), isSeenThere ? measured(429, 6.134) : measured(200, 0.735));
+            other.recordAnswers(at, measured(429, 1.5), measured(429, 1.5));
+            report.recordAnswers(at, measured(200, 0.053), new ComparedAnswer(417, null, "App denied", ""));
         }
         StringWriter out = new StringWriter();
         CommandLine line = Freno.commandLine();

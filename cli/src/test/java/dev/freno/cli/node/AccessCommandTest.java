@@ -89,8 +89,7 @@ class AccessCommandTest {
         assertThat(err.toString()).contains("alice may operate.", "Written to " + file, "within seconds");
         assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
         assertThat(read().users())
-                .hasEntrySatisfying(
-                        "alice", user -> assertThat(user.readLevel()).isEqualTo(AccessLevel.OPERATE));
+                .hasEntrySatisfying("alice", user -> assertThat(user.level()).isEqualTo(AccessLevel.OPERATE));
         assertThat(Files.readString(file)).doesNotContain("secret");
     }
 

@@ -3,7 +3,7 @@ package dev.freno.cli.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.cli.FakeFreno;
-import dev.freno.server.access.LocalAccess;
+import dev.freno.server.access.LocalAccessFile;
 import dev.freno.server.responses.GroupResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +22,7 @@ class GroupCommandTest {
                         directory.resolve("freno.json"), "{\"RaftDataDir\": \"%s\"}".formatted(directory))
                 .toString();
         try (FakeFreno node = FakeFreno.ours().says("/group", "{\"Nodes\": [{\"Name\": \"n1:10008\"}]}");
-                AutoCloseable written = new LocalAccess(node.url(), "secret").write(directory)) {
+                AutoCloseable written = new LocalAccessFile(node.url(), "secret").write(directory)) {
             assertThat(written).isNotNull();
             assertThat(nodes("--config", config)).isEqualTo(1);
             assertThat(nodes("--config", config, "--raft-bind", "n2:10008")).isZero();

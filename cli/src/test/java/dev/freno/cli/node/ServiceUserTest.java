@@ -132,10 +132,10 @@ class ServiceUserTest {
     @Test
     void configCheck_whereRootHasLeftFilesInTheData_saysHowToMendIt() throws IOException {
         ServiceUser node = Objects.requireNonNull(ServiceUser.of(data));
-        assertThat(node.ownsRecursively(data)).isTrue();
+        assertThat(node.ownsDirectoryTree(data)).isTrue();
         Path left = Files.createFile(data.resolve("left"));
         try {
-            assertThat(node.ownsRecursively(data)).isEqualTo(!ServiceUser.isRoot());
+            assertThat(node.ownsDirectoryTree(data)).isEqualTo(!ServiceUser.isRoot());
         } finally {
             Files.delete(left);
         }

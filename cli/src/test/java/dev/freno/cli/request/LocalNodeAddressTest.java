@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.cli.FakeFreno;
 import dev.freno.cli.Freno;
 import dev.freno.lab.LabCertificates;
-import dev.freno.server.access.LocalAccess;
+import dev.freno.server.access.LocalAccessFile;
 import dev.freno.server.config.ConfigLoader.ConfigSources;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -76,7 +76,7 @@ class LocalNodeAddressTest {
     @Test
     void urls_whereTheNodeHasWrittenThemDown_areThose() throws Exception {
         try (FakeFreno node = FakeFreno.ours();
-                AutoCloseable written = new LocalAccess(node.url(), "secret").write(directory)) {
+                AutoCloseable written = new LocalAccessFile(node.url(), "secret").write(directory)) {
             assertThat(written).isNotNull();
             assertThat(of(config).urls()).containsExactly(node.url());
             assertThat(of(config).hasLocalToken()).isTrue();
@@ -88,7 +88,7 @@ class LocalNodeAddressTest {
     void node_withOtherAuthorities_stillKnowsRoot() throws Exception {
         String authorities = LabCertificates.create(directory).authority().toString();
         try (FakeFreno node = FakeFreno.ours();
-                AutoCloseable written = new LocalAccess(node.url(), "secret").write(directory)) {
+                AutoCloseable written = new LocalAccessFile(node.url(), "secret").write(directory)) {
             assertThat(written).isNotNull();
             run(0, "throttled", "--config", config.toString(), "--ca-file", authorities);
             assertThat(node.logins()).containsExactly("Bearer secret");
@@ -99,7 +99,7 @@ class LocalNodeAddressTest {
     @Test
     void node_whoseStateIsInTheHomeOfItsUser_isKnownToRoot() throws Exception {
         Path state = Files.createDirectories(directory.resolve(".local/state/freno"));
-        try (AutoCloseable written = new LocalAccess("http://localhost:2", "secret").write(state)) {
+        try (AutoCloseable written = new LocalAccessFile("http://localhost:2", "secret").write(state)) {
             assertThat(written).isNotNull();
             assertThat(of(config).hasLocalToken()).isTrue();
         }
@@ -109,7 +109,7 @@ class LocalNodeAddressTest {
     @Test
     void commands_whereTheNodeHasRefusedItsFile_sayWhy() throws Exception {
         try (FakeFreno node = FakeFreno.ours();
-                AutoCloseable written = new LocalAccess(node.url(), "secret").write(directory)) {
+                AutoCloseable written = new LocalAccessFile(node.url(), "secret").write(directory)) {
             assertThat(written).isNotNull();
             String refused = """
                     "Configuration": {"Files": ["%1$s"], "ReadAt": 4000000000000, "Since": 1766224985000,
@@ -134,7 +134,7 @@ class LocalNodeAddressTest {
     @Test
     void check_ofWhatTheNodeRuns_hasTheHintsOfItsStores() throws Exception {
         try (FakeFreno node = FakeFreno.ours();
-                AutoCloseable written = new LocalAccess(node.url(), "secret").write(directory)) {
+                AutoCloseable written = new LocalAccessFile(node.url(), "secret").write(directory)) {
             assertThat(written).isNotNull();
             node.says("/group", "{\"Configuration\": {\"Files\": [\"%s\"], \"Refused\": []}}".formatted(config))
                     .says("/now", """
@@ -176,7 +176,7 @@ class LocalNodeAddressTest {
     @Test
     void commands_whereKeysWaitForARestart_nameThem() throws Exception {
         try (FakeFreno node = FakeFreno.ours();
-                AutoCloseable written = new LocalAccess(node.url(), "secret").write(directory)) {
+                AutoCloseable written = new LocalAccessFile(node.url(), "secret").write(directory)) {
             assertThat(written).isNotNull();
             node.says("/lb-check", "{}").says("/group", """
                     {"Configuration": {"Files": ["%s"], "ReadAt": 0, "Since": 5, "Refused": [], "AfterRestart": ["ListenPort", "Hosts"]}}

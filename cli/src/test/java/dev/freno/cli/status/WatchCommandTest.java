@@ -49,7 +49,7 @@ class WatchCommandTest {
     /** The lines on the screen, without what moves the cursor. */
     private List<String> show(WatchCommand.StatusDisplay view, String message) {
         bytes.reset();
-        now.applyMessage(Objects.requireNonNull(JsonFields.parseOrNull(message)));
+        now.applyStatusUpdate(Objects.requireNonNull(JsonFields.parseOrNull(message)));
         view.showStatus(now, null);
         return bytes.toString(StandardCharsets.UTF_8)
                 .replaceAll("\u001b\\[[0-9;?]*[A-Za-z]", "")
@@ -105,10 +105,11 @@ class WatchCommandTest {
     void follow_whenTheNodeShowsNothingNew_ends() throws IOException {
         String lines = "data: " + ALL.replace("\n", " ") + "\n\n:\n\n:\n\n";
         WatchCommand.StatusDisplay view = view(80, 24);
-        assertThat(WatchCommand.followStream(new BufferedReader(new StringReader(lines)), Duration.ZERO, now, view))
+        assertThat(WatchCommand.followEventStream(
+                        new BufferedReader(new StringReader(lines)), Duration.ZERO, now, view))
                 .startsWith("the node answers, but shows nothing new");
         assertThat(now.stores()).hasSize(2);
-        assertThat(WatchCommand.followStream(
+        assertThat(WatchCommand.followEventStream(
                         new BufferedReader(new StringReader(lines)), Duration.ofDays(1), now, view))
                 .isEqualTo("the node has ended the connection");
     }

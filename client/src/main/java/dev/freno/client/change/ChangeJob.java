@@ -4,14 +4,14 @@ import dev.freno.client.change.checkpoint.Checkpoint;
 import dev.freno.client.change.checkpoint.Checkpoint.State;
 import dev.freno.client.change.checkpoint.CheckpointCleanup;
 import dev.freno.client.change.checkpoint.CheckpointStore.SavedCheckpoint;
+import dev.freno.client.change.checkpoint.JobPosition;
 import dev.freno.client.change.checkpoint.KeyList;
-import dev.freno.client.change.checkpoint.Position;
 import dev.freno.client.change.checkpoint.TableCheckpointStore;
 import dev.freno.client.change.chunk.ChunkSize;
-import dev.freno.client.change.chunk.ReloadDetector;
+import dev.freno.client.change.chunk.TableReloadDetector;
 import dev.freno.client.change.family.CascadeReport;
 import dev.freno.client.change.plan.ChangePlan;
-import dev.freno.client.change.plan.Task;
+import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.client.change.sql.SessionSource;
 import dev.freno.client.change.sql.SessionSource.TransactionPurpose;
 import dev.freno.client.change.sql.SqlFailure;
@@ -78,7 +78,7 @@ public final class ChangeJob implements AutoCloseable {
 
     private static final int VALIDATION_SECONDS = 5;
 
-    private final Task task;
+    private final ChangeTask task;
     private final Options options;
     private final SessionSource sessions;
     private final Consumer<String> notices;
@@ -90,7 +90,7 @@ public final class ChangeJob implements AutoCloseable {
     private @Nullable CheckpointStorage storage;
 
     /** Detects that the table was truncated and reloaded between two runs; null if the job needs no such check. */
-    private @Nullable ReloadDetector detector;
+    private @Nullable TableReloadDetector detector;
 
     /** The checkpoint of an earlier run, from which this run resumes; null for a new job. */
     private @Nullable Checkpoint earlierCheckpoint;
@@ -107,7 +107,7 @@ public final class ChangeJob implements AutoCloseable {
      *
      * @param notices receives messages for the user, such as the warning that a table cannot roll back
      */
-    public ChangeJob(Task task, Options options, SessionSource sessions, Consumer<String> notices) {
+    public ChangeJob(ChangeTask task, Options options, SessionSource sessions, Consumer<String> notices) {
         this.task = task;
         this.options = options;
         this.sessions = sessions;
@@ -123,33 +123,33 @@ public final class ChangeJob implements AutoCloseable {
      * @throws IllegalArgumentException if the job cannot be split into chunks
      * @throws IllegalStateException if continuing the job would be unsafe
      */
-    public Step runNextStep() {
+    public StepResult runNextStep() {
         try {
             if (storage == null) {
                 return prepare();
             }
-            if (!transactions.isConnected()) {
+            if (!transactions.hasOpenConnection()) {
                 reconnect();
             }
             return chunks == null ? startChunks() : continueJob(chunks);
         } catch (SQLException failed) {
-            size.recordFailure();
+            size.halveAfterFailure();
             SqlFailure failure = classifyFailure(failed);
             close();
-            return new Step.Failed(failure);
+            return new StepResult.Failed(failure);
         } catch (RuntimeException refused) {
             close();
             throw refused;
         }
     }
 
-    private Step.Ready prepare() throws SQLException {
+    private StepResult.Ready prepare() throws SQLException {
         ChangePlan planned = connectAndPlan();
         Connection connection = transactions.connection();
         serverIdentity = transactions.dialect().serverIdentity(connection);
         CheckpointStorage opened = CheckpointStorage.open(transactions, task, planned, options, notices);
         if (!planned.isIdempotent()) {
-            plan = transactions.read(
+            plan = transactions.runReadOnly(
                     TransactionPurpose.CHANGE,
                     open -> ResumeCheck.withCheckpointKey(
                             open, planned, opened.store().read(open)));
@@ -158,19 +158,20 @@ public final class ChangeJob implements AutoCloseable {
         // first row, such as a DELETE, needs no such detection.
         if (options.name() != null && !planned.canStartOver() && plan().key().isUnique()) {
             connection.setAutoCommit(true);
-            detector = new ReloadDetector(connection, transactions.dialect(), plan());
+            detector = new TableReloadDetector(connection, transactions.dialect(), plan());
         }
         SavedCheckpoint saved = readCheckpoint(opened);
         if (earlierCheckpoint != null && ResumeCheck.hasUnusedKeyList(earlierCheckpoint)) {
             earlierCheckpoint = null;
         }
         storage = opened;
-        List<TableRowCount> tables = planned.zeroCounts();
+        List<TableRowCount> tables = planned.initialTableRowCounts();
         if (saved == null || earlierCheckpoint == null) {
-            return new Step.Ready("", "", 0, 0, !planned.keyListReason().isEmpty(), false, tables, opened.afterStop());
+            return new StepResult.Ready(
+                    "", "", 0, 0, !planned.keyListReason().isEmpty(), false, tables, opened.afterStop());
         }
-        Position position = earlierCheckpoint.position();
-        return new Step.Ready(
+        JobPosition position = earlierCheckpoint.position();
+        return new StepResult.Ready(
                 ChunkSequence.lastKeyText(earlierCheckpoint),
                 saved.savedAt(),
                 position.seen(),
@@ -189,7 +190,7 @@ public final class ChangeJob implements AutoCloseable {
                 planned = planned.withChildrenFirst(transactions.connection(), transactions.dialect());
             }
             for (String table : planned.tables()) {
-                String engine = transactions.dialect().engineWithoutRollback(transactions.connection(), table);
+                String engine = transactions.dialect().findNonTransactionalEngine(transactions.connection(), table);
                 if (engine != null) {
                     notices.accept(table.replace("`", "") + " has the engine " + engine
                             + ", which cannot roll back. If a chunk fails halfway, it changes some rows twice.");
@@ -207,18 +208,18 @@ public final class ChangeJob implements AutoCloseable {
                 && planned.isDelete()
                 && planned.changesOnlyTheChunk(planned.statements().size() - 1)) {
             new CascadeReport(transactions, planned.key().table(), false)
-                    .describe(null)
+                    .describeCascades(null)
                     .forEach(notices);
         } else if (matching != null && matching.hasChildren() && matching.move() == null) {
             new CascadeReport(transactions, planned.key().table(), matching.childTables() != null)
-                    .describe(new CascadeReport.ParentRows(matching.from(), matching.alias(), matching.where()))
+                    .describeCascades(new CascadeReport.ParentRows(matching.from(), matching.alias(), matching.where()))
                     .forEach(notices);
         }
     }
 
     /** Reads the saved checkpoint, and sets the field {@link #earlierCheckpoint} to the checkpoint to resume, if any. */
     private @Nullable SavedCheckpoint readCheckpoint(CheckpointStorage from) throws SQLException {
-        return transactions.read(TransactionPurpose.CHANGE, connection -> {
+        return transactions.runReadOnly(TransactionPurpose.CHANGE, connection -> {
             SavedCheckpoint saved = from.store().read(connection);
             earlierCheckpoint = ResumeCheck.checkpointToResume(
                     connection, transactions.dialect(), plan(), detector, from.store(), saved, options.typedNanos());
@@ -234,54 +235,59 @@ public final class ChangeJob implements AutoCloseable {
         transactions.connect();
         String currentServerIdentity = transactions.dialect().serverIdentity(transactions.connection());
         ChunkSequence started = chunks;
-        if (!storage().store().isDurable()) {
+        if (!checkpointStorage().store().isDurable()) {
             if (started != null && !serverIdentity.equals(currentServerIdentity)) {
                 notices.accept("there was a failover. If the new primary lacked the last chunks,"
                         + " run the job again when it is done");
             }
         } else if (started != null) {
-            SavedCheckpoint saved =
-                    transactions.read(TransactionPurpose.CHANGE, storage().store()::read);
+            SavedCheckpoint saved = transactions.runReadOnly(
+                    TransactionPurpose.CHANGE, checkpointStorage().store()::read);
             if (saved == null) {
-                throw new IllegalStateException("the checkpoint of " + storage().name()
-                        + " is gone from freno_jobs: a failover has lost it, or somebody has deleted it."
-                        + " Look at the table before you run it again");
+                throw new IllegalStateException(
+                        "the checkpoint of " + checkpointStorage().name()
+                                + " is gone from freno_jobs: a failover has lost it, or somebody has deleted it."
+                                + " Look at the table before you run it again");
             }
-            if (!started.continueFrom(saved.checkpoint())) {
+            if (!started.continueFromCheckpoint(saved.checkpoint())) {
                 chunks = null;
             }
         }
         if (chunks == null) {
-            readCheckpoint(storage());
+            readCheckpoint(checkpointStorage());
         }
         serverIdentity = currentServerIdentity;
     }
 
-    private Step startChunks() throws SQLException {
+    private StepResult startChunks() throws SQLException {
         long startNanos = System.nanoTime();
-        ChunkSequence started = ChunkSequence.start(transactions, plan(), storage(), detector, size, earlierCheckpoint);
+        ChunkSequence started =
+                ChunkSequence.start(transactions, plan(), checkpointStorage(), detector, size, earlierCheckpoint);
         chunks = started;
         if (!started.chunkerNotice().isEmpty()) {
             notices.accept(started.chunkerNotice());
         }
-        needsCleanup = storage().store().isDurable();
+        needsCleanup = checkpointStorage().store().isDurable();
         Long rows = started.matchingRowCount();
-        return rows == null ? progressStep(started, startNanos) : new Step.RowsFound(rows, plan().keyListReason());
+        return rows == null
+                ? buildProgressResult(started, startNanos)
+                : new StepResult.RowsFound(rows, plan().keyListReason());
     }
 
-    private Step continueJob(ChunkSequence started) throws SQLException {
+    private StepResult continueJob(ChunkSequence started) throws SQLException {
         long startNanos = System.nanoTime();
         if (started.checkpoint().state() == State.LISTING) {
             started.writeKeyListPart();
-            return new Step.Housekeeping();
+            return new StepResult.Housekeeping();
         }
         if (needsCleanup) {
             cleanup = cleanup == null
-                    ? CheckpointCleanup.findObsoleteRows(transactions, storage().name())
+                    ? CheckpointCleanup.findObsoleteRows(
+                            transactions, checkpointStorage().name())
                     : cleanup;
             if (!cleanup.isDone()) {
                 cleanup.removeNextRow();
-                return new Step.Housekeeping();
+                return new StepResult.Housekeeping();
             }
             cleanup = null;
             needsCleanup = false;
@@ -291,14 +297,14 @@ public final class ChangeJob implements AutoCloseable {
             Checkpoint after = started.checkpoint();
             needsCleanup = after.position().finished()
                     && after.list() != null
-                    && storage().store().isDurable();
+                    && checkpointStorage().store().isDurable();
         }
-        return progressStep(started, startNanos);
+        return buildProgressResult(started, startNanos);
     }
 
-    private Step.ChunkDone progressStep(ChunkSequence started, long startNanos) {
-        Position position = started.checkpoint().position();
-        return new Step.ChunkDone(
+    private StepResult.ChunkDone buildProgressResult(ChunkSequence started, long startNanos) {
+        JobPosition position = started.checkpoint().position();
+        return new StepResult.ChunkDone(
                 position.chunks(),
                 position.seen(),
                 position.estimatedRows(),
@@ -306,7 +312,7 @@ public final class ChangeJob implements AutoCloseable {
                 started.lastKeyText(),
                 Duration.ofNanos(System.nanoTime() - startNanos),
                 position.finished() && !needsCleanup,
-                TableRowCount.sum(plan().zeroCounts(), position.tables()),
+                TableRowCount.sum(plan().initialTableRowCounts(), position.tables()),
                 position.kept());
     }
 
@@ -320,7 +326,7 @@ public final class ChangeJob implements AutoCloseable {
         if (started == null
                 || !transactions.isCommitInDoubt()
                 || failure.kind() == SqlFailure.Kind.FINAL
-                || storage().afterStop() != Step.RestartBehavior.STARTS_OVER
+                || checkpointStorage().afterStop() != StepResult.RestartBehavior.STARTS_OVER
                 || plan().isDelete()) {
             return failure;
         }
@@ -368,31 +374,31 @@ public final class ChangeJob implements AutoCloseable {
      * still match. Empty if no rows were skipped for that reason; rows that a trigger or a row security policy
      * protected are not included.
      */
-    public String keptRowsStatement() throws SQLException {
+    public String skippedRowsSql() throws SQLException {
         KeyList list = chunks == null ? null : chunks.checkpoint().list();
         ChangePlan.MatchingChange matching = plan().matching();
         if (list == null || matching == null) {
             return "";
         }
-        return writeAndDisconnect(connection ->
-                KeptRows.buildStatements(connection, plan(), matching, storage().store(), list));
+        return writeAndDisconnect(connection -> KeptRowsSql.buildStatements(
+                connection, plan(), matching, checkpointStorage().store(), list));
     }
 
     /** Marks the checkpoint as reported to the user, so that the same command starts a new job next time. */
-    public void markReported() throws SQLException {
+    public void markResultReported() throws SQLException {
         if (storage != null && storage.store() instanceof TableCheckpointStore table) {
-            writeAndDisconnect(table::markReported);
+            writeAndDisconnect(table::markResultReported);
         }
     }
 
     /** Runs one transaction after the job's end, reconnecting if necessary, and then closes the connection. */
     private <T> T writeAndDisconnect(TransactionRunner.TransactionBody<T> work) throws SQLException {
         try {
-            if (!transactions.isConnected() || !transactions.connection().isValid(VALIDATION_SECONDS)) {
+            if (!transactions.hasOpenConnection() || !transactions.connection().isValid(VALIDATION_SECONDS)) {
                 close();
                 transactions.connect();
             }
-            return transactions.write(false, work);
+            return transactions.runAndCommit(false, work);
         } finally {
             close();
         }
@@ -402,7 +408,7 @@ public final class ChangeJob implements AutoCloseable {
         return Objects.requireNonNull(plan, "the first step has succeeded");
     }
 
-    private CheckpointStorage storage() {
+    private CheckpointStorage checkpointStorage() {
         return Objects.requireNonNull(storage, "the first step has succeeded");
     }
 

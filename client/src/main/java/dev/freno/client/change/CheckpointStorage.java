@@ -1,14 +1,14 @@
 package dev.freno.client.change;
 
-import dev.freno.client.change.Step.RestartBehavior;
+import dev.freno.client.change.StepResult.RestartBehavior;
 import dev.freno.client.change.checkpoint.CheckpointStore;
 import dev.freno.client.change.checkpoint.InMemoryCheckpointStore;
 import dev.freno.client.change.checkpoint.JobsTable;
 import dev.freno.client.change.checkpoint.TableCheckpointStore;
 import dev.freno.client.change.plan.ChangePlan;
-import dev.freno.client.change.plan.Task;
+import dev.freno.client.change.plan.ChangeTask;
+import dev.freno.client.change.plan.DoneMarkerFinder;
 import dev.freno.client.change.plan.TenantScope;
-import dev.freno.client.change.plan.UpdateMarker;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.SessionSource.TransactionPurpose;
 import dev.freno.client.change.sql.SqlFailure;
@@ -33,7 +33,7 @@ record CheckpointStorage(CheckpointStore store, String name, RestartBehavior aft
      */
     static CheckpointStorage open(
             TransactionRunner transactions,
-            Task task,
+            ChangeTask task,
             ChangePlan plan,
             ChangeJob.Options options,
             Consumer<String> notices)
@@ -44,7 +44,7 @@ record CheckpointStorage(CheckpointStore store, String name, RestartBehavior aft
         }
         Dialect dialect = transactions.dialect();
         try {
-            boolean isCreated = transactions.write(
+            boolean isCreated = transactions.runAndCommit(
                     false,
                     connection -> JobsTable.ensureUsable(
                             connection, dialect, plan.key().table()));
@@ -59,15 +59,15 @@ record CheckpointStorage(CheckpointStore store, String name, RestartBehavior aft
             return withoutCheckpoint(plan, SqlFailure.of(refused).message(), notices);
         }
         String work = String.join(";\n", task.text());
-        String tenant =
-                transactions.read(TransactionPurpose.CHANGE, connection -> TenantScope.of(connection, dialect, plan));
+        String tenant = transactions.runReadOnly(
+                TransactionPurpose.CHANGE, connection -> TenantScope.of(connection, dialect, plan));
         if (tenant.isEmpty()) {
             return new CheckpointStorage(
                     new TableCheckpointStore(dialect, name, work), name, RestartBehavior.RESUMES, "");
         }
         String scoped = String.format(Locale.ROOT, "%.100s tenant %08x", name, (name + "\n" + tenant).hashCode());
         TableCheckpointStore store = new TableCheckpointStore(dialect, scoped, work);
-        transactions.write(
+        transactions.runAndCommit(
                 false,
                 connection -> store.adoptOldCheckpoint(connection, new TableCheckpointStore(dialect, name, work)));
         return new CheckpointStorage(store, scoped, RestartBehavior.RESUMES, "");
@@ -91,7 +91,7 @@ record CheckpointStorage(CheckpointStore store, String name, RestartBehavior aft
         String refusal = lines[0] + ", so the job can keep no checkpoint. After a stop, the same command would change"
                 + " rows a second time." + (lines.length > 1 ? " " + lines[1] : "");
         boolean isSafe = plan.isDelete() || plan.isIdempotent();
-        if (!isSafe && UpdateMarker.doneMarkerCondition(plan).isEmpty()) {
+        if (!isSafe && DoneMarkerFinder.doneMarkerCondition(plan).isEmpty()) {
             throw new IllegalArgumentException(refusal);
         }
         notices.accept(

@@ -3,8 +3,8 @@ package dev.freno.client.change;
 import dev.freno.client.change.checkpoint.Checkpoint;
 import dev.freno.client.change.checkpoint.Checkpoint.State;
 import dev.freno.client.change.checkpoint.CheckpointStore;
+import dev.freno.client.change.checkpoint.JobPosition;
 import dev.freno.client.change.checkpoint.KeyList;
-import dev.freno.client.change.checkpoint.Position;
 import dev.freno.client.change.checkpoint.TableSample;
 import dev.freno.client.change.chunk.ChunkSize;
 import dev.freno.client.change.chunk.ChunkStrategy;
@@ -12,10 +12,10 @@ import dev.freno.client.change.chunk.ChunkWriter;
 import dev.freno.client.change.chunk.Chunker;
 import dev.freno.client.change.chunk.KeyListChunker;
 import dev.freno.client.change.chunk.MatchingKeys;
-import dev.freno.client.change.chunk.ReloadDetector;
+import dev.freno.client.change.chunk.TableReloadDetector;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.sql.ChunkRows;
-import dev.freno.client.change.sql.Key;
+import dev.freno.client.change.sql.RowKey;
 import dev.freno.client.change.sql.SessionSource.TransactionPurpose;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.TableRowCount;
@@ -42,7 +42,7 @@ final class ChunkSequence {
     private final CheckpointStore store;
     private final Chunker chunker;
     private final ChunkWriter writer;
-    private final @Nullable ReloadDetector detector;
+    private final @Nullable TableReloadDetector detector;
     private final ChunkSize size;
 
     /** The network round-trip time of a chunk's statements, which does not depend on the size of the chunk. */
@@ -58,7 +58,7 @@ final class ChunkSequence {
             CheckpointStore store,
             Chunker chunker,
             ChunkWriter writer,
-            @Nullable ReloadDetector detector,
+            @Nullable TableReloadDetector detector,
             ChunkSize size,
             long networkNanos,
             List<String> listParts,
@@ -84,7 +84,7 @@ final class ChunkSequence {
             TransactionRunner transactions,
             ChangePlan plan,
             CheckpointStorage storage,
-            @Nullable ReloadDetector detector,
+            @Nullable TableReloadDetector detector,
             ChunkSize size,
             @Nullable Checkpoint earlierCheckpoint)
             throws SQLException {
@@ -108,17 +108,17 @@ final class ChunkSequence {
                 : new KeyListChunker(transactions, store, list, listedRows);
         ChunkWriter writer = strategy.writer(list != null, storage.refusalIfStillMatching());
         long networkNanos = plan.statements().size()
-                * transactions.read(TransactionPurpose.CHANGE, ChunkSequence::measureRoundTripNanos);
+                * transactions.runReadOnly(TransactionPurpose.CHANGE, ChunkSequence::measureRoundTripNanos);
         if (earlierCheckpoint != null && earlierCheckpoint.position().finished()) {
             return new ChunkSequence(
                     transactions, store, chunker, writer, null, size, networkNanos, parts, earlierCheckpoint);
         }
-        Position position = earlierCheckpoint == null
+        JobPosition position = earlierCheckpoint == null
                 ? chunker.startPosition()
                 : chunker.resumePosition(earlierCheckpoint.position());
         TableSample sample = earlierCheckpoint == null ? TableSample.NONE : earlierCheckpoint.sample();
         if (detector != null && earlierCheckpoint == null) {
-            sample = transactions.read(TransactionPurpose.CHANGE, detector::initialSample);
+            sample = transactions.runReadOnly(TransactionPurpose.CHANGE, detector::initialSample);
         }
         Checkpoint first = new Checkpoint(
                         State.RUNNING,
@@ -135,7 +135,7 @@ final class ChunkSequence {
         if (first.state() == State.LISTING) {
             sequence.writeKeyListPart();
         } else {
-            transactions.write(false, connection -> sequence.saveCheckpoint(connection, first));
+            transactions.runAndCommit(false, connection -> sequence.saveCheckpoint(connection, first));
         }
         return sequence;
     }
@@ -158,12 +158,12 @@ final class ChunkSequence {
      * Continues from the checkpoint that was reread from the database. Returns false if this run cannot continue from
      * that checkpoint, for example because another run has restarted the job.
      */
-    boolean continueFrom(Checkpoint saved) {
+    boolean continueFromCheckpoint(Checkpoint saved) {
         boolean isSameJob = saved.runId().equals(checkpoint.runId())
                 && saved.state() != State.EXPIRED
                 && (saved.state() != State.LISTING || !listParts.isEmpty());
         if (isSameJob && !saved.equals(checkpoint)) {
-            chunker.forgetPosition();
+            chunker.discardCachedPosition();
             checkpoint = saved;
         }
         return isSameJob;
@@ -171,8 +171,9 @@ final class ChunkSequence {
 
     void writeKeyListPart() throws SQLException {
         KeyList list = Objects.requireNonNull(checkpoint.list());
-        Checkpoint next = checkpoint.withProgress(checkpoint.position(), list.withOneMorePart(), checkpoint.sample());
-        checkpoint = transactions.write(false, connection -> {
+        Checkpoint next =
+                checkpoint.withProgress(checkpoint.position(), list.withOneMorePartWritten(), checkpoint.sample());
+        checkpoint = transactions.runAndCommit(false, connection -> {
             saveCheckpoint(connection, next);
             store.writeKeyListPart(connection, list.name(), list.writtenParts(), listParts.get(list.writtenParts()));
             return next;
@@ -185,28 +186,28 @@ final class ChunkSequence {
     /** Changes the next chunk, and saves the checkpoint in the same transaction. */
     void changeChunk() throws SQLException {
         Checkpoint before = checkpoint;
-        Chunker.Chunk chunk = chunker.nextChunk(before.position(), size.rows());
+        Chunker.Chunk chunk = chunker.nextChunk(before.position(), size.rowsPerChunk());
         ChunkRows rows = chunk.rows();
         if (rows == null) {
             Checkpoint next = before.withProgress(chunk.after(), before.list(), before.sample());
-            checkpoint = transactions.write(false, connection -> saveCheckpoint(connection, next));
+            checkpoint = transactions.runAndCommit(false, connection -> saveCheckpoint(connection, next));
             return;
         }
-        ReloadDetector sampler = detector;
-        Map<Key, String> sampled = sampler != null
+        TableReloadDetector sampler = detector;
+        Map<RowKey, String> sampled = sampler != null
                         && sampler.shouldSampleChunk(
                                 before.sample(), before.position().chunks())
-                ? transactions.read(
+                ? transactions.runReadOnly(
                         TransactionPurpose.CHANGE, connection -> sampler.readHashesBeforeChange(connection, rows))
                 : Map.of();
         KeyList list = before.list();
-        ChunkWriter.Request request =
-                new ChunkWriter.Request(rows, chunk.maxRows(), size.rows(), list == null ? null : list.checksum());
+        ChunkWriter.Request request = new ChunkWriter.Request(
+                rows, chunk.maxRows(), size.rowsPerChunk(), list == null ? null : list.checksum());
 
-        CommittedChunk committed = transactions.write(writer.needsRepeatableRead(), connection -> {
-            ChunkWriter.Result result = writer.write(connection, request);
-            List<Key> doubtful = result.unverifiedKeys();
-            Position position = (result.isComplete() ? chunk.after() : before.position())
+        CommittedChunk committed = transactions.runAndCommit(writer.needsRepeatableRead(), connection -> {
+            ChunkWriter.Result result = writer.writeChunk(connection, request);
+            List<RowKey> doubtful = result.unverifiedKeys();
+            JobPosition position = (result.isComplete() ? chunk.after() : before.position())
                     .plusChunkCounts(result.changed(), result.tables(), result.kept() + doubtful.size());
             TableSample sample = sampler == null
                             || sampled.isEmpty()
@@ -217,7 +218,7 @@ final class ChunkSequence {
             Checkpoint next = saveCheckpoint(connection, before.withProgress(position, nextList, sample));
             if (list != null && !doubtful.isEmpty()) {
                 store.writeKeyListPart(
-                        connection, list.keptRowsListName(), list.keptParts(), Key.encodeLines(doubtful));
+                        connection, list.skippedRowsListName(), list.keptParts(), RowKey.encodeLines(doubtful));
             }
             return new CommittedChunk(next, result);
         });
@@ -227,7 +228,7 @@ final class ChunkSequence {
                 .mapToLong(TableRowCount::rows)
                 .max()
                 .orElse(0);
-        size.recordChunk(Duration.ofNanos(committed.result().nanos() - networkNanos), (int) changed);
+        size.adaptToLastChunk(Duration.ofNanos(committed.result().nanos() - networkNanos), (int) changed);
     }
 
     private record CommittedChunk(Checkpoint checkpoint, ChunkWriter.Result result) {}
@@ -261,6 +262,6 @@ final class ChunkSequence {
         String at = earlierCheckpoint.position().doneTo();
         return at == null || earlierCheckpoint.position().finished() || earlierCheckpoint.list() != null
                 ? ""
-                : Key.decode(at).toString();
+                : RowKey.decode(at).toString();
     }
 }

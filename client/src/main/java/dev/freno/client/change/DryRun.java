@@ -1,8 +1,8 @@
 package dev.freno.client.change;
 
 import dev.freno.client.change.checkpoint.InMemoryCheckpointStore;
+import dev.freno.client.change.checkpoint.JobPosition;
 import dev.freno.client.change.checkpoint.KeyList;
-import dev.freno.client.change.checkpoint.Position;
 import dev.freno.client.change.chunk.ChunkStrategy;
 import dev.freno.client.change.chunk.ChunkWriter;
 import dev.freno.client.change.chunk.Chunker;
@@ -12,7 +12,7 @@ import dev.freno.client.change.chunk.MatchingKeys;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.Dialect;
-import dev.freno.client.change.sql.Key;
+import dev.freno.client.change.sql.RowKey;
 import dev.freno.client.change.sql.SessionSource.TransactionPurpose;
 import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.TableKey;
@@ -61,7 +61,7 @@ final class DryRun {
         this.dialect = transactions.dialect();
         this.plan = plan;
         this.key = plan.key();
-        this.tables = plan.zeroCounts();
+        this.tables = plan.initialTableRowCounts();
     }
 
     /**
@@ -73,7 +73,7 @@ final class DryRun {
     ChangeJob.DryRunResult run() throws SQLException {
         Connection connection = transactions.connection();
         for (String table : plan.tables()) {
-            String engine = dialect.engineWithoutRollback(connection, table);
+            String engine = dialect.findNonTransactionalEngine(connection, table);
             if (engine != null) {
                 throw new IllegalArgumentException(
                         table.replace("`", "") + " cannot be tried: its engine, " + engine + ", does not undo changes");
@@ -84,18 +84,19 @@ final class DryRun {
                     .forEach(columns -> warnings.add(
                             columns + " refers to it without an index: each deleted row reads that whole table"));
         }
-        List<String> examples = transactions.read(TransactionPurpose.SEARCH, this::readExampleRows);
+        List<String> examples = transactions.runReadOnly(TransactionPurpose.SEARCH, this::readExampleRows);
         ChunkStrategy strategy = new ChunkStrategy(transactions, plan);
         boolean hasList = strategy.needsKeyList();
         Chunker chunker = hasList ? createKeyListChunker() : strategy.chunker(FIRST_ROWS + MORE_ROWS + 1);
         ChunkWriter writer = strategy.writer(hasList, "");
-        Position first = chunker.startPosition();
+        JobPosition first = chunker.startPosition();
         if (!first.finished()) {
             boolean isAlongKey = chunker instanceof KeysetChunker;
             if (isAlongKey && first.estimatedRows() > SMALL_TABLE) {
-                warnings.addAll(transactions.read(TransactionPurpose.CHANGE, open -> queryPlanWarnings(open, first)));
+                warnings.addAll(
+                        transactions.runReadOnly(TransactionPurpose.CHANGE, open -> queryPlanWarnings(open, first)));
             }
-            Position tried = tryChunks(chunker, writer, first);
+            JobPosition tried = tryChunks(chunker, writer, first);
             if (tables.stream().allMatch(count -> count.rows() == 0)
                     && isAlongKey
                     && key.isSingleIntegerColumn()
@@ -103,7 +104,8 @@ final class DryRun {
                 tryChunks(
                         chunker,
                         writer,
-                        transactions.read(TransactionPurpose.CHANGE, open -> middlePosition(open, first)));
+                        transactions.runReadOnly(
+                                TransactionPurpose.CHANGE, open -> positionInMiddleOfTable(open, first)));
             }
         }
         return new ChangeJob.DryRunResult(
@@ -122,26 +124,27 @@ final class DryRun {
         return new KeyListChunker(transactions, store, new KeyList("", parts, parts, 0, null), search.rows());
     }
 
-    private Position middlePosition(Connection connection, Position first) throws SQLException {
+    private JobPosition positionInMiddleOfTable(Connection connection, JobPosition first) throws SQLException {
         BigInteger end = new BigInteger(first.end());
-        Key lowest = key.queryKeyAtOffset(connection, null, Key.decode(first.end()), 1);
+        RowKey lowest = key.queryKeyAtOffset(connection, null, RowKey.decode(first.end()), 1);
         BigInteger begin = lowest == null ? end : new BigInteger(lowest.parts().get(0));
         return first.withRange(begin.add(end).shiftRight(1).toString(), first.end());
     }
 
-    private Position tryChunks(Chunker chunker, ChunkWriter writer, Position before) throws SQLException {
+    private JobPosition tryChunks(Chunker chunker, ChunkWriter writer, JobPosition before) throws SQLException {
         long worked = workedNanos;
-        Position next = tryChunk(chunker, writer, before, FIRST_ROWS);
+        JobPosition next = tryChunk(chunker, writer, before, FIRST_ROWS);
         boolean wasQuick = workedNanos - worked < QUICK_NANOS;
         return wasQuick && !next.finished() ? tryChunk(chunker, writer, next, MORE_ROWS) : next;
     }
 
-    private Position tryChunk(Chunker chunker, ChunkWriter writer, Position before, int size) throws SQLException {
+    private JobPosition tryChunk(Chunker chunker, ChunkWriter writer, JobPosition before, int size)
+            throws SQLException {
         Chunker.Chunk chunk = chunker.nextChunk(before, size);
         ChunkRows candidates = chunk.rows();
         if (candidates != null) {
             transactions.begin(TransactionPurpose.CHANGE, writer.needsRepeatableRead());
-            ChunkWriter.Result result = writer.write(
+            ChunkWriter.Result result = writer.writeChunk(
                     transactions.connection(), new ChunkWriter.Request(candidates, chunk.maxRows(), size, null));
             transactions.rollback();
             changed += result.changed();
@@ -152,9 +155,9 @@ final class DryRun {
         return chunk.after();
     }
 
-    private List<String> queryPlanWarnings(Connection connection, Position first) throws SQLException {
-        Key end = Key.decode(first.end());
-        Key last = key.queryKeyAtOffset(connection, null, end, FIRST_ROWS);
+    private List<String> queryPlanWarnings(Connection connection, JobPosition first) throws SQLException {
+        RowKey end = RowKey.decode(first.end());
+        RowKey last = key.queryKeyAtOffset(connection, null, end, FIRST_ROWS);
         ChunkRows chunk = new ChunkRows.Range(null, last == null ? end : last);
         ChangePlan.MatchingChange matching = plan.matching();
         List<SqlTemplate> statements = plan.statements();
@@ -169,7 +172,8 @@ final class DryRun {
             if (statement.isTokenAt(0, "SET")) {
                 continue;
             }
-            try (PreparedStatement query = key.prepareForChunk(connection, dialect.explainPrefix(), statement, chunk)) {
+            try (PreparedStatement query =
+                    key.prepareChunkStatement(connection, dialect.explainPrefix(), statement, chunk)) {
                 dialect.slowPlanSteps(query.executeQuery())
                         .forEach(step -> found.add("for each chunk, the database plans this: " + step));
             }

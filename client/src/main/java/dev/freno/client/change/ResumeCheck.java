@@ -3,13 +3,13 @@ package dev.freno.client.change;
 import dev.freno.client.change.checkpoint.Checkpoint;
 import dev.freno.client.change.checkpoint.CheckpointStore;
 import dev.freno.client.change.checkpoint.CheckpointStore.SavedCheckpoint;
+import dev.freno.client.change.checkpoint.JobPosition;
 import dev.freno.client.change.checkpoint.KeyList;
-import dev.freno.client.change.checkpoint.Position;
 import dev.freno.client.change.chunk.KeyListChunker;
-import dev.freno.client.change.chunk.ReloadDetector;
+import dev.freno.client.change.chunk.TableReloadDetector;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.sql.Dialect;
-import dev.freno.client.change.sql.Key;
+import dev.freno.client.change.sql.RowKey;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.TableKey;
 import java.sql.Connection;
@@ -34,7 +34,7 @@ final class ResumeCheck {
             Connection connection,
             Dialect dialect,
             ChangePlan plan,
-            @Nullable ReloadDetector detector,
+            @Nullable TableReloadDetector detector,
             CheckpointStore store,
             @Nullable SavedCheckpoint saved,
             @Nullable Long typedNanos)
@@ -76,7 +76,7 @@ final class ResumeCheck {
         String rest = at == null || checkpoint.list() != null
                 ? ""
                 : ". To change only the other rows, add to the condition that (" + keyColumns(checkpoint, plan)
-                        + ") is above (" + Key.decode(at) + ")";
+                        + ") is above (" + RowKey.decode(at) + ")";
         throw new IllegalStateException("the job that was stopped on " + saved.savedAt() + " cannot resume: " + problem
                 + ". Nothing was changed now. To start at the first row, give the job another name with --name" + rest);
     }
@@ -102,7 +102,7 @@ final class ResumeCheck {
             Connection connection,
             Dialect dialect,
             ChangePlan plan,
-            @Nullable ReloadDetector detector,
+            @Nullable TableReloadDetector detector,
             CheckpointStore store,
             Checkpoint checkpoint)
             throws SQLException {
@@ -110,7 +110,7 @@ final class ResumeCheck {
         if (!keyColumns(checkpoint, plan).equals(keyColumns(plan))) {
             return "the key of " + table + " is no longer " + checkpoint.keyColumns();
         }
-        if (detector == null || hasChangedNothing(checkpoint)) {
+        if (detector == null || hasChangedNoRows(checkpoint)) {
             return "";
         }
         // Checkpoints of release 1.2 contain no sample of rows, only the table's OID and relfilenode.
@@ -122,7 +122,7 @@ final class ResumeCheck {
         KeyList list = checkpoint.list();
         if (list != null
                 && plan.isDelete()
-                && detector.hasLostListedRows(
+                && detector.areListedRowsMissing(
                         connection,
                         checkpoint.sample(),
                         KeyListChunker.readNextKeys(connection, store, list, checkpoint.position()))) {
@@ -141,15 +141,15 @@ final class ResumeCheck {
     static boolean hasUnusedKeyList(Checkpoint checkpoint) {
         return checkpoint.state() == Checkpoint.State.RUNNING
                 && checkpoint.list() != null
-                && hasChangedNothing(checkpoint);
+                && hasChangedNoRows(checkpoint);
     }
 
-    private static boolean hasChangedNothing(Checkpoint checkpoint) {
+    private static boolean hasChangedNoRows(Checkpoint checkpoint) {
         return checkpoint.position().tables().stream().allMatch(count -> count.rows() == 0);
     }
 
     static String keyColumns(ChangePlan plan) {
-        return plan.key().description();
+        return plan.key().columnListText();
     }
 
     /**
@@ -161,7 +161,7 @@ final class ResumeCheck {
         if (saved == null || saved.checkpoint().state() != Checkpoint.State.RUNNING) {
             return plan;
         }
-        TableKey key = plan.key().findByDescription(connection, keyColumns(saved.checkpoint(), plan));
+        TableKey key = plan.key().findByColumnList(connection, keyColumns(saved.checkpoint(), plan));
         return new ChangePlan(key, plan.statements(), plan.tables(), plan.matching());
     }
 
@@ -171,9 +171,10 @@ final class ResumeCheck {
 
     /** Adds per-table row counts to a checkpoint of release 1.1 or 1.2, which counted only the first statement. */
     private static Checkpoint withTableCounts(Checkpoint checkpoint, ChangePlan plan) {
-        Position position = checkpoint.position();
+        JobPosition position = checkpoint.position();
         return position.tables().isEmpty()
-                ? checkpoint.withTableCounts(List.of(plan.zeroCounts().get(0).withRows(position.changed())))
+                ? checkpoint.withTableCounts(
+                        List.of(plan.initialTableRowCounts().get(0).withRows(position.changed())))
                 : checkpoint;
     }
 }

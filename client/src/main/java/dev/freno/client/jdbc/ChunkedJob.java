@@ -3,8 +3,8 @@ package dev.freno.client.jdbc;
 import dev.freno.client.Throttler;
 import dev.freno.client.change.ChangeJob;
 import dev.freno.client.change.RetryPolicy;
-import dev.freno.client.change.Step;
-import dev.freno.client.change.plan.Task;
+import dev.freno.client.change.StepResult;
+import dev.freno.client.change.plan.ChangeTask;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
@@ -124,8 +124,8 @@ public final class ChunkedJob {
         Consumer<Progress> reports = listener == null ? new LoggedProgress() : listener;
         Duration chunk = Duration.ZERO;
         try (ChangeJob run = createChangeJob(job, statements)) {
-            for (Step step = run.runNextStep(); ; step = run.runNextStep()) {
-                if (step instanceof Step.Failed failed) {
+            for (StepResult step = run.runNextStep(); ; step = run.runNextStep()) {
+                if (step instanceof StepResult.Failed failed) {
                     retries.waitBeforeRetry(
                             failed.failure(),
                             () -> LOG.log(
@@ -133,7 +133,7 @@ public final class ChunkedJob {
                                     "{0}: retrying a chunk: {1}",
                                     job,
                                     failed.failure().message()));
-                } else if (step instanceof Step.Ready ready && ready.isDone()) {
+                } else if (step instanceof StepResult.Ready ready && ready.isDone()) {
                     LOG.log(
                             Level.INFO,
                             "{0} was done before, so nothing is changed now. A job that comes back needs a name with the date, or none",
@@ -142,13 +142,13 @@ public final class ChunkedJob {
                             new Progress(job, 0, 0, 0, 0, "", Duration.ofNanos(System.nanoTime() - began), true);
                     reports.accept(nothing);
                     return nothing;
-                } else if (step instanceof Step.ChunkDone done) {
+                } else if (step instanceof StepResult.ChunkDone done) {
                     retries.recordSuccess();
                     chunk = done.time();
                     Progress progress = toProgress(job, done, Duration.ofNanos(System.nanoTime() - began));
                     reports.accept(progress);
                     if (done.isLast() && done.kept() > 0) {
-                        throw skippedRowsException(job, done.kept(), run.keptRowsStatement());
+                        throw skippedRowsException(job, done.kept(), run.skippedRowsSql());
                     }
                     if (done.isLast()) {
                         return progress;
@@ -180,7 +180,7 @@ public final class ChunkedJob {
             throw new IllegalArgumentException("a job needs a statement");
         }
         return new ChangeJob(
-                new Task.Statements(table, List.of(statements)),
+                new ChangeTask.Statements(table, List.of(statements)),
                 new ChangeJob.Options(name, null, chunkTime),
                 connections::open,
                 notice -> LOG.log(Level.WARNING, "{0}: {1}", job, notice));
@@ -194,7 +194,7 @@ public final class ChunkedJob {
         return new IllegalStateException(job + " is finished, but has left out " + rows + " of its rows: " + reason);
     }
 
-    private static Progress toProgress(String job, Step.ChunkDone done, Duration time) {
+    private static Progress toProgress(String job, StepResult.ChunkDone done, Duration time) {
         return new Progress(
                 job,
                 done.chunks(),

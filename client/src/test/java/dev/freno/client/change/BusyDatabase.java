@@ -1,6 +1,6 @@
 package dev.freno.client.change;
 
-import dev.freno.client.change.plan.Task;
+import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.client.change.sql.SessionSource;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.lab.DatabaseAccount;
@@ -92,11 +92,11 @@ abstract class BusyDatabase {
     }
 
     /** A run of the command by an administrator. Runs of the same task are runs of one job. */
-    ChangeJob run(Task task) {
+    ChangeJob run(ChangeTask task) {
         return run(task, this::connect);
     }
 
-    ChangeJob run(Task task, SessionSource sessions) {
+    ChangeJob run(ChangeTask task, SessionSource sessions) {
         ChangeJob.Options options =
                 new ChangeJob.Options("job " + task.hashCode(), System.nanoTime(), Duration.ofMillis(50), CHUNK_ROWS);
         ChangeJob job = new ChangeJob(task, options, sessions, notices::add);
@@ -105,24 +105,24 @@ abstract class BusyDatabase {
     }
 
     /** Returns when the job has committed one chunk. */
-    static Step.ChunkDone runFirstChunk(ChangeJob job) throws SQLException {
+    static StepResult.ChunkDone runFirstChunk(ChangeJob job) throws SQLException {
         while (true) {
-            Step step = job.runNextStep();
-            if (step instanceof Step.Failed failed) {
+            StepResult step = job.runNextStep();
+            if (step instanceof StepResult.Failed failed) {
                 throw failed.failure().cause();
             }
-            if (step instanceof Step.ChunkDone done && (done.chunks() > 0 || done.isLast())) {
+            if (step instanceof StepResult.ChunkDone done && (done.chunks() > 0 || done.isLast())) {
                 return done;
             }
         }
     }
 
-    static Step.ChunkDone runToEnd(ChangeJob job) throws SQLException {
-        Step.ChunkDone done = runFirstChunk(job);
+    static StepResult.ChunkDone runToEnd(ChangeJob job) throws SQLException {
+        StepResult.ChunkDone done = runFirstChunk(job);
         while (!done.isLast()) {
             done = runFirstChunk(job);
         }
-        job.markReported();
+        job.markResultReported();
         return done;
     }
 }

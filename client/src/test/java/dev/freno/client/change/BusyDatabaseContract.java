@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.freno.client.Wait;
-import dev.freno.client.change.plan.Task;
+import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.TableRowCount;
 import dev.freno.client.change.sql.TableRowCount.Action;
@@ -34,7 +34,7 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
     @Test
     void delete_whenARowIsInUseAgain_keepsTheRow() throws SQLException {
         createCartsAndOrders();
-        ChangeJob job = run(new Task.Delete("carts", "id NOT IN (SELECT cart_id FROM orders)", null));
+        ChangeJob job = run(new ChangeTask.Delete("carts", "id NOT IN (SELECT cart_id FROM orders)", null));
         runFirstChunk(job);
         executeSql("INSERT INTO orders SELECT id, id FROM carts ORDER BY id DESC LIMIT 10");
 
@@ -49,7 +49,8 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
     void statements_whenASetWouldBeDropped_areRefused() throws SQLException {
         executeSql("CREATE TABLE notes (id INT PRIMARY KEY, body VARCHAR(9))", "INSERT INTO notes VALUES (1, 'old')");
         String set = isPostgres() ? "SET search_path = other" : "SET @body = 'new'";
-        Task task = new Task.Statements(null, List.of(set + "; UPDATE notes SET body = NULL WHERE {chunk}"));
+        ChangeTask task =
+                new ChangeTask.Statements(null, List.of(set + "; UPDATE notes SET body = NULL WHERE {chunk}"));
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> runToEnd(run(task)))
@@ -65,11 +66,11 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
         executeSql("CREATE TABLE old_carts (id INT)", "INSERT INTO orders VALUES (1, 900)");
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> runToEnd(run(new Task.Delete("carts", "id > 500", "old_carts"))))
+                .isThrownBy(() -> runToEnd(run(new ChangeTask.Delete("carts", "id > 500", "old_carts"))))
                 .withMessageContaining("freno change --delete-from");
 
         assertThat(countRows("carts")).isEqualTo(1_000);
-        assertThat(runToEnd(run(new Task.Delete("carts", "id <= 500", "old_carts")))
+        assertThat(runToEnd(run(new ChangeTask.Delete("carts", "id <= 500", "old_carts")))
                         .changed())
                 .isEqualTo(500);
     }
@@ -78,8 +79,8 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
     @Test
     void delete_whileAChildIsBeingInserted_keepsTheRow() throws Exception {
         createCartsAndOrders();
-        ChangeJob job = run(new Task.Delete("carts", "id NOT IN (SELECT cart_id FROM orders)", null));
-        CompletableFuture<Step.ChunkDone> done = new CompletableFuture<>();
+        ChangeJob job = run(new ChangeTask.Delete("carts", "id NOT IN (SELECT cart_id FROM orders)", null));
+        CompletableFuture<StepResult.ChunkDone> done = new CompletableFuture<>();
         try (Connection shop = connect()) {
             shop.setAutoCommit(false);
             Sql.execute(shop, "INSERT INTO orders VALUES (1, 950)");
@@ -111,11 +112,11 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
     @Test
     void delete_whenTheJobMakesItsOwnConditionFalse_deletesWhatThePlainStatementWould() throws SQLException {
         createLogins();
-        Task task = new Task.Delete("logins", OF_FREQUENT_USERS, null);
+        ChangeTask task = new ChangeTask.Delete("logins", OF_FREQUENT_USERS, null);
         runFirstChunk(run(task));
         executeSql("UPDATE logins SET note = 1");
 
-        Step.ChunkDone done = runToEnd(run(task));
+        StepResult.ChunkDone done = runToEnd(run(task));
 
         assertThat(done.changed()).isEqualTo(900);
         assertThat(done.kept()).isZero();
@@ -128,7 +129,7 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
         executeSql(
                 "CREATE TABLE mails (id VARCHAR(20) PRIMARY KEY, n INT, address INT)",
                 "INSERT INTO mails SELECT CONCAT('it''s ', n + 1000), n, n % 500 FROM numbers");
-        ChangeJob job = run(new Task.Delete(
+        ChangeJob job = run(new ChangeTask.Delete(
                 "mails",
                 "EXISTS (SELECT 1 FROM mails newer WHERE newer.address = mails.address AND newer.n > mails.n)",
                 null));
@@ -136,17 +137,17 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
         long before = countRows("mails");
         executeSql("DELETE FROM mails WHERE n > 500");
 
-        Step.ChunkDone done = runToEnd(job);
+        StepResult.ChunkDone done = runToEnd(job);
 
         assertThat(done.kept()).isEqualTo(before - 500).isEqualTo(countRows("mails"));
-        executeSql(job.keptRowsStatement());
+        executeSql(job.skippedRowsSql());
         assertThat(countRows("mails")).isZero();
     }
 
     @Test
     void delete_whenOthersChangeAListedRowSoThatItCannotMatch_keepsItWithoutAnError() throws SQLException {
         createLogins();
-        ChangeJob job = run(new Task.Delete("logins", "note = 0 AND id < (SELECT AVG(id) FROM logins)", null));
+        ChangeJob job = run(new ChangeTask.Delete("logins", "note = 0 AND id < (SELECT AVG(id) FROM logins)", null));
         runFirstChunk(job);
         long before = countRows("logins");
         executeSql("UPDATE logins SET note = 1");
@@ -162,7 +163,7 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
                 "CREATE TABLE posts (id INT PRIMARY KEY, parent INT, spam INT,"
                         + " FOREIGN KEY (parent) REFERENCES posts (id) ON DELETE SET NULL)",
                 "INSERT INTO posts SELECT n, CASE WHEN n > 500 THEN n - 500 END, 1 FROM numbers ORDER BY n");
-        ChangeJob job = run(new Task.Delete("posts", "spam = 1", null));
+        ChangeJob job = run(new ChangeTask.Delete("posts", "spam = 1", null));
         runFirstChunk(job);
         executeSql("UPDATE posts SET spam = 0 WHERE id > 900");
 
@@ -184,11 +185,11 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
     @Test
     void delete_alongAnIndex_findsRowsThatMoveBehindItsCursor() throws SQLException {
         createEvents();
-        ChangeJob job = run(new Task.Delete("events", "day < 4", null));
+        ChangeJob job = run(new ChangeTask.Delete("events", "day < 4", null));
         runFirstChunk(job);
         executeSql("UPDATE events SET day = -1 WHERE day = 3 AND id % 10 = 1");
 
-        Step.ChunkDone done = runToEnd(job);
+        StepResult.ChunkDone done = runToEnd(job);
 
         assertThat(done.changed()).isEqualTo(1_000);
         assertThat(done.seen()).as("it has read no other rows").isEqualTo(1_000);
@@ -198,10 +199,10 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
     @Test
     void update_ofTheColumnThatFindsItsRows_changesEachRowOnce() throws SQLException {
         createEvents();
-        Task task = new Task.Update("events", "day = day + 1, times = times + 1", "day < 8");
+        ChangeTask task = new ChangeTask.Update("events", "day = day + 1, times = times + 1", "day < 8");
         runFirstChunk(run(task));
 
-        Step.ChunkDone done = runToEnd(run(task));
+        StepResult.ChunkDone done = runToEnd(run(task));
 
         assertThat(done.seen()).isEqualTo(1_000);
         assertThat(countRows("events WHERE times = 1")).isEqualTo(1_000);
@@ -214,7 +215,7 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
         executeSql(
                 "CREATE TABLE tasks (state VARCHAR(9), id INT, times INT, PRIMARY KEY (state, id))",
                 "INSERT INTO tasks SELECT CASE WHEN n < 900 THEN 'new' ELSE 'sent' END, n, 0 FROM numbers");
-        ChangeJob job = run(new Task.Update("tasks", "times = times + 1", "true"));
+        ChangeJob job = run(new ChangeTask.Update("tasks", "times = times + 1", "true"));
         runFirstChunk(job);
         executeSql("UPDATE tasks SET state = 'open' WHERE times = 1");
 
@@ -228,7 +229,7 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
     void statements_onSeveralTables_haveACountForEach() throws SQLException {
         createCartsAndOrders();
         executeSql("INSERT INTO orders VALUES (1, 1)");
-        Task task = new Task.Statements(
+        ChangeTask task = new ChangeTask.Statements(
                 null,
                 List.of(
                         "DELETE FROM orders WHERE cart_id IN (SELECT id FROM carts WHERE id < 50 AND {chunk})",
@@ -258,7 +259,7 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
     void move_whenAChildIsAddedWhileItRuns_stopsAndLosesNothing() throws SQLException {
         createCartsAndOrders();
         executeSql("CREATE TABLE old_carts (id INT)");
-        ChangeJob job = run(new Task.Delete("carts", "true", "old_carts"));
+        ChangeJob job = run(new ChangeTask.Delete("carts", "true", "old_carts"));
         runFirstChunk(job);
         executeSql("INSERT INTO orders VALUES (1, 900)");
 
@@ -274,8 +275,8 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
         createCounters();
         executeSql("CREATE TABLE old_counters (id INT, n INT)");
 
-        Step.ChunkDone done = runToEnd(
-                run(new Task.Delete("counters", (isPostgres() ? "random()" : "rand()") + " < 0.5", "old_counters")));
+        StepResult.ChunkDone done = runToEnd(run(
+                new ChangeTask.Delete("counters", (isPostgres() ? "random()" : "rand()") + " < 0.5", "old_counters")));
 
         assertThat(done.changed()).isBetween(350L, 650L).isEqualTo(1_000 - countRows("counters"));
         assertThat(countRows("(SELECT id FROM counters UNION SELECT id FROM old_counters) all_ids"))
@@ -292,9 +293,9 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
                 "INSERT INTO prices (id, net) VALUES (4, 1.2345)");
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> runToEnd(run(new Task.Delete("prices", "true", "rounded"))))
+                .isThrownBy(() -> runToEnd(run(new ChangeTask.Delete("prices", "true", "rounded"))))
                 .withMessageContaining("net of rounded would round");
-        runToEnd(run(new Task.Delete("prices", "true", "old_prices")));
+        runToEnd(run(new ChangeTask.Delete("prices", "true", "old_prices")));
 
         assertThat(countRows("old_prices WHERE twice = 8 AND net = 1.2345")).isOne();
     }
@@ -305,14 +306,15 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
         createCartsAndOrders();
         String first = "DELETE FROM numbers WHERE n IN (SELECT id FROM carts WHERE %s AND {chunk})";
         String second = "DELETE FROM carts WHERE {chunk}";
-        Task wrong = new Task.Statements(null, List.of(first.formatted("(SELECT COUNT(*) FROM orders) > 5"), second));
-        Task right =
-                new Task.Statements(null, List.of(first.formatted("id NOT IN (SELECT cart_id FROM orders)"), second));
+        ChangeTask wrong =
+                new ChangeTask.Statements(null, List.of(first.formatted("(SELECT COUNT(*) FROM orders) > 5"), second));
+        ChangeTask right = new ChangeTask.Statements(
+                null, List.of(first.formatted("id NOT IN (SELECT cart_id FROM orders)"), second));
 
         assertThatIllegalArgumentException()
                 .isThrownBy(run(wrong)::runNextStep)
                 .withMessageContaining("the foreign key");
-        assertThat(run(right).runNextStep()).isInstanceOf(Step.Ready.class);
+        assertThat(run(right).runNextStep()).isInstanceOf(StepResult.Ready.class);
     }
 
     /** Functions were only examined in an {@code UPDATE}, so the count fell with each chunk, and rows were left. */
@@ -323,7 +325,7 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
                 isPostgres()
                         ? "CREATE FUNCTION how_many() RETURNS BIGINT STABLE LANGUAGE sql AS 'SELECT COUNT(*) FROM counters'"
                         : "CREATE FUNCTION how_many() RETURNS INT READS SQL DATA RETURN (SELECT COUNT(*) FROM counters)");
-        Task task = new Task.Statements(
+        ChangeTask task = new ChangeTask.Statements(
                 null,
                 List.of(
                         "DELETE FROM numbers WHERE n IN (SELECT id FROM counters WHERE how_many() > 500 AND {chunk})",

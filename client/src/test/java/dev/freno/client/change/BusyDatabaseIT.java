@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 
-import dev.freno.client.change.plan.Task;
+import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.MySqlServer;
@@ -67,7 +67,7 @@ class BusyDatabaseIT extends BusyDatabaseContract {
                 "INSERT INTO orders VALUES (1, 900)",
                 "GRANT ALL ON carts TO busy_job",
                 "GRANT ALL ON old_carts TO busy_job");
-        Task move = new Task.Delete("carts", "true", "old_carts");
+        ChangeTask move = new ChangeTask.Delete("carts", "true", "old_carts");
         String grant = "GRANT SELECT ON `busy`.* TO 'busy_job'@'%'";
 
         assertThatIllegalArgumentException()
@@ -88,7 +88,8 @@ class BusyDatabaseIT extends BusyDatabaseContract {
                 "GRANT SELECT, INSERT, DELETE ON busy.* TO busy_job");
 
         assertThatRuntimeException()
-                .isThrownBy(() -> runToEnd(run(new Task.Delete("counters", "true", "old_counters"), sessionsAs(JOB))))
+                .isThrownBy(
+                        () -> runToEnd(run(new ChangeTask.Delete("counters", "true", "old_counters"), sessionsAs(JOB))))
                 .withMessageContaining("deletes further rows");
 
         assertThat(countRows("numbers")).isEqualTo(1_000);
@@ -101,7 +102,7 @@ class BusyDatabaseIT extends BusyDatabaseContract {
                 "CREATE TABLE notes (id INT PRIMARY KEY, body VARCHAR(20))",
                 "CREATE TABLE old_notes (id INT, body VARCHAR(3))",
                 "INSERT INTO notes VALUES (1, 'a long text')");
-        ChangeJob job = run(new Task.Delete("notes", "true", "old_notes"), () -> {
+        ChangeJob job = run(new ChangeTask.Delete("notes", "true", "old_notes"), () -> {
             Connection lenient = connect();
             Sql.execute(lenient, "SET sql_mode = ''");
             return lenient;
@@ -118,8 +119,8 @@ class BusyDatabaseIT extends BusyDatabaseContract {
         createCounters();
         executeSql(
                 "CREATE VIEW few AS SELECT n FROM numbers WHERE n < 9", "GRANT SELECT, DELETE ON busy.* TO busy_job");
-        Task task =
-                new Task.Statements(null, List.of("DELETE FROM counters WHERE id IN (SELECT n FROM few) AND {chunk}"));
+        ChangeTask task = new ChangeTask.Statements(
+                null, List.of("DELETE FROM counters WHERE id IN (SELECT n FROM few) AND {chunk}"));
 
         String grant = "GRANT SHOW VIEW ON `busy`.* TO 'busy_job'@'%'";
         assertThatIllegalArgumentException()
@@ -137,7 +138,9 @@ class BusyDatabaseIT extends BusyDatabaseContract {
                 "CREATE FUNCTION how_many() RETURNS INT READS SQL DATA RETURN (SELECT COUNT(*) FROM counters)",
                 "GRANT SELECT, DELETE, EXECUTE ON busy.* TO busy_job");
 
-        assertThat(runToEnd(run(new Task.Delete("counters", "id <= 250 AND how_many() > 950", null), sessionsAs(JOB)))
+        assertThat(runToEnd(run(
+                                new ChangeTask.Delete("counters", "id <= 250 AND how_many() > 950", null),
+                                sessionsAs(JOB)))
                         .changed())
                 .isEqualTo(250);
     }
@@ -151,7 +154,7 @@ class BusyDatabaseIT extends BusyDatabaseContract {
                 "INSERT INTO busy_other.uses VALUES (1), (1), (2)");
         ChangeJob.Options options = new ChangeJob.Options(null, null, Duration.ofMillis(50), 0, true);
         try (ChangeJob job =
-                new ChangeJob(new Task.Delete("numbers", "n = 1", null), options, this::connect, notices::add)) {
+                new ChangeJob(new ChangeTask.Delete("numbers", "n = 1", null), options, this::connect, notices::add)) {
             runToEnd(job);
 
             assertThat(countRows("busy_other.uses")).isOne();
@@ -185,8 +188,8 @@ class BusyDatabaseIT extends BusyDatabaseContract {
                 "CREATE TABLE samples (taken DATETIME NOT NULL, KEY (taken))",
                 "CREATE TABLE old_samples (taken DATETIME)",
                 "INSERT INTO samples VALUES ('0000-00-00'), ('2020-01-01')");
-        Task task =
-                new Task.Statements("samples", List.of("INSERT INTO old_samples SELECT * FROM samples WHERE {chunk}"));
+        ChangeTask task = new ChangeTask.Statements(
+                "samples", List.of("INSERT INTO old_samples SELECT * FROM samples WHERE {chunk}"));
 
         runToEnd(run(task, () -> {
             Connection lenient = connect();

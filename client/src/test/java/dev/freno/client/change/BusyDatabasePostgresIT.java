@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import dev.freno.client.change.plan.Task;
+import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.client.change.sql.SessionSource;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlFailure;
@@ -100,9 +100,10 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
                 "CREATE POLICY reading ON counters FOR SELECT USING (true)");
 
         assertThatIllegalStateException()
-                .isThrownBy(() -> runToEnd(run(new Task.Delete("counters", "true", "old_counters"), sessionsAs(JOB))))
+                .isThrownBy(
+                        () -> runToEnd(run(new ChangeTask.Delete("counters", "true", "old_counters"), sessionsAs(JOB))))
                 .withMessageContaining("100 rows of counters were copied, but 0 deleted");
-        assertThat(runToEnd(run(new Task.Delete("counters", "id <= 7", null), sessionsAs(JOB)))
+        assertThat(runToEnd(run(new ChangeTask.Delete("counters", "id <= 7", null), sessionsAs(JOB)))
                         .kept())
                 .isEqualTo(7);
 
@@ -120,7 +121,7 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
                 "CREATE TRIGGER gone AFTER DELETE ON counters FOR EACH ROW EXECUTE FUNCTION gone()");
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> runToEnd(run(new Task.Delete("counters", "true", "old_counters"))))
+                .isThrownBy(() -> runToEnd(run(new ChangeTask.Delete("counters", "true", "old_counters"))))
                 .withMessageContaining("the trigger gone");
     }
 
@@ -133,7 +134,7 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
                 "CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN"
                         + " INSERT INTO totals VALUES (current_setting('transaction_isolation')); RETURN NULL; END $$",
                 "CREATE TRIGGER note AFTER DELETE ON counters FOR EACH ROW EXECUTE FUNCTION note()");
-        ChangeJob job = run(new Task.Delete("counters", "id IN (SELECT n FROM numbers)", null));
+        ChangeJob job = run(new ChangeTask.Delete("counters", "id IN (SELECT n FROM numbers)", null));
 
         runFirstChunk(job);
 
@@ -151,7 +152,7 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
                 "CREATE TABLE old_samples (part INT, n INT)",
                 "INSERT INTO samples SELECT n % 2, n FROM numbers",
                 "ANALYZE samples");
-        ChangeJob job = run(new Task.Delete("samples", "n % 3 > 0", "old_samples"));
+        ChangeJob job = run(new ChangeTask.Delete("samples", "n % 3 > 0", "old_samples"));
 
         long moved = 0;
         for (boolean isLast = false; !isLast; moved = countRows("old_samples")) {
@@ -171,7 +172,7 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
                         + " AS 'BEGIN IF OLD.n <= 3 THEN RETURN NULL; END IF; RETURN OLD; END'",
                 "CREATE TRIGGER keep BEFORE DELETE ON samples FOR EACH ROW EXECUTE FUNCTION keep()");
 
-        assertThat(runToEnd(run(new Task.Delete("samples", "true", null))).kept())
+        assertThat(runToEnd(run(new ChangeTask.Delete("samples", "true", null))).kept())
                 .isEqualTo(3);
 
         assertThat(countRows("samples")).isEqualTo(3);
@@ -224,8 +225,9 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
         executeSql("CREATE TABLE more_counters () INHERITS (counters)", "INSERT INTO more_counters VALUES (1, 7)");
         String belowAverage = "n < (SELECT AVG(n) FROM counters) AND id < 9";
 
-        for (Task task : List.of(
-                new Task.Delete("counters", belowAverage, null), new Task.Update("counters", "n = -1", belowAverage))) {
+        for (ChangeTask task : List.of(
+                new ChangeTask.Delete("counters", belowAverage, null),
+                new ChangeTask.Update("counters", "n = -1", belowAverage))) {
             assertThatIllegalStateException()
                     .isThrownBy(() -> runToEnd(run(task)))
                     .withMessageContaining("same key");
@@ -245,16 +247,16 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
                 "CREATE INDEX ON counters (day)",
                 "CREATE INDEX ON more_counters (day)",
                 "ANALYZE counters, more_counters");
-        ChangeJob job = run(new Task.Update("counters", "n = n + 1", "day <= 150"), () -> {
+        ChangeJob job = run(new ChangeTask.Update("counters", "n = n + 1", "day <= 150"), () -> {
             Connection connection = connect();
             Sql.execute(connection, "SET enable_seqscan = off");
             return connection;
         });
 
-        for (Step step = job.runNextStep();
-                !(step instanceof Step.ChunkDone done && done.isLast());
+        for (StepResult step = job.runNextStep();
+                !(step instanceof StepResult.ChunkDone done && done.isLast());
                 step = job.runNextStep()) {
-            if (step instanceof Step.Failed failed && failed.failure().kind() != SqlFailure.Kind.BUSY) {
+            if (step instanceof StepResult.Failed failed && failed.failure().kind() != SqlFailure.Kind.BUSY) {
                 throw failed.failure().cause();
             }
         }
@@ -272,7 +274,7 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
                 "INSERT INTO payments VALUES (1, 50)");
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> runToEnd(run(new Task.Delete("events", "true", "old_events"))))
+                .isThrownBy(() -> runToEnd(run(new ChangeTask.Delete("events", "true", "old_events"))))
                 .withMessageContaining("payments.amount");
     }
 }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.freno.client.change.chunk.MatchingKeys;
 import dev.freno.client.change.plan.ChangePlan;
-import dev.freno.client.change.plan.Task;
+import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.client.change.sql.SessionSource;
 import dev.freno.client.change.sql.TransactionRunner;
 import java.lang.reflect.InvocationTargetException;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** Jobs that are stopped, repeated and abandoned. No row may be changed twice, and none may be skipped silently. */
 abstract class CheckpointContract extends BusyDatabase {
-    static final Task INCREMENT = new Task.Update("counters", "n = n + 1", "true");
+    static final ChangeTask INCREMENT = new ChangeTask.Update("counters", "n = n + 1", "true");
 
     private static final String FIRST_300 =
             "id IN (SELECT id FROM (SELECT id FROM counters ORDER BY id LIMIT 300) oldest)";
@@ -40,10 +40,10 @@ abstract class CheckpointContract extends BusyDatabase {
                 .withMessageContainingAll("CREATE TABLE IF NOT EXISTS freno_jobs", "GRANT");
         assertThat(countRows("counters WHERE n = 0")).isEqualTo(1_000);
 
-        assertThat(runToEnd(run(new Task.Update("counters", "n = n + 1", "n = 0"), sessionsAs(JOB)))
+        assertThat(runToEnd(run(new ChangeTask.Update("counters", "n = n + 1", "n = 0"), sessionsAs(JOB)))
                         .changed())
                 .isEqualTo(1_000);
-        assertThat(runToEnd(run(new Task.Update("counters", "n = id", "true"), sessionsAs(JOB)))
+        assertThat(runToEnd(run(new ChangeTask.Update("counters", "n = id", "true"), sessionsAs(JOB)))
                         .changed())
                 .isEqualTo(1_000);
     }
@@ -56,9 +56,9 @@ abstract class CheckpointContract extends BusyDatabase {
                 "INSERT INTO counters SELECT n, 1000 - n, 'old' FROM numbers",
                 "GRANT SELECT, UPDATE ON counters TO busy_job");
 
-        for (Task task : List.of(
-                new Task.Update("counters", "n = n + 500", "n < 1000"),
-                new Task.Update("counters", "n = n + 500, state = 'old'", "n < 1000 AND state = 'old'"))) {
+        for (ChangeTask task : List.of(
+                new ChangeTask.Update("counters", "n = n + 500", "n < 1000"),
+                new ChangeTask.Update("counters", "n = n + 500, state = 'old'", "n < 1000 AND state = 'old'"))) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> runToEnd(run(task, sessionsAs(JOB))))
                     .withMessageContaining("GRANT");
@@ -66,7 +66,7 @@ abstract class CheckpointContract extends BusyDatabase {
         }
 
         runToEnd(run(
-                new Task.Update("counters", "n = n + 500, state = 'new'", "n < 1000 AND state = 'old'"),
+                new ChangeTask.Update("counters", "n = n + 500, state = 'new'", "n < 1000 AND state = 'old'"),
                 sessionsAs(JOB)));
         assertThat(countRows("counters WHERE n = 1500 - id")).isEqualTo(1_000);
     }
@@ -105,13 +105,13 @@ abstract class CheckpointContract extends BusyDatabase {
         for (int failing = 1; failing <= 8; failing++) {
             ChangeJob job = run(INCREMENT, failingAtCommit((failing + 1) / 2, failing % 2 == 0));
             int failures = 0;
-            for (Step step = job.runNextStep();
-                    !(step instanceof Step.ChunkDone done && done.isLast());
+            for (StepResult step = job.runNextStep();
+                    !(step instanceof StepResult.ChunkDone done && done.isLast());
                     step = job.runNextStep()) {
-                failures += step instanceof Step.Failed ? 1 : 0;
+                failures += step instanceof StepResult.Failed ? 1 : 0;
                 assertThat(failures).isLessThan(2);
             }
-            job.markReported();
+            job.markResultReported();
 
             assertThat(failures).isOne();
             assertThat(countRows("counters WHERE n = " + failing)).isEqualTo(150);
@@ -147,13 +147,14 @@ abstract class CheckpointContract extends BusyDatabase {
     @Test
     void secondRun_thatConnectsAfterTheFirstHasEnded_changesNothing() throws SQLException {
         createCounters();
-        Task task = new Task.Delete("counters", FIRST_300, null);
+        ChangeTask task = new ChangeTask.Delete("counters", FIRST_300, null);
         ChangeJob second = run(task);
         runToEnd(run(task));
 
         assertThat(second.runNextStep())
                 .isInstanceOfSatisfying(
-                        Step.Ready.class, ready -> assertThat(ready.isDone()).isTrue());
+                        StepResult.Ready.class,
+                        ready -> assertThat(ready.isDone()).isTrue());
         assertThat(runToEnd(run(task)).changed())
                 .as("a command that is typed afterwards")
                 .isEqualTo(300);
@@ -164,9 +165,9 @@ abstract class CheckpointContract extends BusyDatabase {
     @Test
     void keyList_ofAnAbandonedJob_isRemovedByAnotherJob() throws SQLException {
         createCounters();
-        Task abandoned = new Task.Update("counters", "n = n + 1", FIRST_300);
+        ChangeTask abandoned = new ChangeTask.Update("counters", "n = n + 1", FIRST_300);
         runFirstChunk(run(abandoned));
-        Task purge = new Task.Delete("counters", "id > 900", null);
+        ChangeTask purge = new ChangeTask.Delete("counters", "id > 900", null);
         runToEnd(run(purge));
         assertThat(countRows("freno_jobs WHERE name LIKE '% keys %'")).isOne();
         executeSql("UPDATE freno_jobs SET updated_at = updated_at - INTERVAL '8' DAY");
@@ -187,8 +188,10 @@ abstract class CheckpointContract extends BusyDatabase {
         transactions.connect();
         try {
             ChangePlan plan = ChangePlan.of(
-                    transactions.connection(), transactions.dialect(), new Task.Delete("counters", FIRST_300, null));
-            Task advised = new Task.Delete("counters", "id IN (SELECT n FROM numbers)", null);
+                    transactions.connection(),
+                    transactions.dialect(),
+                    new ChangeTask.Delete("counters", FIRST_300, null));
+            ChangeTask advised = new ChangeTask.Delete("counters", "id IN (SELECT n FROM numbers)", null);
             assertThat(ChangePlan.of(transactions.connection(), transactions.dialect(), advised)
                             .keyListReason())
                     .isEmpty();
@@ -205,7 +208,7 @@ abstract class CheckpointContract extends BusyDatabase {
     @Test
     void resume_ofADeleteWithAKeyListAfterANewLoad_isRefused() throws SQLException {
         createCounters();
-        Task task = new Task.Delete("counters", FIRST_300, null);
+        ChangeTask task = new ChangeTask.Delete("counters", FIRST_300, null);
         runFirstChunk(run(task));
         executeSql("TRUNCATE counters", "INSERT INTO counters SELECT n, 0 FROM numbers");
 
@@ -215,7 +218,7 @@ abstract class CheckpointContract extends BusyDatabase {
     @Test
     void resume_ofSeveralDeletesAfterANewLoad_looksAtTheFirstRowsAgain() throws SQLException {
         createCounters();
-        Task task = new Task.Statements(
+        ChangeTask task = new ChangeTask.Statements(
                 null,
                 List.of(
                         "DELETE FROM numbers WHERE n IN (SELECT id FROM counters WHERE {chunk})",
@@ -232,7 +235,7 @@ abstract class CheckpointContract extends BusyDatabase {
     @Test
     void secondRun_ofAJobThatHasKeptRows_reportsThemToo() throws SQLException {
         createCounters();
-        Task task = new Task.Delete("counters", FIRST_300, null);
+        ChangeTask task = new ChangeTask.Delete("counters", FIRST_300, null);
         ChangeJob first = run(task);
         ChangeJob second = run(task);
         runFirstChunk(first);
@@ -240,7 +243,7 @@ abstract class CheckpointContract extends BusyDatabase {
         assertThat(runToEnd(first).kept()).isEqualTo(200);
 
         assertThat(runToEnd(second).kept()).isEqualTo(200);
-        assertThat(second.keptRowsStatement()).contains("101", "300");
+        assertThat(second.skippedRowsSql()).contains("101", "300");
     }
 
     /** Only the key was compared, so a new load with the same keys went unnoticed. */
@@ -248,7 +251,8 @@ abstract class CheckpointContract extends BusyDatabase {
     void resume_ofACopyAfterALoadWithOtherValues_isRefused() throws SQLException {
         createCounters();
         executeSql("CREATE TABLE copies (id INT, n INT)");
-        Task task = new Task.Statements("counters", List.of("INSERT INTO copies SELECT * FROM counters WHERE {chunk}"));
+        ChangeTask task = new ChangeTask.Statements(
+                "counters", List.of("INSERT INTO copies SELECT * FROM counters WHERE {chunk}"));
         runFirstChunk(run(task));
         executeSql("TRUNCATE counters", "INSERT INTO counters SELECT n, 7 FROM numbers");
 
@@ -259,7 +263,7 @@ abstract class CheckpointContract extends BusyDatabase {
     @Test
     void resume_ofADeleteWithAKeyListAfterALoadWithOtherKeys_isRefused() throws SQLException {
         createCounters();
-        Task task = new Task.Delete("counters", FIRST_300, null);
+        ChangeTask task = new ChangeTask.Delete("counters", FIRST_300, null);
         runFirstChunk(run(task));
         executeSql("TRUNCATE counters", "INSERT INTO counters SELECT n + 1000, 0 FROM numbers");
 

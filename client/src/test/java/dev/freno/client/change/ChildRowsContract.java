@@ -5,7 +5,7 @@ import static dev.freno.client.change.BusyDatabase.runToEnd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import dev.freno.client.change.plan.Task;
+import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.client.change.sql.SessionSource;
 import dev.freno.client.change.sql.TableRowCount;
 import java.sql.SQLException;
@@ -42,7 +42,7 @@ interface ChildRowsContract {
     }
 
     private ChangeJob childrenFirst(String table, String where, SessionSource sessions) {
-        Task task = new Task.Delete(table, where, null);
+        ChangeTask task = new ChangeTask.Delete(table, where, null);
         ChangeJob.Options options = new ChangeJob.Options(
                 "job " + task.hashCode(), System.nanoTime(), Duration.ofMillis(50), BusyDatabase.CHUNK_ROWS, true);
         return new ChangeJob(task, options, sessions, database().notices::add);
@@ -71,7 +71,7 @@ interface ChildRowsContract {
     default void children_whenCascadesReachOtherTables_areNamedBeforeTheFirstChunk() throws SQLException {
         createTenants("ON DELETE CASCADE");
 
-        database().run(new Task.Delete("tenants", "closed", null)).runNextStep();
+        database().run(new ChangeTask.Delete("tenants", "closed", null)).runNextStep();
 
         assertThat(database().notices)
                 .contains(
@@ -88,7 +88,7 @@ interface ChildRowsContract {
     @ValueSource(strings = {"", "ON DELETE CASCADE"})
     default void childrenFirst_whenAFamilyIsLarge_splitsOnlyThatFamily(String onDelete) throws SQLException {
         createTenants(onDelete);
-        Step.ChunkDone done = null;
+        StepResult.ChunkDone done = null;
 
         while (done == null || !done.isLast()) {
             try (ChangeJob job = childrenFirst("tenants", "closed")) {
@@ -288,7 +288,7 @@ interface ChildRowsContract {
                 "INSERT INTO posts VALUES (1, NULL), (2, 1), (3, 1)",
                 "INSERT INTO posts SELECT n, 2 FROM numbers WHERE n > 3");
 
-        db.run(new Task.Delete("posts", "id = 1", null)).runNextStep();
+        db.run(new ChangeTask.Delete("posts", "id = 1", null)).runNextStep();
 
         assertThat(db.notices)
                 .anyMatch(line -> line.startsWith("posts: at least 2 rows will be deleted"))

@@ -5,7 +5,7 @@ import static dev.freno.client.change.BusyDatabase.runToEnd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import dev.freno.client.change.plan.Task;
+import dev.freno.client.change.plan.ChangeTask;
 import java.sql.SQLException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -24,7 +24,7 @@ interface KeylessTableContract {
                 "CREATE TABLE links (a INT, b INT NOT NULL, c VARCHAR(9) NOT NULL, hits INT,"
                         + " UNIQUE (a), UNIQUE (b, c))",
                 "INSERT INTO links SELECT NULLIF(n % 2, 0) * n, n % 7, CONCAT('c', n), 0 FROM numbers");
-        Task task = new Task.Update("links", "hits = hits + 1", "true");
+        ChangeTask task = new ChangeTask.Update("links", "hits = hits + 1", "true");
 
         try (ChangeJob stopped = db.run(task)) {
             assertThat(runFirstChunk(stopped).isLast()).isFalse();
@@ -50,7 +50,7 @@ interface KeylessTableContract {
     }
 
     /** Runs a job with a stop after each few chunks, and returns the most rows that one transaction has removed. */
-    private long largestTransaction(Task task) throws SQLException {
+    private long largestTransaction(ChangeTask task) throws SQLException {
         BusyDatabase db = database();
         long largest = 0;
         long left = db.countRows("samples");
@@ -75,7 +75,7 @@ interface KeylessTableContract {
         BusyDatabase db = database();
         createSamples(index);
 
-        long largest = largestTransaction(new Task.Delete("samples", "clock + 0 <= 750", "old_samples"));
+        long largest = largestTransaction(new ChangeTask.Delete("samples", "clock + 0 <= 750", "old_samples"));
 
         assertThat(largest).isBetween(1L, 100L);
         assertThat(db.countRows("samples")).isEqualTo(500).isEqualTo(db.countRows("samples WHERE clock > 750"));
@@ -90,7 +90,7 @@ interface KeylessTableContract {
         BusyDatabase db = database();
         createSamples(index);
 
-        long largest = largestTransaction(new Task.Delete("samples", "clock <= 750", null));
+        long largest = largestTransaction(new ChangeTask.Delete("samples", "clock <= 750", null));
 
         assertThat(largest).isBetween(1L, 100L);
         assertThat(db.countRows("samples")).isEqualTo(500).isEqualTo(db.countRows("samples WHERE clock > 750"));
@@ -105,7 +105,7 @@ interface KeylessTableContract {
                 "CREATE INDEX along ON samples (kind)",
                 "INSERT INTO samples SELECT CASE WHEN n % 2 = 0 THEN 'a' ELSE 'A' END FROM numbers");
 
-        assertThat(largestTransaction(new Task.Delete("samples", "true", "old_samples")))
+        assertThat(largestTransaction(new ChangeTask.Delete("samples", "true", "old_samples")))
                 .isBetween(1L, 100L);
 
         assertThat(db.countRows("samples")).isZero();
@@ -118,14 +118,14 @@ interface KeylessTableContract {
     default void keyless_whenOthersMoveRowsOutOfItsWay_deletesThemAtTheEnd() throws SQLException {
         BusyDatabase db = database();
         createSamples("clock");
-        ChangeJob job = db.run(new Task.Delete("samples", "level IS NOT NULL", null));
+        ChangeJob job = db.run(new ChangeTask.Delete("samples", "level IS NOT NULL", null));
         runFirstChunk(job);
         runFirstChunk(job);
 
         db.executeSql(
                 "UPDATE samples SET clock = -clock WHERE clock > 700",
                 "UPDATE samples SET level = NULL WHERE clock = 500");
-        Step.ChunkDone last = runToEnd(job);
+        StepResult.ChunkDone last = runToEnd(job);
 
         assertThat(db.countRows("samples WHERE level IS NOT NULL")).isZero();
         assertThat(db.countRows("samples")).isEqualTo(2 * 333 + 2);
@@ -136,8 +136,8 @@ interface KeylessTableContract {
     default void keyless_whenACopyIsResumedBesideABetterIndex_copiesEachRowOnce() throws SQLException {
         BusyDatabase db = database();
         createSamples("item, level");
-        Task task =
-                new Task.Statements("samples", List.of("INSERT INTO old_samples SELECT * FROM samples WHERE {chunk}"));
+        ChangeTask task = new ChangeTask.Statements(
+                "samples", List.of("INSERT INTO old_samples SELECT * FROM samples WHERE {chunk}"));
         try (ChangeJob stopped = db.run(task)) {
             assertThat(runFirstChunk(stopped).isLast()).isFalse();
         }
@@ -158,14 +158,14 @@ interface KeylessTableContract {
         String copy = "INSERT INTO old_samples SELECT * FROM samples WHERE {chunk}";
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> runToEnd(db.run(new Task.Update("samples", "level = level + 1", "true"))))
+                .isThrownBy(() -> runToEnd(db.run(new ChangeTask.Update("samples", "level = level + 1", "true"))))
                 .withMessageContaining("which rows it has updated");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> runToEnd(db.run(new Task.Delete(
+                .isThrownBy(() -> runToEnd(db.run(new ChangeTask.Delete(
                         "samples", "clock < (SELECT a FROM (SELECT AVG(clock) AS a FROM samples) s)", null))))
                 .withMessageContaining("reads other rows of samples");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> runToEnd(db.run(new Task.Statements("samples", List.of(copy)))))
+                .isThrownBy(() -> runToEnd(db.run(new ChangeTask.Statements("samples", List.of(copy)))))
                 .withMessageContaining("more than 1,000 rows have the same value");
         assertThat(db.countRows("samples WHERE level IS NULL OR level < 3")).isEqualTo(2_000);
         assertThat(db.countRows("old_samples")).isZero();
@@ -177,7 +177,7 @@ interface KeylessTableContract {
         BusyDatabase db = database();
         createSamples("clock");
         db.executeSql(db.isPostgres() ? "ANALYZE samples" : "ANALYZE TABLE samples");
-        ChangeJob job = db.run(new Task.Delete("samples", "clock <= 3", null));
+        ChangeJob job = db.run(new ChangeTask.Delete("samples", "clock <= 3", null));
         job.runNextStep();
         job.runNextStep();
 

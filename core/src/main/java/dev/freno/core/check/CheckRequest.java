@@ -31,9 +31,9 @@ public record CheckRequest(
         @Nullable Double threshold,
         boolean allowsUnknownStore,
         boolean lowPriority,
-        Origin origin) {
+        CheckOrigin origin) {
 
-    public enum Origin {
+    public enum CheckOrigin {
         /** The check was sent by an app over the network. */
         CLIENT,
         /**
@@ -56,7 +56,7 @@ public record CheckRequest(
             @Nullable Double threshold,
             boolean allowsUnknownStore,
             boolean lowPriority,
-            Origin origin) {
+            CheckOrigin origin) {
         this(
                 app,
                 AppName.normalize(app),
@@ -71,7 +71,7 @@ public record CheckRequest(
     }
 
     public static CheckRequest writeCheck(String app, String storeType, String storeName) {
-        return new CheckRequest(app, storeType, storeName, null, false, false, Origin.CLIENT);
+        return new CheckRequest(app, storeType, storeName, null, false, false, CheckOrigin.CLIENT);
     }
 
     /**

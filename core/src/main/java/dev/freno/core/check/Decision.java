@@ -1,16 +1,16 @@
 package dev.freno.core.check;
 
-import dev.freno.core.check.CheckRequest.Origin;
-import dev.freno.core.reading.FailureKind;
+import dev.freno.core.check.CheckRequest.CheckOrigin;
 import dev.freno.core.reading.LagTrend;
 import dev.freno.core.reading.MetricAggregate;
-import dev.freno.core.reading.Reading.Failure;
+import dev.freno.core.reading.MetricReading.Failure;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.rules.AppName;
 import dev.freno.core.rules.Exemption;
 import dev.freno.core.rules.Throttle;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
-import dev.freno.core.store.QuantityKind;
+import dev.freno.core.store.MetricUnitKind;
 import dev.freno.core.store.StoreKey;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,21 +38,21 @@ public final class Decision {
      *
      * @param random drawn from at most once, and only if a throttle rule has a ratio between 0 and 1
      */
-    public static Verdict decide(CheckRequest request, DecisionInputs inputs, RandomGenerator random) {
+    public static CheckVerdict decide(CheckRequest request, CheckInputs inputs, RandomGenerator random) {
         if (!inputs.leading()) {
-            return new Verdict.NoLeader();
+            return new CheckVerdict.NoLeader();
         }
         if (!inputs.storeTypeKnown()) {
-            return new Verdict.UnknownStore(0, request.allowsUnknownStore(), false);
+            return new CheckVerdict.UnknownStore(0, request.allowsUnknownStore(), false);
         }
         if (request.app().isEmpty()) {
-            return new Verdict.NoApp();
+            return new CheckVerdict.NoApp();
         }
         StoreState store = inputs.store();
         if (store == null || store.spec().policy().required().isEmpty()) {
             return decideSingleStore(request, inputs, random);
         }
-        return decideWithRequiredStores(request, inputs, repeatFirstRandomNumber(random), new HashMap<>());
+        return decideWithRequiredStores(request, inputs, repeatingRandomGenerator(random), new HashMap<>());
     }
 
     /**
@@ -60,7 +60,7 @@ public final class Decision {
      * checked store and again for each store that it requires. With a new random number each time, far more than half
      * of the checks would be refused.
      */
-    private static RandomGenerator repeatFirstRandomNumber(RandomGenerator random) {
+    private static RandomGenerator repeatingRandomGenerator(RandomGenerator random) {
         return new RandomGenerator() {
             private double drawn = Double.NaN;
 
@@ -80,15 +80,15 @@ public final class Decision {
     }
 
     /** Decides a check by the app's rules and the store's own metrics, ignoring the stores that it requires. */
-    private static Verdict decideSingleStore(CheckRequest request, DecisionInputs inputs, RandomGenerator random) {
-        Verdict refusal =
-                request.origin() == Origin.INTERNAL ? null : refuseByThrottleOrPriority(request, inputs, random);
+    private static CheckVerdict decideSingleStore(CheckRequest request, CheckInputs inputs, RandomGenerator random) {
+        CheckVerdict refusal =
+                request.origin() == CheckOrigin.INTERNAL ? null : refuseByThrottleOrPriority(request, inputs, random);
         if (refusal != null) {
             return refusal;
         }
         StoreState store = inputs.store();
         return store == null
-                ? new Verdict.UnknownStore(requestedThreshold(request), request.allowsUnknownStore())
+                ? new CheckVerdict.UnknownStore(requestedThreshold(request), request.allowsUnknownStore())
                 : decideByMetrics(request, store, inputs);
     }
 
@@ -98,42 +98,43 @@ public final class Decision {
      * @param decided the verdicts of required stores so far, so that a store that several others require is decided
      *     once
      */
-    private static Verdict decideWithRequiredStores(
-            CheckRequest request, DecisionInputs inputs, RandomGenerator random, Map<StoreKey, Verdict> decided) {
-        Verdict ownVerdict = decideSingleStore(request, inputs, random);
+    private static CheckVerdict decideWithRequiredStores(
+            CheckRequest request, CheckInputs inputs, RandomGenerator random, Map<StoreKey, CheckVerdict> decided) {
+        CheckVerdict ownVerdict = decideSingleStore(request, inputs, random);
         StoreState store = inputs.store();
-        Verdict.ByMetrics measured = ownVerdict instanceof Verdict.Exempt exempt
+        CheckVerdict.MetricsVerdict measured = ownVerdict instanceof CheckVerdict.Exempt exempt
                 ? exempt.refusal()
-                : ownVerdict instanceof Verdict.ByMetrics found ? found : null;
+                : ownVerdict instanceof CheckVerdict.MetricsVerdict found ? found : null;
         if (measured == null
                 || store == null
                 || store.spec().policy().required().isEmpty()) {
             return ownVerdict;
         }
-        List<Verdict.RequiredStoreVerdict> required = new ArrayList<>();
-        Verdict.RequiredStoreVerdict blocker = null;
+        List<CheckVerdict.RequiredStoreVerdict> required = new ArrayList<>();
+        CheckVerdict.RequiredStoreVerdict blocker = null;
         for (StoreKey key : store.spec().policy().required()) {
-            Verdict verdict = decided.get(key);
+            CheckVerdict verdict = decided.get(key);
             if (verdict == null) {
                 // Record a provisional refusal to prevent endless recursion: during a configuration reload, store A can
                 // briefly depend on store B while B depends on A.
                 decided.put(key, storeNotRunningVerdict());
-                DecisionInputs.RequiredStore other = inputs.requiredStores().get(key);
+                CheckInputs.RequiredStore other = inputs.requiredStores().get(key);
                 verdict = other == null
                         ? storeNotRunningVerdict()
                         : decideWithRequiredStores(
                                 request.forStore(key.name()), inputs.forStore(other), random, decided);
                 decided.put(key, verdict);
             }
-            Verdict.RequiredStoreVerdict dependency = new Verdict.RequiredStoreVerdict(key, verdict);
+            CheckVerdict.RequiredStoreVerdict dependency = new CheckVerdict.RequiredStoreVerdict(key, verdict);
             required.add(dependency);
-            if (blocker == null && ownVerdict.allows() && !verdict.allows()) {
+            if (blocker == null && ownVerdict.isAllowed() && !verdict.isAllowed()) {
                 blocker = dependency;
             }
         }
-        Verdict.ByMetrics all = measured.withRequiredStores(new Verdict.RequiredStores(List.copyOf(required), blocker));
-        return ownVerdict instanceof Verdict.Exempt exempt && blocker == null
-                ? new Verdict.Exempt(exempt.rule(), all)
+        CheckVerdict.MetricsVerdict all =
+                measured.withRequiredStores(new CheckVerdict.RequiredStoreVerdicts(List.copyOf(required), blocker));
+        return ownVerdict instanceof CheckVerdict.Exempt exempt && blocker == null
+                ? new CheckVerdict.Exempt(exempt.rule(), all)
                 : all;
     }
 
@@ -141,10 +142,10 @@ public final class Decision {
      * Returns the verdict "not collected yet" for a store in {@code RequiredClusters} whose probes have not started, as
      * happens briefly after a configuration reload.
      */
-    private static Verdict storeNotRunningVerdict() {
-        MetricFinding none = new MetricFinding(
-                MetricSpec.DEFAULT_NAME, CheckReason.NOT_COLLECTED_YET, 0, 0, null, MetricFinding.NO_AGE, null);
-        return new Verdict.ByMetrics(none.reason(), none, List.of(none));
+    private static CheckVerdict storeNotRunningVerdict() {
+        MetricCheckResult none = new MetricCheckResult(
+                MetricSpec.DEFAULT_NAME, CheckReason.NOT_COLLECTED_YET, 0, 0, null, MetricCheckResult.NO_AGE, null);
+        return new CheckVerdict.MetricsVerdict(none.reason(), none, List.of(none));
     }
 
     /**
@@ -152,9 +153,9 @@ public final class Decision {
      * That happens when an app's write check of normal priority finds a threshold exceeded, or about to be exceeded,
      * even if the app is exempt.
      */
-    public static boolean blocksLowPriorityChecks(CheckRequest request, Verdict verdict) {
+    public static boolean blocksLowPriorityChecks(CheckRequest request, CheckVerdict verdict) {
         return verdict.exceedsThreshold()
-                && request.origin() == Origin.CLIENT
+                && request.origin() == CheckOrigin.CLIENT
                 && !request.isRead()
                 && !request.lowPriority();
     }
@@ -164,29 +165,29 @@ public final class Decision {
      * pointless for an unknown store. A check refused by a throttle with a ratio below 1 must not wait either, because
      * repeated random draws would let almost every check through.
      */
-    public static boolean isWorthWaiting(Verdict verdict) {
+    public static boolean isWorthWaiting(CheckVerdict verdict) {
         return switch (verdict) {
-            case Verdict.ByMetrics measured -> {
-                Verdict.RequiredStoreVerdict blocker = measured.blocker();
-                yield blocker == null ? !measured.allows() : isWorthWaiting(blocker.verdict());
+            case CheckVerdict.MetricsVerdict measured -> {
+                CheckVerdict.RequiredStoreVerdict blocker = measured.blocker();
+                yield blocker == null ? !measured.isAllowed() : isWorthWaiting(blocker.verdict());
             }
-            case Verdict.Exempt exempt -> false;
-            case Verdict.LowPriorityDenied denied -> true;
-            case Verdict.AppDenied denied -> denied.rule().ratio() >= 1;
-            case Verdict.UnknownStore unknown -> false;
-            case Verdict.NoApp none -> false;
-            case Verdict.NoLeader none -> false;
+            case CheckVerdict.Exempt exempt -> false;
+            case CheckVerdict.LowPriorityDenied denied -> true;
+            case CheckVerdict.AppDenied denied -> denied.rule().ratio() >= 1;
+            case CheckVerdict.UnknownStore unknown -> false;
+            case CheckVerdict.NoApp none -> false;
+            case CheckVerdict.NoLeader none -> false;
         };
     }
 
-    private static @Nullable Verdict refuseByThrottleOrPriority(
-            CheckRequest request, DecisionInputs inputs, RandomGenerator random) {
+    private static @Nullable CheckVerdict refuseByThrottleOrPriority(
+            CheckRequest request, CheckInputs inputs, RandomGenerator random) {
         if (request.lowPriority() && inputs.lowPriorityMarked() && findExemption(request, inputs) == null) {
-            return new Verdict.LowPriorityDenied(requestedThreshold(request));
+            return new CheckVerdict.LowPriorityDenied(requestedThreshold(request));
         }
         Throttle rule = request.findThrottle(inputs.rules(), inputs.now().epochMillis());
         return rule != null && isRefusedByRatio(rule.ratio(), random)
-                ? new Verdict.AppDenied(rule, requestedThreshold(request))
+                ? new CheckVerdict.AppDenied(rule, requestedThreshold(request))
                 : null;
     }
 
@@ -194,8 +195,8 @@ public final class Decision {
      * Returns the active rule that exempts this app from the store's thresholds, or null. A read check (is the replica
      * fresh enough to read from?) is never exempt, because an exemption does not make stale data fresh.
      */
-    private static @Nullable Exemption findExemption(CheckRequest request, DecisionInputs inputs) {
-        return request.origin() == Origin.INTERNAL || request.isRead() || AppName.isInternal(request.foldedApp())
+    private static @Nullable Exemption findExemption(CheckRequest request, CheckInputs inputs) {
+        return request.origin() == CheckOrigin.INTERNAL || request.isRead() || AppName.isInternal(request.foldedApp())
                 ? null
                 : request.findExemption(inputs.rules(), inputs.now().epochMillis());
     }
@@ -209,35 +210,35 @@ public final class Decision {
         return threshold == null ? 0 : threshold;
     }
 
-    private static Verdict decideByMetrics(CheckRequest request, StoreState store, DecisionInputs inputs) {
-        List<MetricFinding> findings =
+    private static CheckVerdict decideByMetrics(CheckRequest request, StoreState store, CheckInputs inputs) {
+        List<MetricCheckResult> findings =
                 evaluateAgainstThreshold(request, store, inputs.now().nanos());
         List<MetricSpec> metrics = store.spec().metrics();
-        MetricFinding found = findDecisiveFinding(findings, metrics, request.threshold() != null);
-        MetricFinding decisive = found == null ? findings.getFirst().asWatchOnly() : found;
+        MetricCheckResult found = findDecisiveFinding(findings, metrics, request.threshold() != null);
+        MetricCheckResult decisive = found == null ? findings.getFirst().asWatchOnly() : found;
         InstanceKey readOnly = request.isRead() || found == null ? null : store.readOnlyPrimary();
         if (readOnly != null && reasonPrecedence(CheckReason.READ_ONLY) < reasonPrecedence(decisive.reason())) {
-            decisive = new MetricFinding(
+            decisive = new MetricCheckResult(
                     decisive.metric(),
                     CheckReason.READ_ONLY,
                     0,
                     decisive.threshold(),
                     readOnly,
-                    MetricFinding.NO_AGE,
+                    MetricCheckResult.NO_AGE,
                     null);
         }
         boolean refusedElsewhere = decisive.reason() == CheckReason.OK
                 && !inputs.shareDomainHealthy()
-                && request.origin() != Origin.INTERNAL;
+                && request.origin() != CheckOrigin.INTERNAL;
         CheckReason reason = refusedElsewhere ? CheckReason.SHARE_DOMAIN : decisive.reason();
-        MetricFinding lag = findings.size() == 1 ? decisive : findLag(findings, metrics, decisive);
-        Verdict.ByMetrics measured = new Verdict.ByMetrics(reason, decisive, lag, findings, null);
+        MetricCheckResult lag = findings.size() == 1 ? decisive : findLag(findings, metrics, decisive);
+        CheckVerdict.MetricsVerdict measured = new CheckVerdict.MetricsVerdict(reason, decisive, lag, findings, null);
         // An app that is exempt from the threshold may also write while the store is recovering from high lag.
         // Otherwise the app would be allowed at high lag, but refused once the lag has fallen.
         Exemption rule = refusedElsewhere || measured.exceedsThreshold() || measured.reason() == CheckReason.RECOVERING
                 ? findExemption(request, inputs)
                 : null;
-        return rule == null ? measured : new Verdict.Exempt(rule, measured);
+        return rule == null ? measured : new CheckVerdict.Exempt(rule, measured);
     }
 
     /**
@@ -247,12 +248,12 @@ public final class Decision {
      *
      * @param fallback returned if the lag has no value, which is possible if the lag is a watch-only metric
      */
-    private static MetricFinding findLag(
-            List<MetricFinding> findings, List<MetricSpec> metrics, MetricFinding fallback) {
-        MetricFinding lag = findings.getFirst();
+    private static MetricCheckResult findLag(
+            List<MetricCheckResult> findings, List<MetricSpec> metrics, MetricCheckResult fallback) {
+        MetricCheckResult lag = findings.getFirst();
         for (int i = findings.size() - 1; i >= 0; i--) {
             MetricSpec metric = metrics.get(i);
-            boolean isSeconds = metric.isAgeOfLastWrite() || metric.measure() == QuantityKind.SECONDS;
+            boolean isSeconds = metric.measuresAgeOfLastWrite() || metric.measure() == MetricUnitKind.SECONDS;
             if ((isSeconds && metric.probeTarget().isReadFromEachHost())
                     || metric.name().equals("lag")) {
                 lag = findings.get(i);
@@ -268,15 +269,16 @@ public final class Decision {
 
     /** Returns whether a metric is the lag of PostgreSQL standbys as reported by their primary. */
     private static boolean isStandbyLag(MetricSpec metric) {
-        return metric.isAgeOfLastWrite() && metric.probeTarget() == MetricSpec.ProbeTarget.FOLLOWERS;
+        return metric.measuresAgeOfLastWrite() && metric.probeTarget() == MetricSpec.ProbeTarget.FOLLOWERS;
     }
 
-    private static List<MetricFinding> evaluateAgainstThreshold(CheckRequest request, StoreState store, long nowNanos) {
+    private static List<MetricCheckResult> evaluateAgainstThreshold(
+            CheckRequest request, StoreState store, long nowNanos) {
         List<MetricSpec> metrics = store.spec().metrics();
         Double requestedThreshold = request.threshold();
         MetricSpec first = metrics.getFirst();
         MetricAggregate aggregate = store.aggregates().getFirst();
-        MetricFinding found = evaluateAgainstThreshold(
+        MetricCheckResult found = evaluateAgainstThreshold(
                 first,
                 requestedThreshold == null ? first.threshold() : requestedThreshold,
                 first.foresight() && !request.isRead(),
@@ -290,7 +292,7 @@ public final class Decision {
         if (metrics.size() == 1) {
             return List.of(found);
         }
-        List<MetricFinding> findings = new ArrayList<>(metrics.size());
+        List<MetricCheckResult> findings = new ArrayList<>(metrics.size());
         findings.add(found);
         for (int i = 1; i < metrics.size(); i++) {
             MetricSpec metric = metrics.get(i);
@@ -306,15 +308,16 @@ public final class Decision {
         return List.copyOf(findings);
     }
 
-    private static MetricFinding evaluateAgainstThreshold(
+    private static MetricCheckResult evaluateAgainstThreshold(
             MetricSpec metric, double threshold, boolean foresight, MetricAggregate aggregate, long nowNanos) {
         return switch (aggregate) {
             case MetricAggregate.HighestValue collected ->
                 compareWithThreshold(metric, threshold, foresight, collected, nowNanos);
             case MetricAggregate.Failed failed -> {
                 Failure failure = failed.failure();
-                CheckReason reason = failure.kind() == FailureKind.STALE ? CheckReason.STALE : CheckReason.PROBE_FAILED;
-                yield new MetricFinding(
+                CheckReason reason =
+                        failure.kind() == ProbeFailureKind.STALE ? CheckReason.STALE : CheckReason.PROBE_FAILED;
+                yield new MetricCheckResult(
                         metric.name(),
                         reason,
                         0,
@@ -329,15 +332,15 @@ public final class Decision {
         };
     }
 
-    private static MetricFinding findingWithoutValue(CheckReason reason, MetricSpec metric, double threshold) {
-        return new MetricFinding(metric.name(), reason, 0, threshold, null, MetricFinding.NO_AGE, null);
+    private static MetricCheckResult findingWithoutValue(CheckReason reason, MetricSpec metric, double threshold) {
+        return new MetricCheckResult(metric.name(), reason, 0, threshold, null, MetricCheckResult.NO_AGE, null);
     }
 
     /**
      * Compares a metric's value with the threshold. A lag can have grown by the time since it was measured, so it also
      * counts as exceeded if the measured lag plus the age of the reading is above the threshold.
      */
-    private static MetricFinding compareWithThreshold(
+    private static MetricCheckResult compareWithThreshold(
             MetricSpec metric,
             double threshold,
             boolean foresight,
@@ -350,10 +353,10 @@ public final class Decision {
         double value = collected.value();
         InstanceKey host = collected.host();
         long atNanos = collected.atNanos();
-        FailureKind failure = null;
+        ProbeFailureKind failure = null;
         if (nowNanos > collected.staleAfterNanos()) {
             reason = CheckReason.STALE;
-            failure = FailureKind.STALE;
+            failure = ProbeFailureKind.STALE;
             value = 0;
             load = 0;
         } else if (value > threshold) {
@@ -363,7 +366,7 @@ public final class Decision {
             value = oldest.maxPossibleLag(nowNanos);
             host = oldest.host();
             atNanos = oldest.latest().atNanos();
-            load = Math.max(load, MetricFinding.load(value, threshold));
+            load = Math.max(load, MetricCheckResult.load(value, threshold));
         } else if (foresight && rising != null && load > 1) {
             reason = CheckReason.THRESHOLD_AHEAD;
             value = rising.latest().value();
@@ -373,7 +376,7 @@ public final class Decision {
         double pace = metric.watchOnly()
                 ? 0
                 : metric.measure().isSpaceUsage() && load <= 1 ? Math.min(load, FULL_SPEED_LOAD) : load;
-        return new MetricFinding(
+        return new MetricCheckResult(
                 metric.name(), reason, value, threshold, host, ageNanos(atNanos, nowNanos), failure, load, pace);
     }
 
@@ -382,11 +385,11 @@ public final class Decision {
      * seconds per second is added to that host's load, and the higher of the two loads is returned.
      */
     private static double computeLoad(MetricAggregate.HighestValue collected, double threshold) {
-        double load = MetricFinding.load(collected.value(), threshold);
+        double load = MetricCheckResult.load(collected.value(), threshold);
         LagTrend rising = collected.rising();
         return rising == null
                 ? load
-                : Math.max(load, MetricFinding.load(rising.latest().value(), threshold) + rising.growth());
+                : Math.max(load, MetricCheckResult.load(rising.latest().value(), threshold) + rising.growth());
     }
 
     /** Returns the age of a reading, or 0 if the reading was taken after the check began. */
@@ -402,12 +405,12 @@ public final class Decision {
      * <p>Watch-only metrics, which never refuse writes, are left out, except for the first metric if the check brings
      * its own threshold. Returns null if no metric remains.
      */
-    private static @Nullable MetricFinding findDecisiveFinding(
-            List<MetricFinding> findings, List<MetricSpec> metrics, boolean hasThreshold) {
-        MetricFinding decisive = null;
+    private static @Nullable MetricCheckResult findDecisiveFinding(
+            List<MetricCheckResult> findings, List<MetricSpec> metrics, boolean hasThreshold) {
+        MetricCheckResult decisive = null;
         boolean isDown = false;
         for (int i = 0; i < findings.size(); i++) {
-            MetricFinding other = findings.get(i);
+            MetricCheckResult other = findings.get(i);
             if (metrics.get(i).watchOnly() && !(hasThreshold && i == 0)) {
                 continue;
             }
@@ -429,9 +432,9 @@ public final class Decision {
      * Returns whether a failed probe shows that the host is down. A failed connect always does. A timeout does only for
      * the primary, because the lag probe of a replica also times out if just its primary is unreachable.
      */
-    private static boolean isHostDown(MetricFinding finding, MetricSpec metric) {
-        return finding.failure() == FailureKind.CONNECT
-                || (finding.failure() == FailureKind.TIMEOUT
+    private static boolean isHostDown(MetricCheckResult finding, MetricSpec metric) {
+        return finding.failure() == ProbeFailureKind.CONNECT
+                || (finding.failure() == ProbeFailureKind.TIMEOUT
                         && metric.probeTarget().isReadFromPrimary());
     }
 

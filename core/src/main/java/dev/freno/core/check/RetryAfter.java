@@ -23,17 +23,17 @@ public final class RetryAfter {
      * @param refusedNanos how long the store has been refusing by its own thresholds; 0 if it is not refusing
      * @param nowMillis the wall-clock time, which is compared with the expiry of a throttle
      */
-    public static int delaySeconds(Verdict refusal, long refusedNanos, long nowMillis) {
+    public static int delaySeconds(CheckVerdict refusal, long refusedNanos, long nowMillis) {
         return switch (refusal) {
-            case Verdict.ByMetrics measured -> clampSeconds(refusedNanos / NANOS_PER_SECOND);
-            case Verdict.LowPriorityDenied denied -> clampSeconds(refusedNanos / NANOS_PER_SECOND);
-            case Verdict.AppDenied denied when denied.rule().ratio() < 1 -> 1;
-            case Verdict.AppDenied denied ->
+            case CheckVerdict.MetricsVerdict measured -> clampSeconds(refusedNanos / NANOS_PER_SECOND);
+            case CheckVerdict.LowPriorityDenied denied -> clampSeconds(refusedNanos / NANOS_PER_SECOND);
+            case CheckVerdict.AppDenied denied when denied.rule().ratio() < 1 -> 1;
+            case CheckVerdict.AppDenied denied ->
                 clampSeconds(Math.ceilDiv(denied.rule().expiry().epochMillis() - nowMillis, MILLIS_PER_SECOND));
-            case Verdict.UnknownStore unknown -> LONGEST_SECONDS;
-            case Verdict.NoApp none -> LONGEST_SECONDS;
-            case Verdict.NoLeader none -> 1;
-            case Verdict.Exempt exempt -> 0;
+            case CheckVerdict.UnknownStore unknown -> LONGEST_SECONDS;
+            case CheckVerdict.NoApp none -> LONGEST_SECONDS;
+            case CheckVerdict.NoLeader none -> 1;
+            case CheckVerdict.Exempt exempt -> 0;
         };
     }
 

@@ -1,7 +1,7 @@
 /**
  * Decides whether a check is allowed. {@link dev.freno.core.check.Decision} is the only class that decides: a pure
- * function from a {@link dev.freno.core.check.CheckRequest}, the {@link dev.freno.core.check.DecisionInputs} and a random
- * generator to a {@link dev.freno.core.check.Verdict}. It fails closed: a check is refused unless the store is known to
+ * function from a {@link dev.freno.core.check.CheckRequest}, the {@link dev.freno.core.check.CheckInputs} and a random
+ * generator to a {@link dev.freno.core.check.CheckVerdict}. It fails closed: a check is refused unless the store is known to
  * be healthy.
  *
  * <p>For example, the app {@code archive} checks {@code mysql/main1}, whose threshold is 1 s. A lag of 0.3 s that was

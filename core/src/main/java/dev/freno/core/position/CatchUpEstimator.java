@@ -23,7 +23,7 @@ public final class CatchUpEstimator {
     /** The replica's positions in about the last 500 ms. Cleared whenever the replica has caught up. */
     private final List<Sample> samples = new ArrayList<>();
 
-    private record Sample(Position applied, long atNanos) {}
+    private record Sample(ReplicationPosition applied, long atNanos) {}
 
     /**
      * Records the position that a replica has applied, and returns the estimated seconds until it has caught up.
@@ -32,7 +32,7 @@ public final class CatchUpEstimator {
      * @param missingBytes the replica's backlog at that time
      * @param atNanos the time of the probe, later than in the previous call
      */
-    public double estimateCatchUpSeconds(Position applied, double missingBytes, long atNanos) {
+    public double estimateCatchUpSeconds(ReplicationPosition applied, double missingBytes, long atNanos) {
         double appliedBytes = samples.isEmpty() ? 0 : samples.getFirst().applied.missingBytes(applied);
         if (missingBytes < CAUGHT_UP_BYTES || Double.isNaN(appliedBytes)) {
             samples.clear();

@@ -35,7 +35,7 @@ public final class PositionHistory {
      * @param firstNanos a time before the primary first reported this position
      * @param completeNanos the latest time for which the position is known to contain all earlier commits
      */
-    private record Sample(long firstNanos, long completeNanos, Position position) {}
+    private record Sample(long firstNanos, long completeNanos, ReplicationPosition position) {}
 
     /** Returns an independent copy of the primary's recorded positions. */
     public PositionHistory copy() {
@@ -46,7 +46,7 @@ public final class PositionHistory {
     }
 
     /** Records a position of the primary that contains everything committed before the probe was sent. */
-    public void recordPosition(Position position, long probedNanos) {
+    public void recordPosition(ReplicationPosition position, long probedNanos) {
         recordPosition(position, probedNanos, probedNanos);
     }
 
@@ -56,7 +56,7 @@ public final class PositionHistory {
      * @param probedNanos a time before the probe was sent, later than in the previous call
      * @param completeNanos a time for which the position contains all earlier commits
      */
-    public void recordPosition(Position position, long probedNanos, long completeNanos) {
+    public void recordPosition(ReplicationPosition position, long probedNanos, long completeNanos) {
         newestNanos = probedNanos;
         if (!samples.isEmpty() && !position.isComparableWith(samples.getLast().position())) {
             samples.clear(); // The primary's new position is not comparable with the recorded ones.
@@ -92,7 +92,7 @@ public final class PositionHistory {
     }
 
     /** Returns the primary's latest position. Requires at least one sample. */
-    public Position newestPosition() {
+    public ReplicationPosition newestPosition() {
         return samples.getLast().position();
     }
 
@@ -111,7 +111,7 @@ public final class PositionHistory {
      * if the replica has not even reached the oldest sample: its lag is then at least the time since
      * {@link #oldestNanos}.
      */
-    public OptionalLong appliedUntilNanos(Position applied) {
+    public OptionalLong appliedUntilNanos(ReplicationPosition applied) {
         int covered = countAppliedSamples(applied);
         return covered == 0
                 ? OptionalLong.empty()
@@ -120,16 +120,16 @@ public final class PositionHistory {
 
     /**
      * Describes a gap in a replica's transactions, such as a hole in its GTID set, that keeps the replica from reaching
-     * the next recorded position of the primary. Returns null if there is none. See {@link Position#describeGap}.
+     * the next recorded position of the primary. Returns null if there is none. See {@link ReplicationPosition#describeGap}.
      */
-    public @Nullable String describeGap(Position applied) {
+    public @Nullable String describeGap(ReplicationPosition applied) {
         int covered = countAppliedSamples(applied);
         return covered == samples.size()
                 ? null
                 : applied.describeGap(samples.get(covered).position());
     }
 
-    private int countAppliedSamples(Position applied) {
+    private int countAppliedSamples(ReplicationPosition applied) {
         // Binary search for the newest recorded position that the replica has applied, which works because each
         // position contains the earlier ones. After a failover, a replica may not be known to contain the old primary's
         // positions. Its lag is then overestimated, never underestimated.

@@ -1,6 +1,6 @@
 /**
  * Measures replication lag by comparing positions. {@link dev.freno.core.position.PositionHistory} records the primary's
- * {@link dev.freno.core.position.Position} over time, and looks up how recent a replica's position is. Each kind of
+ * {@link dev.freno.core.position.ReplicationPosition} over time, and looks up how recent a replica's position is. Each kind of
  * database implements its own positions. The package reads no clock: times are passed as arguments.
  *
  * <p>For example, the primary reports the GTID set {@code a:1-100} at 10.0 s, and {@code a:1-130} at 10.1 s. At 10.3 s

@@ -1,6 +1,6 @@
 package dev.freno.core.reading;
 
-import dev.freno.core.reading.Reading.Value;
+import dev.freno.core.reading.MetricReading.Value;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import org.jspecify.annotations.Nullable;
@@ -20,14 +20,14 @@ public record HostReading(
         InstanceKey host,
         HostStatus status,
         long sinceNanos,
-        @Nullable Reading reading,
+        @Nullable MetricReading reading,
         long graceUntilNanos,
         @Nullable LagTrend trend) {
     /** The value of {@code graceUntilNanos} for a host that has no grace period. It is earlier than any real time. */
     public static final long NO_GRACE = Long.MIN_VALUE;
 
     /** Creates the state of a host that has no grace period. */
-    public HostReading(InstanceKey host, HostStatus status, long sinceNanos, @Nullable Reading reading) {
+    public HostReading(InstanceKey host, HostStatus status, long sinceNanos, @Nullable MetricReading reading) {
         this(host, status, sinceNanos, reading, NO_GRACE, null);
     }
 
@@ -35,7 +35,7 @@ public record HostReading(
      * Returns a copy of this host's state with a new probe result. A newly added host starts to count for checks as
      * soon as one value is within the threshold. A failed probe discards the host's lag trend.
      */
-    public HostReading withReading(Reading latest, MetricSpec metric) {
+    public HostReading withReading(MetricReading latest, MetricSpec metric) {
         Value value = latest instanceof Value read ? read : null;
         boolean within = value != null && value.value() <= metric.threshold();
         return new HostReading(
@@ -44,7 +44,7 @@ public record HostReading(
                 sinceNanos,
                 latest,
                 within ? NO_GRACE : graceUntilNanos,
-                value != null && metric.isAgeOfLastWrite() && !value.mayJump()
+                value != null && metric.measuresAgeOfLastWrite() && !value.mayJump()
                         ? LagTrend.startOrUpdate(trend, host, value, metric.threshold())
                         : null);
     }
@@ -68,9 +68,9 @@ public record HostReading(
     }
 
     /** Returns why a new host is not yet counted for this metric, or null if the host is not joining. */
-    public @Nullable JoiningReason joiningReason(MetricSpec metric, long nowNanos) {
+    public @Nullable NewHostExclusionReason joiningReason(MetricSpec metric, long nowNanos) {
         return status == HostStatus.JOINING && metric.probeTarget().isReadFromPrimary()
-                ? JoiningReason.PRIMARY
+                ? NewHostExclusionReason.PRIMARY
                 : joiningReason(metric.freshnessNanos(), nowNanos);
     }
 
@@ -79,12 +79,14 @@ public record HostReading(
      *
      * @param freshnessNanos the metric's freshness deadline
      */
-    public @Nullable JoiningReason joiningReason(long freshnessNanos, long nowNanos) {
+    public @Nullable NewHostExclusionReason joiningReason(long freshnessNanos, long nowNanos) {
         return switch (status) {
-            case JOINING -> JoiningReason.FIRST_HTTP_CHECK;
+            case JOINING -> NewHostExclusionReason.FIRST_HTTP_CHECK;
             case COUNTED -> {
                 boolean isExcluded = nowNanos <= excludedUntilNanos(freshnessNanos);
-                yield !isExcluded ? null : reading == null ? JoiningReason.FIRST_READING : JoiningReason.GRACE;
+                yield !isExcluded
+                        ? null
+                        : reading == null ? NewHostExclusionReason.FIRST_READING : NewHostExclusionReason.GRACE;
             }
             case SKIPPED, IGNORED, HTTP_CHECK_404, PRIMARY, ABANDONED -> null;
         };

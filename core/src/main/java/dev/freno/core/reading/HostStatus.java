@@ -22,7 +22,7 @@ public enum HostStatus {
      */
     ABANDONED,
 
-    /** The host is new in the store, and its values do not affect checks yet. {@link JoiningReason} lists the reasons. */
+    /** The host is new in the store, and its values do not affect checks yet. {@link NewHostExclusionReason} lists the reasons. */
     JOINING,
     COUNTED
 }

@@ -1,6 +1,6 @@
 package dev.freno.core.reading;
 
-import dev.freno.core.reading.Reading.Value;
+import dev.freno.core.reading.MetricReading.Value;
 import dev.freno.core.store.InstanceKey;
 import org.jspecify.annotations.Nullable;
 
@@ -67,7 +67,7 @@ public record LagTrend(
          * Updates the estimated heartbeat interval with the amount by which a host's heartbeat timestamp has advanced
          * between two probes. An advance of up to half the time between the probes is ignored as jitter.
          */
-        private HeartbeatInterval withStep(long stepNanos, long gapNanos) {
+        private HeartbeatInterval withHeartbeatAdvance(long stepNanos, long gapNanos) {
             if (stepNanos <= gapNanos / 2) {
                 return this;
             }
@@ -99,7 +99,7 @@ public record LagTrend(
         long gap = next.atNanos() - latest.atNanos();
         HeartbeatInterval steps = gap > thresholdNanos * MAX_HEARTBEAT_FRACTION
                 ? heartbeatInterval
-                : heartbeatInterval.withStep(appliedUntilNanos(next) - appliedUntilNanos(), gap);
+                : heartbeatInterval.withHeartbeatAdvance(appliedUntilNanos(next) - appliedUntilNanos(), gap);
         if (gap > thresholdNanos) {
             return startFrom(host, next, threshold, steps);
         }
@@ -135,7 +135,7 @@ public record LagTrend(
      * Returns whether this host's worst-case current lag is higher than the other host's. Ties are broken by host name.
      */
     boolean mayLagMoreThan(LagTrend other) {
-        return sortsBefore(Long.compare(appliedUntilNanos(), other.appliedUntilNanos()), other);
+        return hostSortsBefore(Long.compare(appliedUntilNanos(), other.appliedUntilNanos()), other);
     }
 
     /**
@@ -143,10 +143,10 @@ public record LagTrend(
      * host's. Ties are broken by host name.
      */
     boolean hasHigherLoadThan(LagTrend other) {
-        return sortsBefore(Double.compare(other.load, load), other);
+        return hostSortsBefore(Double.compare(other.load, load), other);
     }
 
-    private boolean sortsBefore(int order, LagTrend other) {
+    private boolean hostSortsBefore(int order, LagTrend other) {
         return order != 0 ? order < 0 : host.compareTo(other.host) < 0;
     }
 

@@ -43,9 +43,9 @@ public sealed interface MetricAggregate {
      * The result for a metric if the probes of more hosts have failed than the store's ignore rules tolerate.
      *
      * @param host the first failed host, in the order of names
-     * @param failure the host's failure; for {@link FailureKind#STALE}, its time is that of the outdated value
+     * @param failure the host's failure; for {@link ProbeFailureKind#STALE}, its time is that of the outdated value
      */
-    record Failed(InstanceKey host, Reading.Failure failure) implements MetricAggregate {}
+    record Failed(InstanceKey host, MetricReading.Failure failure) implements MetricAggregate {}
 
     /** The metric has no value yet, because the only hosts that could supply one were just added to the store. */
     record NotCollected() implements MetricAggregate {}

@@ -1,6 +1,6 @@
 /**
- * Combines the readings of a store's hosts into one value per metric. A {@link dev.freno.core.reading.Reading} is the
- * result of probing one host. {@link dev.freno.core.reading.Aggregator} applies the ignore rules and the freshness
+ * Combines the readings of a store's hosts into one value per metric. A {@link dev.freno.core.reading.MetricReading} is the
+ * result of probing one host. {@link dev.freno.core.reading.MetricAggregator} applies the ignore rules and the freshness
  * deadline, and returns an {@link dev.freno.core.reading.MetricAggregate}. The package reads no clock: times are passed as
  * arguments.
  *

@@ -57,13 +57,13 @@ public sealed interface AppRule extends Rule permits Throttle, Exemption {
      * Keeps one rule for each display name ({@code app} or {@code app/store}): the rule with the highest
      * {@linkplain #precedence precedence}. The order of the input is preserved.
      */
-    static <T extends AppRule> Collection<T> strongestPerName(Collection<T> rules) {
+    static <T extends AppRule> Collection<T> highestPrecedencePerName(Collection<T> rules) {
         Map<String, T> byName = new LinkedHashMap<>();
-        rules.forEach(rule -> byName.merge(rule.name(), rule, AppRule::strongerOf));
+        rules.forEach(rule -> byName.merge(rule.name(), rule, AppRule::higherPrecedenceOf));
         return byName.values();
     }
 
-    private static <T extends AppRule> T strongerOf(T one, T other) {
+    private static <T extends AppRule> T higherPrecedenceOf(T one, T other) {
         return one.precedence() >= other.precedence() ? one : other;
     }
 
@@ -75,6 +75,6 @@ public sealed interface AppRule extends Rule permits Throttle, Exemption {
         if (one == null || other == null) {
             return one == null ? other : one;
         }
-        return strongerOf(one, other);
+        return higherPrecedenceOf(one, other);
     }
 }

@@ -37,18 +37,20 @@ record AppRules<T extends AppRule>(@Nullable T everywhere, Map<String, T> byScop
     }
 
     /** Returns the app's active rule with the highest precedence, among its rules for this store and for all stores. */
-    @Nullable T findStrongest(String store, long nowMillis) {
+    @Nullable T findHighestPrecedenceRule(String store, long nowMillis) {
         T operatorRule = AppRule.stronger(
-                ifActive(byScope.isEmpty() ? null : byScope.get(store), nowMillis), ifActive(everywhere, nowMillis));
+                activeRuleOrNull(byScope.isEmpty() ? null : byScope.get(store), nowMillis),
+                activeRuleOrNull(everywhere, nowMillis));
         return byAlerts.isEmpty()
                 ? operatorRule
                 : AppRule.stronger(
                         operatorRule,
                         AppRule.stronger(
-                                ifActive(byAlerts.get(store), nowMillis), ifActive(byAlerts.get(""), nowMillis)));
+                                activeRuleOrNull(byAlerts.get(store), nowMillis),
+                                activeRuleOrNull(byAlerts.get(""), nowMillis)));
     }
 
-    private @Nullable T ifActive(@Nullable T rule, long nowMillis) {
+    private @Nullable T activeRuleOrNull(@Nullable T rule, long nowMillis) {
         return rule != null && rule.isActiveAt(nowMillis) ? rule : null;
     }
 

@@ -136,7 +136,7 @@ public final class Rules {
                 Stream.concat(Stream.of(t), removeAlertThrottles(t, old -> old.isEarlierFiringThan(t.alert())))
                         .toList();
             case RuleCommand.ThrottleApp t ->
-                commandsForSpellings(
+                commandsForNameVariants(
                         throttles.storedSpellings(t.app(), t.store(), t.origin().atMillis()),
                         t::withApp,
                         name -> new RuleCommand.UnthrottleApp(name, t.store(), t.origin()));
@@ -152,7 +152,7 @@ public final class Rules {
                         name -> new RuleCommand.UnthrottleApp(name, u.store(), u.origin());
                 // An operator who unthrottles an app wants it to write, so remove the throttles of alerts too.
                 yield Stream.concat(
-                                commandsForSpellings(
+                                commandsForNameVariants(
                                         throttles.storedSpellings(
                                                 u.app(), u.store(), u.origin().atMillis()),
                                         removal,
@@ -162,7 +162,7 @@ public final class Rules {
                         .toList();
             }
             case RuleCommand.ExemptApp e ->
-                commandsForSpellings(
+                commandsForNameVariants(
                         exemptions.storedSpellings(
                                 e.app(), e.store(), e.origin().atMillis()),
                         name -> new RuleCommand.ExemptApp(name, e.store(), e.expiry(), e.origin()),
@@ -170,20 +170,21 @@ public final class Rules {
             case RuleCommand.UnexemptApp u -> {
                 Function<String, RuleCommand> removal =
                         name -> new RuleCommand.UnexemptApp(name, u.store(), u.origin());
-                yield commandsForSpellings(
+                yield commandsForNameVariants(
                         exemptions.storedSpellings(
                                 u.app(), u.store(), u.origin().atMillis()),
                         removal,
                         removal);
             }
             case RuleCommand.SkipHost s ->
-                commandsForSpellings(
+                commandsForNameVariants(
                         storedHostNames(s.host(), s.origin().atMillis()),
                         name -> new RuleCommand.SkipHost(name, s.expiry(), s.origin()),
                         name -> new RuleCommand.RecoverHost(name, s.origin()));
             case RuleCommand.RecoverHost r -> {
                 Function<String, RuleCommand> removal = name -> new RuleCommand.RecoverHost(name, r.origin());
-                yield commandsForSpellings(storedHostNames(r.host(), r.origin().atMillis()), removal, removal);
+                yield commandsForNameVariants(
+                        storedHostNames(r.host(), r.origin().atMillis()), removal, removal);
             }
             case RuleCommand.DropExpired _ -> List.of(command);
         };
@@ -208,18 +209,19 @@ public final class Rules {
         return switch (command) {
             case RuleCommand.ThrottleApp t
             when t.alert() != null -> {
-                Throttle current = throttles.findExact(t.app(), t.scope());
+                Throttle current = throttles.findExactRule(t.app(), t.scope());
                 yield current != null
                         && current.isActiveAt(t.origin().atMillis())
                         && Objects.equals(current.origin().reason(), t.origin().reason());
             }
             case RuleCommand.UnthrottleApp u
-            when u.alert() != null -> apply(expandCommand(u).getFirst()).rules().equals(this);
+            when u.alert() != null ->
+                applyCommand(expandCommand(u).getFirst()).rules().equals(this);
             default -> false;
         };
     }
 
-    private static List<RuleCommand> commandsForSpellings(
+    private static List<RuleCommand> commandsForNameVariants(
             List<String> names, Function<String, RuleCommand> first, Function<String, RuleCommand> others) {
         return Stream.concat(
                         Stream.of(first.apply(names.getFirst())),
@@ -244,10 +246,10 @@ public final class Rules {
      * Returns whether a command would add a rule, rather than change or remove one. The command must use the stored
      * spelling of the name, as those from {@link #expandCommand} do.
      */
-    public boolean addsRule(RuleCommand command) {
+    public boolean wouldAddRule(RuleCommand command) {
         return switch (command) {
-            case RuleCommand.ThrottleApp t -> throttles.findExact(t.app(), t.scope()) == null;
-            case RuleCommand.ExemptApp e -> exemptions.findExact(e.app(), e.store()) == null;
+            case RuleCommand.ThrottleApp t -> throttles.findExactRule(t.app(), t.scope()) == null;
+            case RuleCommand.ExemptApp e -> exemptions.findExactRule(e.app(), e.store()) == null;
             case RuleCommand.SkipHost s -> !skippedHosts.containsKey(s.host());
             case RuleCommand.UnthrottleApp _,
                     RuleCommand.UnexemptApp _,
@@ -260,19 +262,20 @@ public final class Rules {
      * Returns whether an active {@code skip-host} rule excludes this host, by name or {@code host:port}, from all
      * stores.
      */
-    public boolean isSkipped(InstanceKey host, long nowMillis) {
-        return !skippedHosts.isEmpty() && (isSkipped(host.host(), nowMillis) || isSkipped(host.toString(), nowMillis));
+    public boolean isHostSkipped(InstanceKey host, long nowMillis) {
+        return !skippedHosts.isEmpty()
+                && (isHostSkipped(host.host(), nowMillis) || isHostSkipped(host.toString(), nowMillis));
     }
 
     /**
      * Returns whether an active {@code skip-host} rule excludes this host from the given store. The rule can be for all
      * stores, or for {@code host@store}.
      */
-    public boolean isSkipped(InstanceKey host, String store, long nowMillis) {
-        return isSkipped(host, nowMillis)
+    public boolean isHostSkipped(InstanceKey host, String store, long nowMillis) {
+        return isHostSkipped(host, nowMillis)
                 || (!skippedHosts.isEmpty()
-                        && (isSkipped(host.host() + SkippedHost.STORE_SIGN + store, nowMillis)
-                                || isSkipped(host + SkippedHost.STORE_SIGN + store, nowMillis)));
+                        && (isHostSkipped(host.host() + SkippedHost.STORE_SIGN + store, nowMillis)
+                                || isHostSkipped(host + SkippedHost.STORE_SIGN + store, nowMillis)));
     }
 
     /** Returns whether any skip-host rule is stored, even an expired one. */
@@ -284,11 +287,11 @@ public final class Rules {
      * Returns whether both rule sets have the same {@code skip-host} rules. Takes constant time if only throttles have
      * changed, because both sets then share one map of hosts.
      */
-    public boolean skipsSameHosts(Rules other) {
+    public boolean hasSameSkippedHosts(Rules other) {
         return skippedHosts.equals(other.skippedHosts);
     }
 
-    private boolean isSkipped(String name, long nowMillis) {
+    private boolean isHostSkipped(String name, long nowMillis) {
         return hostsByName.getOrDefault(name.toLowerCase(Locale.ROOT), List.of()).stream()
                 .anyMatch(host -> host.isActiveAt(nowMillis));
     }
@@ -325,8 +328,8 @@ public final class Rules {
     /** Returns whether a rule of the same kind is stored for the same app, store and alert, or for the same host. */
     public boolean containsRule(Rule rule) {
         return switch (rule) {
-            case Throttle throttle -> throttles.findExact(throttle.app(), throttle.scope()) != null;
-            case Exemption exemption -> exemptions.findExact(exemption.app(), exemption.store()) != null;
+            case Throttle throttle -> throttles.findExactRule(throttle.app(), throttle.scope()) != null;
+            case Exemption exemption -> exemptions.findExactRule(exemption.app(), exemption.store()) != null;
             case SkippedHost host -> skippedHosts.containsKey(host.host());
         };
     }
@@ -340,13 +343,13 @@ public final class Rules {
     }
 
     /** Returns the earliest expiry of any stored rule, or {@link Expiry#NEVER} if no rule expires. */
-    public Expiry firstExpiry() {
+    public Expiry earliestExpiry() {
         return streamRules().map(Rule::expiry).min(Expiry::compareTo).orElse(Expiry.NEVER);
     }
 
     /** Applies a command. The result depends only on these rules and the command, so it is the same on every node. */
-    public ApplyResult apply(RuleCommand command) {
-        return apply(command, RESERVED_FOR_FULL_THROTTLES);
+    public ApplyResult applyCommand(RuleCommand command) {
+        return applyCommand(command, RESERVED_FOR_FULL_THROTTLES);
     }
 
     /**
@@ -355,7 +358,7 @@ public final class Rules {
      *
      * @param reservedForFullThrottles that version's value of {@link #RESERVED_FOR_FULL_THROTTLES}
      */
-    public ApplyResult apply(RuleCommand command, int reservedForFullThrottles) {
+    public ApplyResult applyCommand(RuleCommand command, int reservedForFullThrottles) {
         return switch (command) {
             case RuleCommand.ThrottleApp throttle -> applyThrottle(throttle, reservedForFullThrottles);
             case RuleCommand.UnthrottleApp unthrottle ->
@@ -384,7 +387,7 @@ public final class Rules {
     }
 
     private ApplyResult applyThrottle(RuleCommand.ThrottleApp command, int reservedForFullThrottles) {
-        Throttle old = throttles.findExact(command.app(), command.scope());
+        Throttle old = throttles.findExactRule(command.app(), command.scope());
         Throttle inForce = old != null && old.isActiveAt(command.origin().atMillis()) ? old : null;
         Throttle throttle = new Throttle(
                 command.app(),
@@ -399,7 +402,7 @@ public final class Rules {
     private ApplyResult withThrottle(Throttle throttle, int reservedForFullThrottles) {
         String refusal = containsRule(throttle) ? null : checkThrottleLimit(throttle, reservedForFullThrottles);
         return refusal == null
-                ? acceptedResult(withThrottles(throttles.with(throttle)))
+                ? acceptedResult(withThrottles(throttles.withRule(throttle)))
                 : new ApplyResult(this, refusal);
     }
 
@@ -408,7 +411,7 @@ public final class Rules {
         if (count >= MAX_THROTTLES) {
             return "there are already " + MAX_THROTTLES + " throttle rules";
         }
-        return added.stopsAppEverywhere() || count < MAX_THROTTLES - reservedForFullThrottles
+        return added.blocksAppOnAllStores() || count < MAX_THROTTLES - reservedForFullThrottles
                 ? null
                 : "there are already " + count + " throttle rules: the last " + reservedForFullThrottles
                         + " places are for those that stop an app wholly, on all stores and with a ratio of 1";
@@ -426,7 +429,7 @@ public final class Rules {
     private ApplyResult withExemption(Exemption exemption) {
         return !containsRule(exemption) && exemptions.size() >= MAX_EXEMPTIONS
                 ? new ApplyResult(this, "there are already " + MAX_EXEMPTIONS + " exemptions")
-                : acceptedResult(withExemptions(exemptions.with(exemption)));
+                : acceptedResult(withExemptions(exemptions.withRule(exemption)));
     }
 
     @SuppressWarnings("ReferenceEquality")
@@ -458,7 +461,7 @@ public final class Rules {
 
     /** Returns these rules without the rules that have expired at the given time. */
     public Rules withoutExpiredRules(long atMillis) {
-        if (firstExpiry().isActiveAt(atMillis)) {
+        if (earliestExpiry().isActiveAt(atMillis)) {
             return this;
         }
         return of(allRules().stream().filter(rule -> rule.isActiveAt(atMillis)).toList());

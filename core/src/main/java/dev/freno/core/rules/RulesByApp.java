@@ -32,11 +32,11 @@ final class RulesByApp<T extends AppRule> {
             apps.put(rule.app(), apps.getOrDefault(rule.app(), AppRules.none()).withRule(rule));
         }
         Map<String, SortedSet<String>> spellings = new HashMap<>();
-        apps.keySet().forEach(app -> updateSpellings(spellings, app, true));
+        apps.keySet().forEach(app -> indexAppNameSpellings(spellings, app, true));
         return new RulesByApp<>(Map.copyOf(apps), spellings);
     }
 
-    private static void updateSpellings(Map<String, SortedSet<String>> spellings, String app, boolean hasRules) {
+    private static void indexAppNameSpellings(Map<String, SortedSet<String>> spellings, String app, boolean hasRules) {
         String folded = AppName.normalize(app);
         if (!folded.equals(app)) {
             SortedSet<String> names = new TreeSet<>(spellings.getOrDefault(folded, Collections.emptySortedSet()));
@@ -61,7 +61,7 @@ final class RulesByApp<T extends AppRule> {
      * Returns the rule for exactly this spelling of the app and this {@linkplain AppRule#scope scope}, even if it has
      * expired.
      */
-    @Nullable T findExact(String app, @Nullable String scope) {
+    @Nullable T findExactRule(String app, @Nullable String scope) {
         AppRules<T> appRules = apps.get(app);
         return appRules == null ? null : appRules.findByScope(scope);
     }
@@ -78,9 +78,9 @@ final class RulesByApp<T extends AppRule> {
             return null;
         }
         for (String name = app; name != null; name = AppName.parentOf(name)) {
-            T found = findStrongest(name, store, nowMillis);
+            T found = findHighestPrecedenceRule(name, store, nowMillis);
             if (!otherName.equals(store)) {
-                found = AppRule.stronger(found, findStrongest(name, otherName, nowMillis));
+                found = AppRule.stronger(found, findHighestPrecedenceRule(name, otherName, nowMillis));
             }
             if (found != null) {
                 return found;
@@ -89,19 +89,19 @@ final class RulesByApp<T extends AppRule> {
         return null;
     }
 
-    private @Nullable T findStrongest(String app, String store, long nowMillis) {
-        T found = findForSpelling(app, store, nowMillis);
+    private @Nullable T findHighestPrecedenceRule(String app, String store, long nowMillis) {
+        T found = findRuleForSpelling(app, store, nowMillis);
         if (!spellings.isEmpty()) {
             for (String other : spellings.getOrDefault(app, Collections.emptySortedSet())) {
-                found = AppRule.stronger(found, findForSpelling(other, store, nowMillis));
+                found = AppRule.stronger(found, findRuleForSpelling(other, store, nowMillis));
             }
         }
         return found;
     }
 
-    private @Nullable T findForSpelling(String app, String store, long nowMillis) {
+    private @Nullable T findRuleForSpelling(String app, String store, long nowMillis) {
         AppRules<T> appRules = apps.get(app);
-        return appRules == null ? null : appRules.findStrongest(store, nowMillis);
+        return appRules == null ? null : appRules.findHighestPrecedenceRule(store, nowMillis);
     }
 
     /** Returns the rules of an app under each stored spelling of its name, in a deterministic order. */
@@ -139,17 +139,20 @@ final class RulesByApp<T extends AppRule> {
         return names.isEmpty() ? List.of(app) : names;
     }
 
-    RulesByApp<T> with(T rule) {
-        return with(rule.app(), apps.getOrDefault(rule.app(), AppRules.none()).withRule(rule));
+    RulesByApp<T> withRule(T rule) {
+        return withRule(
+                rule.app(), apps.getOrDefault(rule.app(), AppRules.none()).withRule(rule));
     }
 
     /** Removes the rule for exactly this app and scope. Returns this object if there is no such rule. */
     RulesByApp<T> withoutRule(String app, @Nullable String scope) {
         AppRules<T> appRules = apps.get(app);
-        return appRules == null || appRules.findByScope(scope) == null ? this : with(app, appRules.withoutRule(scope));
+        return appRules == null || appRules.findByScope(scope) == null
+                ? this
+                : withRule(app, appRules.withoutRule(scope));
     }
 
-    private RulesByApp<T> with(String app, AppRules<T> rules) {
+    private RulesByApp<T> withRule(String app, AppRules<T> rules) {
         Map<String, AppRules<T>> changed = new HashMap<>(apps);
         Map<String, SortedSet<String>> names = new HashMap<>(spellings);
         if (rules.size() > 0) {
@@ -157,7 +160,7 @@ final class RulesByApp<T extends AppRule> {
         } else {
             changed.remove(app);
         }
-        updateSpellings(names, app, rules.size() > 0);
+        indexAppNameSpellings(names, app, rules.size() > 0);
         return new RulesByApp<>(changed, names);
     }
 

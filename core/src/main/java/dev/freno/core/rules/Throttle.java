@@ -30,7 +30,7 @@ public record Throttle(
     }
 
     /** Returns whether this is an operator's rule that refuses all checks of the app on all stores. */
-    boolean stopsAppEverywhere() {
+    boolean blocksAppOnAllStores() {
         return store == null && alert == null && ratio == 1;
     }
 

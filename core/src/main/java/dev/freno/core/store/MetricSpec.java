@@ -17,7 +17,7 @@ public record MetricSpec(
         String name,
         double threshold,
         long freshnessNanos,
-        QuantityKind measure,
+        MetricUnitKind measure,
         boolean foresight,
         ProbeTarget probeTarget,
         boolean watchOnly) {
@@ -57,20 +57,20 @@ public record MetricSpec(
             String name,
             double threshold,
             long freshnessNanos,
-            QuantityKind measure,
+            MetricUnitKind measure,
             boolean foresight,
             ProbeTarget probeTarget) {
         this(name, threshold, freshnessNanos, measure, foresight, probeTarget, false);
     }
 
     /** Creates a metric that is read from all hosts of the store. */
-    public MetricSpec(String name, double threshold, long freshnessNanos, QuantityKind measure, boolean foresight) {
+    public MetricSpec(String name, double threshold, long freshnessNanos, MetricUnitKind measure, boolean foresight) {
         this(name, threshold, freshnessNanos, measure, foresight, ProbeTarget.ALL);
     }
 
     /** Creates a metric that is a plain number without a unit, read from all hosts of the store. */
     public MetricSpec(String name, double threshold, long freshnessNanos) {
-        this(name, threshold, freshnessNanos, QuantityKind.NUMBER, false);
+        this(name, threshold, freshnessNanos, MetricUnitKind.NUMBER, false);
     }
 
     public MetricSpec {
@@ -83,13 +83,13 @@ public record MetricSpec(
         if (freshnessNanos <= 0) {
             throw new IllegalArgumentException("freshness must be positive, not " + freshnessNanos + " ns");
         }
-        if (foresight && measure != QuantityKind.AGE) {
+        if (foresight && measure != MetricUnitKind.AGE) {
             throw new IllegalArgumentException("only of an age it can be told where it goes, not of " + name);
         }
     }
 
-    public boolean isAgeOfLastWrite() {
-        return measure == QuantityKind.AGE;
+    public boolean measuresAgeOfLastWrite() {
+        return measure == MetricUnitKind.AGE;
     }
 
     /**

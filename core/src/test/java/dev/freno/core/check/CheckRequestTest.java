@@ -3,7 +3,7 @@ package dev.freno.core.check;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.freno.core.check.CheckRequest.Origin;
+import dev.freno.core.check.CheckRequest.CheckOrigin;
 import dev.freno.core.reading.MetricAggregate;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.MetricSpec;
@@ -18,14 +18,14 @@ class CheckRequestTest {
     @ParameterizedTest
     @ValueSource(doubles = {-0.1, Double.NaN, Double.POSITIVE_INFINITY, Double.NEGATIVE_INFINITY})
     void threshold_whenNotFiniteOrNegative_cannotBeMade(double threshold) {
-        assertThatThrownBy(() -> new CheckRequest("a", "mysql", "s", threshold, false, false, Origin.CLIENT))
+        assertThatThrownBy(() -> new CheckRequest("a", "mysql", "s", threshold, false, false, CheckOrigin.CLIENT))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
     void isRead_dependsOnTheThreshold() {
         assertThat(CheckRequest.writeCheck("a", "mysql", "s").isRead()).isFalse();
-        assertThat(new CheckRequest("a", "mysql", "s", 0.0, false, false, Origin.CLIENT).isRead())
+        assertThat(new CheckRequest("a", "mysql", "s", 0.0, false, false, CheckOrigin.CLIENT).isRead())
                 .isTrue();
     }
 

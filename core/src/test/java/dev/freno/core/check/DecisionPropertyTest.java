@@ -3,14 +3,14 @@ package dev.freno.core.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.RandomizedCheck;
-import dev.freno.core.check.CheckRequest.Origin;
-import dev.freno.core.reading.Aggregator;
-import dev.freno.core.reading.FailureKind;
+import dev.freno.core.check.CheckRequest.CheckOrigin;
 import dev.freno.core.reading.HostReading;
 import dev.freno.core.reading.HostStatus;
 import dev.freno.core.reading.MetricAggregate;
-import dev.freno.core.reading.Reading.Failure;
-import dev.freno.core.reading.Reading.Value;
+import dev.freno.core.reading.MetricAggregator;
+import dev.freno.core.reading.MetricReading.Failure;
+import dev.freno.core.reading.MetricReading.Value;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.rules.Exemption;
 import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.Rule;
@@ -20,7 +20,7 @@ import dev.freno.core.rules.Throttle;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
-import dev.freno.core.store.QuantityKind;
+import dev.freno.core.store.MetricUnitKind;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
@@ -47,7 +47,7 @@ class DecisionPropertyTest {
                 random.nextBoolean() ? null : (double) random.nextInt(4),
                 random.nextBoolean(),
                 random.nextBoolean(),
-                RandomizedCheck.oneOf(List.of(Origin.values()), random));
+                RandomizedCheck.oneOf(List.of(CheckOrigin.values()), random));
     }
 
     private static MetricAggregate anyAggregate(RandomGenerator random) {
@@ -56,7 +56,7 @@ class DecisionPropertyTest {
             case 1 -> MetricAggregate.NO_HOSTS;
             case 2 ->
                 new MetricAggregate.Failed(
-                        HOST, new Failure(RandomizedCheck.oneOf(List.of(FailureKind.values()), random), "", 900));
+                        HOST, new Failure(RandomizedCheck.oneOf(List.of(ProbeFailureKind.values()), random), "", 900));
             default ->
                 new MetricAggregate.HighestValue(
                         random.nextInt(5), HOST, 900 + random.nextInt(200), 990 + random.nextInt(100));
@@ -69,7 +69,7 @@ class DecisionPropertyTest {
         for (int reading = 0; reading <= random.nextInt(3); reading++) {
             host = host.withReading(new Value(random.nextInt(5), 900 + 40 * reading), metric);
         }
-        return Aggregator.aggregate(List.of(host), IgnoreRules.NONE, metric.freshnessNanos(), NOW.nanos())
+        return MetricAggregator.aggregate(List.of(host), IgnoreRules.NONE, metric.freshnessNanos(), NOW.nanos())
                 .aggregate();
     }
 
@@ -82,7 +82,7 @@ class DecisionPropertyTest {
                     "m" + i,
                     random.nextInt(4),
                     isAge ? 1 + random.nextInt(200) : 1,
-                    isAge ? QuantityKind.AGE : QuantityKind.NUMBER,
+                    isAge ? MetricUnitKind.AGE : MetricUnitKind.NUMBER,
                     isAge && random.nextBoolean(),
                     MetricSpec.ProbeTarget.ALL,
                     random.nextInt(4) == 0);
@@ -98,21 +98,21 @@ class DecisionPropertyTest {
         return new StoreState(spec, aggregates, random.nextInt(8) == 0 ? HOST : null, random.nextInt(8) == 0);
     }
 
-    private static Map<StoreKey, DecisionInputs.RequiredStore> anyOthers(RandomGenerator random) {
-        Map<StoreKey, DecisionInputs.RequiredStore> others = new HashMap<>();
+    private static Map<StoreKey, CheckInputs.RequiredStore> anyOthers(RandomGenerator random) {
+        Map<StoreKey, CheckInputs.RequiredStore> others = new HashMap<>();
         for (StoreKey key : OTHERS) {
             if (random.nextInt(8) > 0) {
                 List<StoreKey> required = random.nextInt(3) == 0 ? List.of(OTHERS.getLast()) : List.of();
                 others.put(
                         key,
-                        new DecisionInputs.RequiredStore(
+                        new CheckInputs.RequiredStore(
                                 anyStore(key.name(), required, random), random.nextBoolean(), random.nextInt(4) > 0));
             }
         }
         return others;
     }
 
-    private static DecisionInputs anyEvidence(RandomGenerator random) {
+    private static CheckInputs anyEvidence(RandomGenerator random) {
         List<Rule> rules = new ArrayList<>();
         for (String app : List.of("a", "a:b", "all")) {
             if (random.nextInt(3) == 0) {
@@ -132,7 +132,7 @@ class DecisionPropertyTest {
             }
         }
         List<StoreKey> required = OTHERS.subList(0, random.nextInt(OTHERS.size() + 1));
-        return new DecisionInputs(
+        return new CheckInputs(
                 random.nextInt(10) > 0,
                 random.nextInt(10) > 0,
                 random.nextInt(6) == 0 ? null : anyStore("s", required, random),
@@ -148,25 +148,25 @@ class DecisionPropertyTest {
     void decide_whenItAllows_everyMetricIsFreshAndWithinItsThreshold() {
         RandomizedCheck.runWithSeeds(20_000, random -> {
             CheckRequest request = anyRequest(random);
-            DecisionInputs evidence = anyEvidence(random);
+            CheckInputs evidence = anyEvidence(random);
             CountingRandom chance = new CountingRandom(random.nextDouble());
-            Verdict verdict = Decision.decide(request, evidence, chance);
+            CheckVerdict verdict = Decision.decide(request, evidence, chance);
             assertThat(chance.drawCount()).isLessThanOrEqualTo(1);
             StoreState store = evidence.store();
             if (verdict.reason() == CheckReason.OK) {
                 assertThat(store).isNotNull();
                 assertThat(evidence.leading() && evidence.storeTypeKnown()).isTrue();
-                assertThat(evidence.shareDomainHealthy() || request.origin() == Origin.INTERNAL)
+                assertThat(evidence.shareDomainHealthy() || request.origin() == CheckOrigin.INTERNAL)
                         .isTrue();
                 assertThat(store != null && isFine(request, store, evidence)).isTrue();
             }
-            if (verdict instanceof Verdict.Exempt exempt) {
-                assertThat(request.isRead() || request.origin() == Origin.INTERNAL)
+            if (verdict instanceof CheckVerdict.Exempt exempt) {
+                assertThat(request.isRead() || request.origin() == CheckOrigin.INTERNAL)
                         .isFalse();
                 assertThat(exempt.rule().isActiveAt(NOW.epochMillis())).isTrue();
                 assertThat(store != null && isKnown(store)).isTrue();
             }
-            if (verdict instanceof Verdict.UnknownStore unknown && unknown.allowedIfUnknown()) {
+            if (verdict instanceof CheckVerdict.UnknownStore unknown && unknown.allowedIfUnknown()) {
                 assertThat(request.allowsUnknownStore()).isTrue();
                 assertThat(store == null || !evidence.storeTypeKnown()).isTrue();
             }
@@ -174,7 +174,7 @@ class DecisionPropertyTest {
     }
 
     /** Whether the store, and all that it requires, may be written to, or read if the check brings a threshold. */
-    private static boolean isFine(CheckRequest request, StoreState store, DecisionInputs evidence) {
+    private static boolean isFine(CheckRequest request, StoreState store, CheckInputs evidence) {
         MetricSpec first = store.spec().metrics().getFirst();
         if (!request.isRead()
                 && ((store.recovering() && !first.watchOnly())
@@ -190,13 +190,13 @@ class DecisionPropertyTest {
             }
         }
         return store.spec().policy().required().stream().allMatch(key -> {
-            DecisionInputs.RequiredStore other = evidence.requiredStores().get(key);
+            CheckInputs.RequiredStore other = evidence.requiredStores().get(key);
             if (other == null) {
                 return false;
             }
             CheckRequest asked = request.forStore(key.name());
             boolean isExempt = !request.isRead()
-                    && request.origin() != Origin.INTERNAL
+                    && request.origin() != CheckOrigin.INTERNAL
                     && asked.findExemption(evidence.rules(), NOW.epochMillis()) != null;
             return isFine(asked, other.store(), evidence) || (isExempt && isKnown(other.store()));
         });
@@ -227,17 +227,17 @@ class DecisionPropertyTest {
     @Test
     void decide_findingsAreUsable() {
         RandomizedCheck.runWithSeeds(5_000, random -> {
-            DecisionInputs evidence = anyEvidence(random);
-            Verdict verdict = Decision.decide(anyRequest(random), evidence, new CountingRandom(1));
-            if (verdict instanceof Verdict.ByMetrics measured) {
+            CheckInputs evidence = anyEvidence(random);
+            CheckVerdict verdict = Decision.decide(anyRequest(random), evidence, new CountingRandom(1));
+            if (verdict instanceof CheckVerdict.MetricsVerdict measured) {
                 if (measured.decisive().reason() != CheckReason.READ_ONLY
                         && !isOnlyWatched(Objects.requireNonNull(evidence.store()))) {
                     assertThat(measured.findings()).contains(measured.decisive());
                 }
                 assertThat(measured.findings()).allSatisfy(finding -> {
                     assertThat(finding.value()).isFinite().isNotNegative();
-                    assertThat(finding.host() == null).isEqualTo(finding.ageNanos() == MetricFinding.NO_AGE);
-                    assertThat(finding.ageNanos()).isGreaterThanOrEqualTo(MetricFinding.NO_AGE);
+                    assertThat(finding.host() == null).isEqualTo(finding.ageNanos() == MetricCheckResult.NO_AGE);
+                    assertThat(finding.ageNanos()).isGreaterThanOrEqualTo(MetricCheckResult.NO_AGE);
                 });
             }
         });
@@ -248,8 +248,8 @@ class DecisionPropertyTest {
     void decide_whenAskedAgain_answersTheSame() {
         RandomizedCheck.runWithSeeds(3_000, random -> {
             CheckRequest request = anyRequest(random);
-            DecisionInputs evidence = anyEvidence(random);
-            Verdict first = Decision.decide(request, evidence, new CountingRandom(0.3));
+            CheckInputs evidence = anyEvidence(random);
+            CheckVerdict first = Decision.decide(request, evidence, new CountingRandom(0.3));
             Decision.decide(anyRequest(random), evidence, new CountingRandom(0.3));
             assertThat(Decision.decide(request, evidence, new CountingRandom(0.3)))
                     .isEqualTo(first);

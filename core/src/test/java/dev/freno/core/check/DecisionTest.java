@@ -3,15 +3,15 @@ package dev.freno.core.check;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import dev.freno.core.check.CheckRequest.Origin;
+import dev.freno.core.check.CheckRequest.CheckOrigin;
 import dev.freno.core.reading.AggregationResult;
-import dev.freno.core.reading.Aggregator;
-import dev.freno.core.reading.FailureKind;
 import dev.freno.core.reading.HostReading;
 import dev.freno.core.reading.HostStatus;
 import dev.freno.core.reading.MetricAggregate;
-import dev.freno.core.reading.Reading.Failure;
-import dev.freno.core.reading.Reading.Value;
+import dev.freno.core.reading.MetricAggregator;
+import dev.freno.core.reading.MetricReading.Failure;
+import dev.freno.core.reading.MetricReading.Value;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.rules.Exemption;
 import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.Rule;
@@ -21,7 +21,7 @@ import dev.freno.core.rules.Throttle;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
-import dev.freno.core.store.QuantityKind;
+import dev.freno.core.store.MetricUnitKind;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
@@ -40,13 +40,13 @@ class DecisionTest {
     private static final MetricAggregate FINE = collected(0.5);
     private static final MetricAggregate TOO_HIGH = collected(1.5);
     private static final MetricAggregate STALE = new MetricAggregate.HighestValue(0.5, HOST, 9_000, 9_999);
-    private static final MetricAggregate BROKEN = failed(FailureKind.AUTH);
+    private static final MetricAggregate BROKEN = failed(ProbeFailureKind.AUTH);
 
     private static MetricAggregate collected(double value) {
         return new MetricAggregate.HighestValue(value, HOST, 9_900, 10_000);
     }
 
-    private static MetricAggregate failed(FailureKind kind) {
+    private static MetricAggregate failed(ProbeFailureKind kind) {
         return new MetricAggregate.Failed(HOST, new Failure(kind, "account freno@h", 9_000));
     }
 
@@ -61,19 +61,19 @@ class DecisionTest {
                 new StoreSpec(new StoreKey("mysql", "s"), metrics, IgnoreRules.NONE), List.of(aggregates));
     }
 
-    private static DecisionInputs evidence(@Nullable StoreState store) {
-        return new DecisionInputs(true, true, store, false, true, Rules.NONE, NOW);
+    private static CheckInputs evidence(@Nullable StoreState store) {
+        return new CheckInputs(true, true, store, false, true, Rules.NONE, NOW);
     }
 
-    private static DecisionInputs throttled(@Nullable StoreState store, double ratio) {
+    private static CheckInputs throttled(@Nullable StoreState store, double ratio) {
         Throttle rule = new Throttle("a", null, ratio, Expiry.NEVER, RuleOrigin.ofTime(0));
-        return new DecisionInputs(true, true, store, false, true, Rules.of(List.of(rule)), NOW);
+        return new CheckInputs(true, true, store, false, true, Rules.of(List.of(rule)), NOW);
     }
 
-    private static DecisionInputs exempt(@Nullable StoreState store, boolean shareDomainHealthy, Rule... others) {
+    private static CheckInputs exempt(@Nullable StoreState store, boolean shareDomainHealthy, Rule... others) {
         List<Rule> rules = new ArrayList<>(List.of(others));
         rules.add(EXEMPTION);
-        return new DecisionInputs(true, true, store, true, shareDomainHealthy, Rules.of(rules), NOW);
+        return new CheckInputs(true, true, store, true, shareDomainHealthy, Rules.of(rules), NOW);
     }
 
     private static CheckRequest write(String app) {
@@ -81,18 +81,18 @@ class DecisionTest {
     }
 
     private static CheckRequest read(double threshold) {
-        return new CheckRequest("a", "mysql", "s", threshold, false, false, Origin.CLIENT);
+        return new CheckRequest("a", "mysql", "s", threshold, false, false, CheckOrigin.CLIENT);
     }
 
     private static CheckRequest lowPriority(@Nullable Double threshold) {
-        return new CheckRequest("a", "mysql", "s", threshold, false, true, Origin.CLIENT);
+        return new CheckRequest("a", "mysql", "s", threshold, false, true, CheckOrigin.CLIENT);
     }
 
     private static CheckRequest internal() {
-        return new CheckRequest("freno", "mysql", "s", null, false, false, Origin.INTERNAL);
+        return new CheckRequest("freno", "mysql", "s", null, false, false, CheckOrigin.INTERNAL);
     }
 
-    private static Verdict decide(CheckRequest request, DecisionInputs evidence) {
+    private static CheckVerdict decide(CheckRequest request, CheckInputs evidence) {
         return Decision.decide(request, evidence, new CountingRandom(0));
     }
 
@@ -103,69 +103,71 @@ class DecisionTest {
 
     /** A replica that was fine for a second, and whose lag then grew to a value, for which it took up to a second. */
     private static StoreState lagging(double value, double growth, boolean foresight) {
-        MetricSpec metric = new MetricSpec("lag", 1, 10 * SECOND, QuantityKind.AGE, foresight);
+        MetricSpec metric = new MetricSpec("lag", 1, 10 * SECOND, MetricUnitKind.AGE, foresight);
         HostReading host = new HostReading(HOST, HostStatus.COUNTED, 0, null);
         for (int step = 40; step >= 0; step--) {
             double lag = Math.max(0, value - growth * step / 20);
             host = host.withReading(new Value(lag, 3 * SECOND - step * SECOND / 20), metric);
         }
-        AggregationResult found = Aggregator.aggregate(List.of(host), IgnoreRules.NONE, 10 * SECOND, 3 * SECOND);
+        AggregationResult found = MetricAggregator.aggregate(List.of(host), IgnoreRules.NONE, 10 * SECOND, 3 * SECOND);
         return new StoreState(
                 new StoreSpec(new StoreKey("mysql", "s"), List.of(metric), IgnoreRules.NONE),
                 List.of(found.aggregate()));
     }
 
-    private static Verdict decideAfter(CheckRequest request, StoreState store, long millis) {
+    private static CheckVerdict decideAfter(CheckRequest request, StoreState store, long millis) {
         Moment later = new Moment(3 * SECOND + millis * 1_000_000, 0);
-        return decide(request, new DecisionInputs(true, true, store, false, true, Rules.NONE, later));
+        return decide(request, new CheckInputs(true, true, store, false, true, Rules.NONE, later));
     }
 
     @Test
     void decide_whenALagMayHavePassedTheThresholdSinceItWasRead_refuses() {
         StoreState store = lagging(0.25, 0, false);
-        assertThat(decideAfter(write("a"), store, 750)).returns(CheckReason.OK, Verdict::reason);
-        Verdict refused = decideAfter(write("a"), store, 751);
-        assertThat(refused).returns(CheckReason.THRESHOLD_EXCEEDED, Verdict::reason);
-        assertThat(((Verdict.ByMetrics) refused).decisive().value()).isCloseTo(1.001, within(1e-9));
-        assertThat(decideAfter(read(0.5), store, 250)).returns(CheckReason.OK, Verdict::reason);
-        assertThat(decideAfter(read(0.5), store, 251)).returns(CheckReason.THRESHOLD_EXCEEDED, Verdict::reason);
-        assertThat(decideAfter(read(2), store, 1_750)).returns(CheckReason.OK, Verdict::reason);
+        assertThat(decideAfter(write("a"), store, 750)).returns(CheckReason.OK, CheckVerdict::reason);
+        CheckVerdict refused = decideAfter(write("a"), store, 751);
+        assertThat(refused).returns(CheckReason.THRESHOLD_EXCEEDED, CheckVerdict::reason);
+        assertThat(((CheckVerdict.MetricsVerdict) refused).decisive().value()).isCloseTo(1.001, within(1e-9));
+        assertThat(decideAfter(read(0.5), store, 250)).returns(CheckReason.OK, CheckVerdict::reason);
+        assertThat(decideAfter(read(0.5), store, 251)).returns(CheckReason.THRESHOLD_EXCEEDED, CheckVerdict::reason);
+        assertThat(decideAfter(read(2), store, 1_750)).returns(CheckReason.OK, CheckVerdict::reason);
     }
 
     @Test
     void decide_whenALagWouldPassTheThreshold_refusesWritesOnlyWithForesight() {
-        assertThat(decideAfter(write("a"), lagging(0.5, 0.6, false), 0)).returns(CheckReason.OK, Verdict::reason);
+        assertThat(decideAfter(write("a"), lagging(0.5, 0.6, false), 0)).returns(CheckReason.OK, CheckVerdict::reason);
         StoreState store = lagging(0.5, 0.6, true);
-        Verdict refused = decideAfter(write("a"), store, 0);
-        assertThat(refused).returns(CheckReason.THRESHOLD_AHEAD, Verdict::reason);
+        CheckVerdict refused = decideAfter(write("a"), store, 0);
+        assertThat(refused).returns(CheckReason.THRESHOLD_AHEAD, CheckVerdict::reason);
         assertThat(Decision.blocksLowPriorityChecks(write("a"), refused)).isTrue();
-        assertThat(((Verdict.ByMetrics) refused).load()).isCloseTo(1.1, within(0.001));
-        assertThat(((Verdict.ByMetrics) refused).decisive().predictedPeakLag()).isCloseTo(1.25, within(1e-6));
-        assertThat(decideAfter(read(1), store, 0)).returns(CheckReason.OK, Verdict::reason);
-        assertThat(decideAfter(write("a"), lagging(0.5, 0.45, true), 0)).returns(CheckReason.OK, Verdict::reason);
+        assertThat(((CheckVerdict.MetricsVerdict) refused).load()).isCloseTo(1.1, within(0.001));
+        assertThat(((CheckVerdict.MetricsVerdict) refused).decisive().predictedPeakLag())
+                .isCloseTo(1.25, within(1e-6));
+        assertThat(decideAfter(read(1), store, 0)).returns(CheckReason.OK, CheckVerdict::reason);
+        assertThat(decideAfter(write("a"), lagging(0.5, 0.45, true), 0)).returns(CheckReason.OK, CheckVerdict::reason);
     }
 
     /** Exactly what says that the store is behind becomes a yes. */
     @Test
     void decide_forAnExemptApp_allowsWhatIsBehindAndNothingElse() {
-        Verdict exceeded = decide(write("a"), exempt(store(TOO_HIGH), true));
-        assertThat(exceeded).isEqualTo(new Verdict.Exempt(EXEMPTION, (Verdict.ByMetrics)
+        CheckVerdict exceeded = decide(write("a"), exempt(store(TOO_HIGH), true));
+        assertThat(exceeded).isEqualTo(new CheckVerdict.Exempt(EXEMPTION, (CheckVerdict.MetricsVerdict)
                 decide(write("b"), exempt(store(TOO_HIGH), true))));
-        assertThat(exceeded.allows()).isTrue();
-        assertThat(decide(write("a:b"), exempt(store(FINE, TOO_HIGH), true)).allows())
+        assertThat(exceeded.isAllowed()).isTrue();
+        assertThat(decide(write("a:b"), exempt(store(FINE, TOO_HIGH), true)).isAllowed())
                 .isTrue();
-        assertThat(decide(write("a"), exempt(store(FINE), false))).returns(CheckReason.EXEMPT, Verdict::reason);
-        assertThat(decide(write("a"), exempt(store(FINE), true))).returns(CheckReason.OK, Verdict::reason);
+        assertThat(decide(write("a"), exempt(store(FINE), false))).returns(CheckReason.EXEMPT, CheckVerdict::reason);
+        assertThat(decide(write("a"), exempt(store(FINE), true))).returns(CheckReason.OK, CheckVerdict::reason);
 
         assertThat(decide(write("a"), exempt(store(TOO_HIGH, STALE), true)))
-                .returns(CheckReason.STALE, Verdict::reason);
-        assertThat(decide(write("a"), exempt(store(BROKEN), true))).returns(CheckReason.PROBE_FAILED, Verdict::reason);
+                .returns(CheckReason.STALE, CheckVerdict::reason);
+        assertThat(decide(write("a"), exempt(store(BROKEN), true)))
+                .returns(CheckReason.PROBE_FAILED, CheckVerdict::reason);
         assertThat(decide(write("a"), exempt(store(MetricAggregate.NOT_COLLECTED), true)))
-                .returns(CheckReason.NOT_COLLECTED_YET, Verdict::reason);
-        assertThat(decide(write("a"), exempt(null, true))).returns(CheckReason.NO_SUCH_STORE, Verdict::reason);
+                .returns(CheckReason.NOT_COLLECTED_YET, CheckVerdict::reason);
+        assertThat(decide(write("a"), exempt(null, true))).returns(CheckReason.NO_SUCH_STORE, CheckVerdict::reason);
         Throttle throttle = new Throttle("a", null, 1, Expiry.NEVER, RuleOrigin.ofTime(0));
         assertThat(decide(write("a"), exempt(store(TOO_HIGH), true, throttle)))
-                .returns(CheckReason.APP_DENIED, Verdict::reason);
+                .returns(CheckReason.APP_DENIED, CheckVerdict::reason);
     }
 
     /** An exempt app could write while the store was behind, and was refused once it had caught up, until it had recovered. */
@@ -173,79 +175,80 @@ class DecisionTest {
     void decide_forAnExemptApp_allowsWritesWhileTheStoreRecovers() {
         StoreState state = store(FINE);
         StoreState recovering = state.withRecovering(true);
-        assertThat(decide(write("b"), exempt(recovering, true))).returns(CheckReason.RECOVERING, Verdict::reason);
-        assertThat(decide(write("a"), exempt(recovering, true))).returns(CheckReason.EXEMPT, Verdict::reason);
-        assertThat(decide(lowPriority(null), exempt(recovering, true))).returns(CheckReason.EXEMPT, Verdict::reason);
-        assertThat(decide(internal(), exempt(recovering, true))).returns(CheckReason.RECOVERING, Verdict::reason);
+        assertThat(decide(write("b"), exempt(recovering, true))).returns(CheckReason.RECOVERING, CheckVerdict::reason);
+        assertThat(decide(write("a"), exempt(recovering, true))).returns(CheckReason.EXEMPT, CheckVerdict::reason);
+        assertThat(decide(lowPriority(null), exempt(recovering, true)))
+                .returns(CheckReason.EXEMPT, CheckVerdict::reason);
+        assertThat(decide(internal(), exempt(recovering, true))).returns(CheckReason.RECOVERING, CheckVerdict::reason);
         StoreState readOnly = new StoreState(state.spec(), state.aggregates(), HOST, true);
-        assertThat(decide(write("a"), exempt(readOnly, true))).returns(CheckReason.READ_ONLY, Verdict::reason);
+        assertThat(decide(write("a"), exempt(readOnly, true))).returns(CheckReason.READ_ONLY, CheckVerdict::reason);
     }
 
     /** Who reads wants data that are new enough; and freno's own checks say how the store is. */
     @Test
     void decide_forAnExemptApp_letsNoReadCheckAndNoCheckOfFrenoPass() {
         assertThat(decide(read(1), exempt(store(TOO_HIGH), true)))
-                .returns(CheckReason.THRESHOLD_EXCEEDED, Verdict::reason);
+                .returns(CheckReason.THRESHOLD_EXCEEDED, CheckVerdict::reason);
         Exemption all = new Exemption("all", null, new Expiry(NOW.epochMillis() + 1), RuleOrigin.ofTime(0));
-        assertThat(decide(write("b"), exempt(store(TOO_HIGH), true, all)).allows())
+        assertThat(decide(write("b"), exempt(store(TOO_HIGH), true, all)).isAllowed())
                 .isTrue();
-        assertThat(decide(internal(), exempt(store(TOO_HIGH), true, all)).allows())
+        assertThat(decide(internal(), exempt(store(TOO_HIGH), true, all)).isAllowed())
                 .isFalse();
         assertThat(decide(write("freno-share-domain"), exempt(store(TOO_HIGH), true, all))
-                        .allows())
+                        .isAllowed())
                 .isFalse();
     }
 
     @Test
     void decide_forAnExemptAppWithLowPriority_doesNotStandBack() {
         assertThat(decide(lowPriority(null), exempt(store(TOO_HIGH), true)))
-                .returns(CheckReason.EXEMPT, Verdict::reason);
-        Verdict exempt = decide(write("a"), exempt(store(TOO_HIGH), true));
+                .returns(CheckReason.EXEMPT, CheckVerdict::reason);
+        CheckVerdict exempt = decide(write("a"), exempt(store(TOO_HIGH), true));
         assertThat(Decision.blocksLowPriorityChecks(write("a"), exempt)).isTrue();
         assertThat(Decision.isWorthWaiting(exempt)).isFalse();
     }
 
     @Test
     void decide_whenNotLeading_comesBeforeEverything() {
-        DecisionInputs evidence = new DecisionInputs(false, false, null, true, false, Rules.NONE, NOW);
-        assertThat(decide(write(""), evidence)).isEqualTo(new Verdict.NoLeader());
-        assertThat(decide(internal(), evidence)).isEqualTo(new Verdict.NoLeader());
+        CheckInputs evidence = new CheckInputs(false, false, null, true, false, Rules.NONE, NOW);
+        assertThat(decide(write(""), evidence)).isEqualTo(new CheckVerdict.NoLeader());
+        assertThat(decide(internal(), evidence)).isEqualTo(new CheckVerdict.NoLeader());
     }
 
     @ParameterizedTest
     @CsvSource({"true", "false"})
     void decide_whenTheStoreTypeIsUnknown_comesBeforeTheApp(boolean allowed) {
-        DecisionInputs evidence = new DecisionInputs(true, false, null, false, true, Rules.NONE, NOW);
-        CheckRequest request = new CheckRequest("", "redis", "s", 7.0, allowed, false, Origin.CLIENT);
-        assertThat(decide(request, evidence)).isEqualTo(new Verdict.UnknownStore(0, allowed, false));
+        CheckInputs evidence = new CheckInputs(true, false, null, false, true, Rules.NONE, NOW);
+        CheckRequest request = new CheckRequest("", "redis", "s", 7.0, allowed, false, CheckOrigin.CLIENT);
+        assertThat(decide(request, evidence)).isEqualTo(new CheckVerdict.UnknownStore(0, allowed, false));
     }
 
     @Test
     void decide_whenThereIsNoApp_isRefusedWhateverElseHolds() {
-        assertThat(decide(write(""), evidence(store(FINE)))).isEqualTo(new Verdict.NoApp());
-        assertThat(decide(new CheckRequest("", "mysql", "x", 1.0, true, true, Origin.CLIENT), evidence(null)))
-                .isEqualTo(new Verdict.NoApp());
+        assertThat(decide(write(""), evidence(store(FINE)))).isEqualTo(new CheckVerdict.NoApp());
+        assertThat(decide(new CheckRequest("", "mysql", "x", 1.0, true, true, CheckOrigin.CLIENT), evidence(null)))
+                .isEqualTo(new CheckVerdict.NoApp());
     }
 
     @Test
     void decide_whenTheStoreIsMarked_refusesLowPriorityBeforeRules() {
         Throttle rule = new Throttle("a", null, 1, Expiry.NEVER, RuleOrigin.ofTime(0));
-        DecisionInputs marked = new DecisionInputs(true, true, store(FINE), true, true, Rules.of(List.of(rule)), NOW);
-        assertThat(decide(lowPriority(null), marked)).isEqualTo(new Verdict.LowPriorityDenied(0));
-        assertThat(decide(lowPriority(3.0), marked)).isEqualTo(new Verdict.LowPriorityDenied(3));
-        assertThat(decide(write("a"), marked)).isEqualTo(new Verdict.AppDenied(rule, 0));
-        DecisionInputs onlyMarked = new DecisionInputs(true, true, store(FINE), true, true, Rules.NONE, NOW);
-        assertThat(decide(write("a"), onlyMarked)).returns(CheckReason.OK, Verdict::reason);
-        assertThat(decide(internal(), onlyMarked)).returns(CheckReason.OK, Verdict::reason);
+        CheckInputs marked = new CheckInputs(true, true, store(FINE), true, true, Rules.of(List.of(rule)), NOW);
+        assertThat(decide(lowPriority(null), marked)).isEqualTo(new CheckVerdict.LowPriorityDenied(0));
+        assertThat(decide(lowPriority(3.0), marked)).isEqualTo(new CheckVerdict.LowPriorityDenied(3));
+        assertThat(decide(write("a"), marked)).isEqualTo(new CheckVerdict.AppDenied(rule, 0));
+        CheckInputs onlyMarked = new CheckInputs(true, true, store(FINE), true, true, Rules.NONE, NOW);
+        assertThat(decide(write("a"), onlyMarked)).returns(CheckReason.OK, CheckVerdict::reason);
+        assertThat(decide(internal(), onlyMarked)).returns(CheckReason.OK, CheckVerdict::reason);
     }
 
     @Test
     void decide_whenARuleRefuses_comesBeforeTheQuestionWhetherTheStoreExists() {
         Throttle rule = new Throttle("a", null, 1, Expiry.NEVER, RuleOrigin.ofTime(0));
-        CheckRequest ifExists = new CheckRequest("a", "mysql", "s", null, true, false, Origin.CLIENT);
-        assertThat(decide(write("a"), throttled(null, 1))).isEqualTo(new Verdict.AppDenied(rule, 0));
-        assertThat(decide(ifExists, throttled(null, 1))).isEqualTo(new Verdict.AppDenied(rule, 0));
-        assertThat(decide(read(7), throttled(store(TOO_HIGH), 1))).isEqualTo(new Verdict.AppDenied(rule, 7));
+        CheckRequest ifExists = new CheckRequest("a", "mysql", "s", null, true, false, CheckOrigin.CLIENT);
+        assertThat(decide(write("a"), throttled(null, 1))).isEqualTo(new CheckVerdict.AppDenied(rule, 0));
+        assertThat(decide(ifExists, throttled(null, 1))).isEqualTo(new CheckVerdict.AppDenied(rule, 0));
+        assertThat(decide(read(7), throttled(store(TOO_HIGH), 1))).isEqualTo(new CheckVerdict.AppDenied(rule, 7));
     }
 
     /** One draw at most, and only where it decides. */
@@ -254,8 +257,8 @@ class DecisionTest {
     })
     void decide_whenARuleHasARatio_drawsOnceAtMost(double ratio, double drawn, int draws, boolean refused) {
         CountingRandom chance = new CountingRandom(drawn);
-        Verdict verdict = Decision.decide(write("a:b:c"), throttled(store(FINE), ratio), chance);
-        assertThat(verdict instanceof Verdict.AppDenied).isEqualTo(refused);
+        CheckVerdict verdict = Decision.decide(write("a:b:c"), throttled(store(FINE), ratio), chance);
+        assertThat(verdict instanceof CheckVerdict.AppDenied).isEqualTo(refused);
         assertThat(chance.drawCount()).isEqualTo(draws);
     }
 
@@ -270,43 +273,43 @@ class DecisionTest {
     void decide_whenTheCheckIsInternal_noRuleAppliesAndNothingIsDrawn() {
         CountingRandom chance = new CountingRandom(0);
         Rules all = Rules.of(List.of(new Throttle("all", null, 0.5, Expiry.NEVER, RuleOrigin.ofTime(0))));
-        DecisionInputs evidence = new DecisionInputs(true, true, store(FINE), true, false, all, NOW);
-        assertThat(Decision.decide(internal(), evidence, chance)).returns(CheckReason.OK, Verdict::reason);
+        CheckInputs evidence = new CheckInputs(true, true, store(FINE), true, false, all, NOW);
+        assertThat(Decision.decide(internal(), evidence, chance)).returns(CheckReason.OK, CheckVerdict::reason);
         assertThat(chance.drawCount()).isZero();
     }
 
     /** D27: a client cannot get past rules and share domain by calling itself freno. */
     @Test
     void decide_whenAClientUsesAnInternalName_itIsAnAppLikeAnyOther() {
-        DecisionInputs evidence = new DecisionInputs(true, true, store(FINE), false, false, Rules.NONE, NOW);
-        assertThat(decide(write("freno"), evidence)).returns(CheckReason.SHARE_DOMAIN, Verdict::reason);
+        CheckInputs evidence = new CheckInputs(true, true, store(FINE), false, false, Rules.NONE, NOW);
+        assertThat(decide(write("freno"), evidence)).returns(CheckReason.SHARE_DOMAIN, CheckVerdict::reason);
     }
 
     @Test
     void decide_whenTheStoreIsUnknown_isExcusedOnlyIfAllowed() {
-        CheckRequest ifExists = new CheckRequest("a", "mysql", "x", 2.5, true, false, Origin.CLIENT);
-        assertThat(decide(write("a"), evidence(null))).isEqualTo(new Verdict.UnknownStore(0, false));
-        assertThat(decide(read(2.5), evidence(null))).isEqualTo(new Verdict.UnknownStore(2.5, false));
-        assertThat(decide(ifExists, evidence(null))).isEqualTo(new Verdict.UnknownStore(2.5, true));
+        CheckRequest ifExists = new CheckRequest("a", "mysql", "x", 2.5, true, false, CheckOrigin.CLIENT);
+        assertThat(decide(write("a"), evidence(null))).isEqualTo(new CheckVerdict.UnknownStore(0, false));
+        assertThat(decide(read(2.5), evidence(null))).isEqualTo(new CheckVerdict.UnknownStore(2.5, false));
+        assertThat(decide(ifExists, evidence(null))).isEqualTo(new CheckVerdict.UnknownStore(2.5, true));
     }
 
     /** D3: "if exists" excuses nothing of a store that is configured. */
     @Test
     void decide_whenAConfiguredStoreHasNoValue_ifExistsIsNoExcuse() {
-        CheckRequest ifExists = new CheckRequest("a", "mysql", "s", null, true, false, Origin.CLIENT);
+        CheckRequest ifExists = new CheckRequest("a", "mysql", "s", null, true, false, CheckOrigin.CLIENT);
         assertThat(decide(ifExists, evidence(store(MetricAggregate.NOT_COLLECTED))))
-                .returns(CheckReason.NOT_COLLECTED_YET, Verdict::reason);
+                .returns(CheckReason.NOT_COLLECTED_YET, CheckVerdict::reason);
         assertThat(decide(ifExists, evidence(store(MetricAggregate.NO_HOSTS))))
-                .returns(CheckReason.NO_HOSTS, Verdict::reason);
-        assertThat(decide(ifExists, evidence(store(BROKEN)))).returns(CheckReason.PROBE_FAILED, Verdict::reason);
-        assertThat(decide(ifExists, evidence(store(STALE)))).returns(CheckReason.STALE, Verdict::reason);
+                .returns(CheckReason.NO_HOSTS, CheckVerdict::reason);
+        assertThat(decide(ifExists, evidence(store(BROKEN)))).returns(CheckReason.PROBE_FAILED, CheckVerdict::reason);
+        assertThat(decide(ifExists, evidence(store(STALE)))).returns(CheckReason.STALE, CheckVerdict::reason);
         assertThat(decide(ifExists, evidence(store(TOO_HIGH))))
-                .returns(CheckReason.THRESHOLD_EXCEEDED, Verdict::reason);
+                .returns(CheckReason.THRESHOLD_EXCEEDED, CheckVerdict::reason);
     }
 
-    private static MetricFinding only(Verdict verdict, CheckReason reason) {
-        assertThat(verdict).isInstanceOf(Verdict.ByMetrics.class).returns(reason, Verdict::reason);
-        Verdict.ByMetrics measured = (Verdict.ByMetrics) verdict;
+    private static MetricCheckResult only(CheckVerdict verdict, CheckReason reason) {
+        assertThat(verdict).isInstanceOf(CheckVerdict.MetricsVerdict.class).returns(reason, CheckVerdict::reason);
+        CheckVerdict.MetricsVerdict measured = (CheckVerdict.MetricsVerdict) verdict;
         assertThat(measured.findings()).containsExactly(measured.decisive());
         assertThat(measured.reason()).isEqualTo(measured.decisive().reason());
         return measured.decisive();
@@ -317,41 +320,42 @@ class DecisionTest {
         assertThat(only(
                         decide(write("a"), evidence(store(MetricAggregate.NOT_COLLECTED))),
                         CheckReason.NOT_COLLECTED_YET))
-                .isEqualTo(
-                        new MetricFinding("m0", CheckReason.NOT_COLLECTED_YET, 0, 1, null, MetricFinding.NO_AGE, null));
+                .isEqualTo(new MetricCheckResult(
+                        "m0", CheckReason.NOT_COLLECTED_YET, 0, 1, null, MetricCheckResult.NO_AGE, null));
         assertThat(only(decide(read(7), evidence(store(MetricAggregate.NO_HOSTS))), CheckReason.NO_HOSTS))
-                .isEqualTo(new MetricFinding("m0", CheckReason.NO_HOSTS, 0, 7, null, MetricFinding.NO_AGE, null));
+                .isEqualTo(
+                        new MetricCheckResult("m0", CheckReason.NO_HOSTS, 0, 7, null, MetricCheckResult.NO_AGE, null));
     }
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "STALE")
-    void decide_whenAProbeFailed_showsItsKindHostAndAge(FailureKind kind) {
+    void decide_whenAProbeFailed_showsItsKindHostAndAge(ProbeFailureKind kind) {
         assertThat(only(decide(write("a"), evidence(store(failed(kind)))), CheckReason.PROBE_FAILED))
-                .isEqualTo(new MetricFinding("m0", CheckReason.PROBE_FAILED, 0, 1, HOST, 1_000, kind));
+                .isEqualTo(new MetricCheckResult("m0", CheckReason.PROBE_FAILED, 0, 1, HOST, 1_000, kind));
     }
 
     @Test
     void decide_whenAHostIsStale_isStaleAndNotAFailedProbe() {
-        assertThat(only(decide(write("a"), evidence(store(failed(FailureKind.STALE)))), CheckReason.STALE))
-                .isEqualTo(new MetricFinding("m0", CheckReason.STALE, 0, 1, HOST, 1_000, FailureKind.STALE));
+        assertThat(only(decide(write("a"), evidence(store(failed(ProbeFailureKind.STALE)))), CheckReason.STALE))
+                .isEqualTo(new MetricCheckResult("m0", CheckReason.STALE, 0, 1, HOST, 1_000, ProbeFailureKind.STALE));
     }
 
     /** D1: freshness is decided at check time, whatever was last published. */
     @Test
     void decide_whenTheAggregateIsPastItsDeadline_isStale() {
         assertThat(only(decide(write("a"), evidence(store(STALE))), CheckReason.STALE))
-                .isEqualTo(new MetricFinding("m0", CheckReason.STALE, 0, 1, HOST, 1_000, FailureKind.STALE));
+                .isEqualTo(new MetricCheckResult("m0", CheckReason.STALE, 0, 1, HOST, 1_000, ProbeFailureKind.STALE));
         MetricAggregate stillFresh = new MetricAggregate.HighestValue(0.5, HOST, 9_000, 10_000);
-        assertThat(decide(write("a"), evidence(store(stillFresh)))).returns(CheckReason.OK, Verdict::reason);
+        assertThat(decide(write("a"), evidence(store(stillFresh)))).returns(CheckReason.OK, CheckVerdict::reason);
     }
 
     @ParameterizedTest
     @CsvSource({"0, true", "0.999, true", "1, true", "1.0000001, false", "1e300, false"})
     void decide_whenTheValueEqualsTheThreshold_passes(double value, boolean allowed) {
-        Verdict verdict = decide(write("a"), evidence(store(collected(value))));
-        MetricFinding finding = only(verdict, allowed ? CheckReason.OK : CheckReason.THRESHOLD_EXCEEDED);
+        CheckVerdict verdict = decide(write("a"), evidence(store(collected(value))));
+        MetricCheckResult finding = only(verdict, allowed ? CheckReason.OK : CheckReason.THRESHOLD_EXCEEDED);
         assertThat(finding)
-                .isEqualTo(new MetricFinding(
+                .isEqualTo(new MetricCheckResult(
                         "m0", allowed ? CheckReason.OK : CheckReason.THRESHOLD_EXCEEDED, value, 1, HOST, 100, null));
     }
 
@@ -359,47 +363,48 @@ class DecisionTest {
     @ParameterizedTest
     @CsvSource({"0.5, true", "0.4, false", "0, false", "100, true"})
     void decide_whenAReadCheckBringsAThreshold_itReplacesTheStores(double threshold, boolean allowed) {
-        Verdict verdict = decide(read(threshold), evidence(store(FINE)));
-        assertThat(verdict).returns(allowed ? CheckReason.OK : CheckReason.THRESHOLD_EXCEEDED, Verdict::reason);
-        assertThat(((Verdict.ByMetrics) verdict).decisive().threshold()).isEqualTo(threshold);
+        CheckVerdict verdict = decide(read(threshold), evidence(store(FINE)));
+        assertThat(verdict).returns(allowed ? CheckReason.OK : CheckReason.THRESHOLD_EXCEEDED, CheckVerdict::reason);
+        assertThat(((CheckVerdict.MetricsVerdict) verdict).decisive().threshold())
+                .isEqualTo(threshold);
     }
 
     @Test
     void decide_whenTheValueIsZeroAndSoIsTheThreshold_passes() {
-        assertThat(decide(read(0), evidence(store(collected(0))))).returns(CheckReason.OK, Verdict::reason);
+        assertThat(decide(read(0), evidence(store(collected(0))))).returns(CheckReason.OK, CheckVerdict::reason);
     }
 
     @Test
     void decide_whenTheShareDomainIsUnhealthy_refusesOnlyWhatWouldPass() {
-        DecisionInputs unhealthy = new DecisionInputs(true, true, store(FINE), false, false, Rules.NONE, NOW);
-        assertThat(decide(write("a"), unhealthy)).isInstanceOfSatisfying(Verdict.ByMetrics.class, verdict -> {
+        CheckInputs unhealthy = new CheckInputs(true, true, store(FINE), false, false, Rules.NONE, NOW);
+        assertThat(decide(write("a"), unhealthy)).isInstanceOfSatisfying(CheckVerdict.MetricsVerdict.class, verdict -> {
             assertThat(verdict.reason()).isEqualTo(CheckReason.SHARE_DOMAIN);
             assertThat(verdict.decisive().value()).isEqualTo(0.5);
         });
-        assertThat(decide(read(9), unhealthy)).returns(CheckReason.SHARE_DOMAIN, Verdict::reason);
-        assertThat(decide(internal(), unhealthy)).returns(CheckReason.OK, Verdict::reason);
-        DecisionInputs both = new DecisionInputs(true, true, store(TOO_HIGH), false, false, Rules.NONE, NOW);
-        assertThat(decide(write("a"), both)).returns(CheckReason.THRESHOLD_EXCEEDED, Verdict::reason);
+        assertThat(decide(read(9), unhealthy)).returns(CheckReason.SHARE_DOMAIN, CheckVerdict::reason);
+        assertThat(decide(internal(), unhealthy)).returns(CheckReason.OK, CheckVerdict::reason);
+        CheckInputs both = new CheckInputs(true, true, store(TOO_HIGH), false, false, Rules.NONE, NOW);
+        assertThat(decide(write("a"), both)).returns(CheckReason.THRESHOLD_EXCEEDED, CheckVerdict::reason);
     }
 
     @Test
     void decide_whenThereAreSeveralMetrics_anyFailingOneRejects() {
         assertThat(decide(write("a"), evidence(store(FINE, TOO_HIGH, FINE))))
-                .isInstanceOfSatisfying(Verdict.ByMetrics.class, verdict -> {
+                .isInstanceOfSatisfying(CheckVerdict.MetricsVerdict.class, verdict -> {
                     assertThat(verdict.reason()).isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
                     assertThat(verdict.decisive().metric()).isEqualTo("m1");
                     assertThat(verdict.findings())
-                            .extracting(MetricFinding::reason)
+                            .extracting(MetricCheckResult::reason)
                             .containsExactly(CheckReason.OK, CheckReason.THRESHOLD_EXCEEDED, CheckReason.OK);
                 });
         assertThat(decide(write("a"), evidence(store(FINE, TOO_HIGH, STALE))))
-                .returns(CheckReason.STALE, Verdict::reason);
+                .returns(CheckReason.STALE, CheckVerdict::reason);
         assertThat(decide(write("a"), evidence(store(STALE, BROKEN, FINE))))
-                .returns(CheckReason.PROBE_FAILED, Verdict::reason);
+                .returns(CheckReason.PROBE_FAILED, CheckVerdict::reason);
         assertThat(decide(write("a"), evidence(store(BROKEN, MetricAggregate.NO_HOSTS))))
-                .returns(CheckReason.NO_HOSTS, Verdict::reason);
+                .returns(CheckReason.NO_HOSTS, CheckVerdict::reason);
         assertThat(decide(write("a"), evidence(store(MetricAggregate.NO_HOSTS, MetricAggregate.NOT_COLLECTED))))
-                .returns(CheckReason.NOT_COLLECTED_YET, Verdict::reason);
+                .returns(CheckReason.NOT_COLLECTED_YET, CheckVerdict::reason);
     }
 
     @Test
@@ -416,15 +421,15 @@ class DecisionTest {
         assertThat(decisive(decide(write("a"), evidence(zero)))).isEqualTo("zero");
     }
 
-    private static String decisive(Verdict verdict) {
-        return ((Verdict.ByMetrics) verdict).decisive().metric();
+    private static String decisive(CheckVerdict verdict) {
+        return ((CheckVerdict.MetricsVerdict) verdict).decisive().metric();
     }
 
     @Test
     void decide_whenAReadCheckMeetsSeveralMetrics_itsThresholdReplacesOnlyTheFirst() {
-        assertThat(decide(read(2), evidence(store(TOO_HIGH, FINE)))).returns(CheckReason.OK, Verdict::reason);
+        assertThat(decide(read(2), evidence(store(TOO_HIGH, FINE)))).returns(CheckReason.OK, CheckVerdict::reason);
         assertThat(decide(read(2), evidence(store(FINE, TOO_HIGH))))
-                .returns(CheckReason.THRESHOLD_EXCEEDED, Verdict::reason);
+                .returns(CheckReason.THRESHOLD_EXCEEDED, CheckVerdict::reason);
     }
 
     /** A reading can be newer than the instant at which its check began; its age is then 0, never "no age". */
@@ -432,7 +437,7 @@ class DecisionTest {
     void decide_whenTheReadingIsNewerThanTheCheck_itsAgeIsZero() {
         MetricAggregate newer = new MetricAggregate.HighestValue(0.5, HOST, NOW.nanos() + 1, NOW.nanos() + 1_000);
         MetricAggregate newerFailure =
-                new MetricAggregate.Failed(HOST, new Failure(FailureKind.AUTH, "", NOW.nanos() + 1));
+                new MetricAggregate.Failed(HOST, new Failure(ProbeFailureKind.AUTH, "", NOW.nanos() + 1));
         assertThat(only(decide(write("a"), evidence(store(newer))), CheckReason.OK)
                         .ageNanos())
                 .isZero();
@@ -447,14 +452,14 @@ class DecisionTest {
         InstanceKey primary = new InstanceKey("primary", 5432);
         List<MetricSpec> metrics = List.of(
                 metric("unreplayed"),
-                new MetricSpec("slots", 1, 1_000, QuantityKind.NUMBER, false, MetricSpec.ProbeTarget.FOLLOWERS));
-        for (FailureKind why : List.of(FailureKind.CONNECT, FailureKind.TIMEOUT)) {
+                new MetricSpec("slots", 1, 1_000, MetricUnitKind.NUMBER, false, MetricSpec.ProbeTarget.FOLLOWERS));
+        for (ProbeFailureKind why : List.of(ProbeFailureKind.CONNECT, ProbeFailureKind.TIMEOUT)) {
             StoreState store = new StoreState(
                     new StoreSpec(new StoreKey("postgresql", "s"), metrics, IgnoreRules.NONE),
                     List.of(
-                            failed(FailureKind.TIMEOUT),
+                            failed(ProbeFailureKind.TIMEOUT),
                             new MetricAggregate.Failed(primary, new Failure(why, why.description(), 9_000))));
-            Verdict.ByMetrics verdict = (Verdict.ByMetrics) decide(write("a"), evidence(store));
+            CheckVerdict.MetricsVerdict verdict = (CheckVerdict.MetricsVerdict) decide(write("a"), evidence(store));
             assertThat(verdict.decisive().host()).isEqualTo(primary);
         }
     }
@@ -466,14 +471,16 @@ class DecisionTest {
             assertThat(Decision.isWorthWaiting(decide(write("a"), evidence(store(refused)))))
                     .isTrue();
         }
-        assertThat(Decision.isWorthWaiting(new Verdict.LowPriorityDenied(0))).isTrue();
-        assertThat(Decision.isWorthWaiting(new Verdict.AppDenied(throttle(1), 0)))
+        assertThat(Decision.isWorthWaiting(new CheckVerdict.LowPriorityDenied(0)))
                 .isTrue();
-        assertThat(Decision.isWorthWaiting(new Verdict.AppDenied(throttle(0.99), 0)))
+        assertThat(Decision.isWorthWaiting(new CheckVerdict.AppDenied(throttle(1), 0)))
+                .isTrue();
+        assertThat(Decision.isWorthWaiting(new CheckVerdict.AppDenied(throttle(0.99), 0)))
                 .isFalse();
         assertThat(Decision.isWorthWaiting(decide(write("a"), evidence(store(FINE)))))
                 .isFalse();
-        for (Verdict last : List.of(new Verdict.UnknownStore(0, false), new Verdict.NoApp(), new Verdict.NoLeader())) {
+        for (CheckVerdict last : List.of(
+                new CheckVerdict.UnknownStore(0, false), new CheckVerdict.NoApp(), new CheckVerdict.NoLeader())) {
             assertThat(Decision.isWorthWaiting(last)).isFalse();
         }
     }
@@ -483,15 +490,15 @@ class DecisionTest {
                 new StoreSpec(new StoreKey("mysql", "s"), metrics, IgnoreRules.NONE), List.of(aggregates));
     }
 
-    private static final MetricSpec LAG = new MetricSpec("replicas", 1, 1_000, QuantityKind.AGE, false);
+    private static final MetricSpec LAG = new MetricSpec("replicas", 1, 1_000, MetricUnitKind.AGE, false);
     private static final MetricSpec STANDBYS =
-            new MetricSpec("standbys", 1, 1_000, QuantityKind.AGE, false, MetricSpec.ProbeTarget.FOLLOWERS);
+            new MetricSpec("standbys", 1, 1_000, MetricUnitKind.AGE, false, MetricSpec.ProbeTarget.FOLLOWERS);
 
     /** The Ruby client of the original took 40 running threads for 40 s of lag. */
     @Test
     void decide_whenAnotherMetricComesFirstAndIsNearerToItsThreshold_stillFindsTheLag() {
         StoreState store = storeOf(List.of(new MetricSpec("load", 50, 1_000), LAG), collected(40), collected(0.1));
-        Verdict.ByMetrics verdict = (Verdict.ByMetrics) decide(write("a"), evidence(store));
+        CheckVerdict.MetricsVerdict verdict = (CheckVerdict.MetricsVerdict) decide(write("a"), evidence(store));
         assertThat(verdict.decisive().value()).isEqualTo(40);
         assertThat(verdict.lag().value()).isEqualTo(0.1);
     }
@@ -499,7 +506,7 @@ class DecisionTest {
     @Test
     void decide_whenThePrimaryReportsItsStandbys_theirLagIsTheLagAlsoForReadChecks() {
         StoreState store = storeOf(List.of(LAG, STANDBYS), collected(0), collected(0.5));
-        assertThat(((Verdict.ByMetrics) decide(write("a"), evidence(store)))
+        assertThat(((CheckVerdict.MetricsVerdict) decide(write("a"), evidence(store)))
                         .lag()
                         .value())
                 .isEqualTo(0.5);
@@ -513,7 +520,7 @@ class DecisionTest {
     /** D10, D51: only a normal write check by an app that exceeded a threshold holds low-priority ones back. */
     @Test
     void marksLowPriority_onlyForNormalWriteChecksOverTheThreshold() {
-        Verdict exceeded = decide(write("a"), evidence(store(TOO_HIGH)));
+        CheckVerdict exceeded = decide(write("a"), evidence(store(TOO_HIGH)));
         assertThat(Decision.blocksLowPriorityChecks(write("a"), exceeded)).isTrue();
         assertThat(Decision.blocksLowPriorityChecks(read(1), exceeded)).isFalse();
         assertThat(Decision.blocksLowPriorityChecks(lowPriority(null), exceeded))
@@ -524,7 +531,7 @@ class DecisionTest {
             assertThat(Decision.blocksLowPriorityChecks(write("a"), decide(write("a"), evidence(store(other)))))
                     .isFalse();
         }
-        DecisionInputs unhealthy = new DecisionInputs(true, true, store(FINE), false, false, Rules.NONE, NOW);
+        CheckInputs unhealthy = new CheckInputs(true, true, store(FINE), false, false, Rules.NONE, NOW);
         assertThat(Decision.blocksLowPriorityChecks(write("a"), decide(write("a"), unhealthy)))
                 .isFalse();
         assertThat(Decision.blocksLowPriorityChecks(write("a"), decide(write("a"), throttled(store(TOO_HIGH), 1))))
@@ -535,7 +542,7 @@ class DecisionTest {
         List<MetricSpec> metrics = new ArrayList<>();
         for (int i = 0; i < watch.size(); i++) {
             metrics.add(new MetricSpec(
-                    "m" + i, 1, 1_000, QuantityKind.NUMBER, false, MetricSpec.ProbeTarget.ALL, watch.get(i)));
+                    "m" + i, 1, 1_000, MetricUnitKind.NUMBER, false, MetricSpec.ProbeTarget.ALL, watch.get(i)));
         }
         return new StoreState(
                 new StoreSpec(new StoreKey("mysql", "s"), metrics, IgnoreRules.NONE), List.of(aggregates), HOST);
@@ -546,7 +553,7 @@ class DecisionTest {
         for (MetricAggregate bad :
                 List.of(TOO_HIGH, STALE, BROKEN, MetricAggregate.NO_HOSTS, MetricAggregate.NOT_COLLECTED)) {
             assertThat(decide(write("a"), evidence(watched(List.of(true, true), bad, bad)))
-                            .allows())
+                            .isAllowed())
                     .isTrue();
         }
     }
@@ -555,17 +562,17 @@ class DecisionTest {
     @Test
     void load_isNoneOfAWatchedMetric() {
         StoreState store = watched(List.of(false, true), FINE, TOO_HIGH);
-        assertThat(((Verdict.ByMetrics) decide(write("a"), evidence(store))).load())
+        assertThat(((CheckVerdict.MetricsVerdict) decide(write("a"), evidence(store))).load())
                 .isLessThan(1);
     }
 
     @Test
     void load_ofWhatFillsUp_slowsNobodyDownUntilItIsFull() {
-        List<MetricSpec> slots = List.of(new MetricSpec("slots", 0.5, 1_000, QuantityKind.SHARE, false));
+        List<MetricSpec> slots = List.of(new MetricSpec("slots", 0.5, 1_000, MetricUnitKind.SHARE, false));
         StoreSpec spec = new StoreSpec(new StoreKey("postgresql", "s"), slots, IgnoreRules.NONE);
         for (double share : List.of(0.4, 0.6)) {
             StoreState store = new StoreState(spec, List.of(collected(share)));
-            assertThat(((Verdict.ByMetrics) decide(write("a"), evidence(store))).load())
+            assertThat(((CheckVerdict.MetricsVerdict) decide(write("a"), evidence(store))).load())
                     .isEqualTo(share < 0.5 ? 0.5 : 1.2);
         }
     }

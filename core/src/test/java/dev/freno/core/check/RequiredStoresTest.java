@@ -2,7 +2,7 @@ package dev.freno.core.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.check.CheckRequest.Origin;
+import dev.freno.core.check.CheckRequest.CheckOrigin;
 import dev.freno.core.reading.MetricAggregate;
 import dev.freno.core.rules.Exemption;
 import dev.freno.core.rules.Expiry;
@@ -13,7 +13,7 @@ import dev.freno.core.rules.Throttle;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
-import dev.freno.core.store.QuantityKind;
+import dev.freno.core.store.MetricUnitKind;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
@@ -30,7 +30,7 @@ class RequiredStoresTest {
     private static final InstanceKey HOST = new InstanceKey("h", 3306);
     private static final double THRESHOLD = 10;
 
-    private final Map<StoreKey, DecisionInputs.RequiredStore> stores = new HashMap<>();
+    private final Map<StoreKey, CheckInputs.RequiredStore> stores = new HashMap<>();
     private final CountingRandom chance = new CountingRandom(0.4);
     private Rules rules = Rules.NONE;
 
@@ -52,18 +52,18 @@ class RequiredStoresTest {
                 Stream.of(required).map(RequiredStoresTest::key).toList(), null, false);
         StoreSpec spec = new StoreSpec(key(name), List.of(metric), IgnoreRules.NONE, 0, policy);
         StoreState state = new StoreState(spec, List.of(aggregate)).withRecovering(recovering);
-        stores.put(key(name), new DecisionInputs.RequiredStore(state, false, true));
+        stores.put(key(name), new CheckInputs.RequiredStore(state, false, true));
     }
 
     private static CheckRequest asks(@Nullable Double threshold, boolean lowPriority) {
-        return new CheckRequest("job", "mysql", "orders", threshold, false, lowPriority, Origin.CLIENT);
+        return new CheckRequest("job", "mysql", "orders", threshold, false, lowPriority, CheckOrigin.CLIENT);
     }
 
-    private Verdict check(CheckRequest request) {
-        DecisionInputs.RequiredStore asked = stores.get(key(request.storeName()));
+    private CheckVerdict check(CheckRequest request) {
+        CheckInputs.RequiredStore asked = stores.get(key(request.storeName()));
         return Decision.decide(
                 request,
-                new DecisionInputs(
+                new CheckInputs(
                         true,
                         true,
                         asked == null ? null : asked.store(),
@@ -75,12 +75,12 @@ class RequiredStoresTest {
                 chance);
     }
 
-    private Verdict check() {
+    private CheckVerdict check() {
         return check(asks(null, false));
     }
 
-    private static @Nullable String blocker(Verdict verdict) {
-        Verdict.RequiredStoreVerdict blocker = ((Verdict.ByMetrics) verdict).blocker();
+    private static @Nullable String blocker(CheckVerdict verdict) {
+        CheckVerdict.RequiredStoreVerdict blocker = ((CheckVerdict.MetricsVerdict) verdict).blocker();
         return blocker == null ? null : blocker.store().name();
     }
 
@@ -94,24 +94,24 @@ class RequiredStoresTest {
         store("primary", 11);
         store("other", 2);
 
-        Verdict verdict = check();
+        CheckVerdict verdict = check();
 
         assertThat(verdict.reason()).isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
-        assertThat(verdict.allows()).isFalse();
+        assertThat(verdict.isAllowed()).isFalse();
         assertThat(verdict.exceedsThreshold()).as("itself").isFalse();
         assertThat(blocker(verdict)).isEqualTo("primary");
-        assertThat(((Verdict.ByMetrics) verdict).decisive().value()).isEqualTo(1);
-        assertThat(verdict.dependencies())
+        assertThat(((CheckVerdict.MetricsVerdict) verdict).decisive().value()).isEqualTo(1);
+        assertThat(verdict.requiredStoreVerdicts())
                 .extracting(other -> other.verdict().reason())
                 .containsExactly(CheckReason.THRESHOLD_EXCEEDED, CheckReason.OK);
-        assertThat(((Verdict.ByMetrics) verdict).load()).isEqualTo(1.1);
+        assertThat(((CheckVerdict.MetricsVerdict) verdict).load()).isEqualTo(1.1);
     }
 
     @Test
     void decide_whenAllAreFine_allows() {
         store("orders", 1, "primary");
         store("primary", 10);
-        assertThat(check()).returns(true, Verdict::allows).returns(CheckReason.OK, Verdict::reason);
+        assertThat(check()).returns(true, CheckVerdict::isAllowed).returns(CheckReason.OK, CheckVerdict::reason);
         assertThat(blocker(check())).isNull();
     }
 
@@ -119,9 +119,9 @@ class RequiredStoresTest {
     void decide_whenTheStoreItselfRefuses_thatDecides() {
         store("orders", new MetricAggregate.NoHosts(), false, "primary");
         store("primary", 11);
-        assertThat(check()).returns(CheckReason.NO_HOSTS, Verdict::reason);
+        assertThat(check()).returns(CheckReason.NO_HOSTS, CheckVerdict::reason);
         assertThat(blocker(check())).isNull();
-        assertThat(check().dependencies()).hasSize(1);
+        assertThat(check().requiredStoreVerdicts()).hasSize(1);
     }
 
     @Test
@@ -139,29 +139,30 @@ class RequiredStoresTest {
         store("left", 1, "deep");
         store("right", 1, "deep");
         store("deep", 11);
-        assertThat(check().dependencies())
-                .allSatisfy(other -> assertThat(other.verdict().allows()).isFalse());
+        assertThat(check().requiredStoreVerdicts())
+                .allSatisfy(other -> assertThat(other.verdict().isAllowed()).isFalse());
     }
 
     /** For a moment after a reload. */
     @Test
     void decide_whenARequiredStoreIsMissingOrInACircle_refuses() {
         store("orders", 1, "gone");
-        assertThat(check()).returns(CheckReason.NOT_COLLECTED_YET, Verdict::reason);
+        assertThat(check()).returns(CheckReason.NOT_COLLECTED_YET, CheckVerdict::reason);
         store("gone", 1, "orders");
-        assertThat(check().allows()).isFalse();
+        assertThat(check().isAllowed()).isFalse();
     }
 
     @Test
     void decide_ofAReadCheck_holdsRequiredStoresToTheirOwnThresholds() {
         store("orders", 50, "primary");
         store("primary", 10);
-        assertThat(check(asks(50.0, false)).allows()).isTrue();
+        assertThat(check(asks(50.0, false)).isAllowed()).isTrue();
         store("primary", 11);
-        Verdict refused = check(asks(50.0, false));
-        assertThat(refused.allows()).isFalse();
+        CheckVerdict refused = check(asks(50.0, false));
+        assertThat(refused.isAllowed()).isFalse();
         assertThat(Decision.blocksLowPriorityChecks(
-                        asks(50.0, false), refused.dependencies().getFirst().verdict()))
+                        asks(50.0, false),
+                        refused.requiredStoreVerdicts().getFirst().verdict()))
                 .isFalse();
     }
 
@@ -170,21 +171,23 @@ class RequiredStoresTest {
     void decide_ofAReadCheck_overlooksWatchedMetricsOfRequiredStores() {
         store("orders", 1, "primary");
         MetricSpec watched =
-                new MetricSpec("m", THRESHOLD, 1_000, QuantityKind.NUMBER, false, MetricSpec.ProbeTarget.ALL, true);
+                new MetricSpec("m", THRESHOLD, 1_000, MetricUnitKind.NUMBER, false, MetricSpec.ProbeTarget.ALL, true);
         store("primary", watched, new MetricAggregate.HighestValue(11, HOST, 9_900, 10_000), false);
-        assertThat(check().allows()).isTrue();
-        assertThat(check(asks(5.0, false)).allows()).isTrue();
+        assertThat(check().isAllowed()).isTrue();
+        assertThat(check(asks(5.0, false)).isAllowed()).isTrue();
     }
 
     @Test
     void decide_whenAStoreRecovers_refusesWritesAndNotReads() {
         store("orders", new MetricAggregate.HighestValue(1, HOST, 9_900, 10_000), true);
-        assertThat(check()).returns(CheckReason.RECOVERING, Verdict::reason).returns(false, Verdict::exceedsThreshold);
-        assertThat(check(asks(5.0, false)).allows()).isTrue();
+        assertThat(check())
+                .returns(CheckReason.RECOVERING, CheckVerdict::reason)
+                .returns(false, CheckVerdict::exceedsThreshold);
+        assertThat(check(asks(5.0, false)).isAllowed()).isTrue();
         store("primary", new MetricAggregate.HighestValue(1, HOST, 9_900, 10_000), true);
         store("orders", 1, "primary");
-        assertThat(check()).returns(CheckReason.RECOVERING, Verdict::reason);
-        assertThat(check(asks(5.0, false)).allows()).isTrue();
+        assertThat(check()).returns(CheckReason.RECOVERING, CheckVerdict::reason);
+        assertThat(check(asks(5.0, false)).isAllowed()).isTrue();
     }
 
     /** In the original each store draws: a ratio of a half refuses nearly all checks where several are required. */
@@ -194,7 +197,7 @@ class RequiredStoresTest {
         store("left", 1);
         store("right", 1);
         rules = Rules.of(List.of(new Throttle("job", null, 0.3, Expiry.NEVER, RuleOrigin.ofTime(0))));
-        assertThat(check().allows()).isTrue();
+        assertThat(check().isAllowed()).isTrue();
         assertThat(chance.drawCount()).isEqualTo(1);
     }
 
@@ -203,8 +206,8 @@ class RequiredStoresTest {
         store("orders", 1, "primary");
         store("primary", 1);
         rules = Rules.of(List.of(throttle("primary", 0.5)));
-        Verdict drawn = check();
-        assertThat(drawn).returns(CheckReason.APP_DENIED, Verdict::reason);
+        CheckVerdict drawn = check();
+        assertThat(drawn).returns(CheckReason.APP_DENIED, CheckVerdict::reason);
         assertThat(Decision.isWorthWaiting(drawn)).isFalse();
         rules = Rules.of(List.of(throttle("primary", 1)));
         assertThat(Decision.isWorthWaiting(check())).isTrue();
@@ -216,10 +219,10 @@ class RequiredStoresTest {
         store("primary", 1);
         Rule exemption = new Exemption("job", "orders", new Expiry(NOW.epochMillis() + 1), RuleOrigin.ofTime(0));
         rules = Rules.of(List.of(exemption));
-        assertThat(check()).isInstanceOf(Verdict.Exempt.class);
-        assertThat(check().dependencies()).hasSize(1);
+        assertThat(check()).isInstanceOf(CheckVerdict.Exempt.class);
+        assertThat(check().requiredStoreVerdicts()).hasSize(1);
         store("primary", 11);
-        assertThat(check().allows()).isFalse();
+        assertThat(check().isAllowed()).isFalse();
         assertThat(blocker(check())).isEqualTo("primary");
     }
 
@@ -228,9 +231,9 @@ class RequiredStoresTest {
         store("orders", 1, "primary");
         store("primary", 1);
         stores.computeIfPresent(
-                key("primary"), (key, other) -> new DecisionInputs.RequiredStore(other.store(), true, true));
-        assertThat(check().allows()).isTrue();
-        assertThat(check(asks(null, true))).returns(CheckReason.LOW_PRIORITY, Verdict::reason);
+                key("primary"), (key, other) -> new CheckInputs.RequiredStore(other.store(), true, true));
+        assertThat(check().isAllowed()).isTrue();
+        assertThat(check(asks(null, true))).returns(CheckReason.LOW_PRIORITY, CheckVerdict::reason);
     }
 
     @Test
@@ -238,7 +241,7 @@ class RequiredStoresTest {
         store("orders", 1, "primary");
         store("primary", 1);
         stores.computeIfPresent(
-                key("primary"), (key, other) -> new DecisionInputs.RequiredStore(other.store(), false, false));
-        assertThat(check()).returns(CheckReason.SHARE_DOMAIN, Verdict::reason);
+                key("primary"), (key, other) -> new CheckInputs.RequiredStore(other.store(), false, false));
+        assertThat(check()).returns(CheckReason.SHARE_DOMAIN, CheckVerdict::reason);
     }
 }

@@ -14,22 +14,22 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RetryAfterTest {
     private static final long NOW = 1_700_000_000_000L;
 
-    private static int seconds(Verdict refusal, Duration refused) {
+    private static int seconds(CheckVerdict refusal, Duration refused) {
         return RetryAfter.delaySeconds(refusal, refused.toNanos(), NOW);
     }
 
-    private static Verdict held(double ratio, Expiry expiry) {
-        return new Verdict.AppDenied(new Throttle("a", null, ratio, expiry, RuleOrigin.ofTime(0)), 0);
+    private static CheckVerdict held(double ratio, Expiry expiry) {
+        return new CheckVerdict.AppDenied(new Throttle("a", null, ratio, expiry, RuleOrigin.ofTime(0)), 0);
     }
 
     @ParameterizedTest
     @CsvSource({"0, 1", "999, 1", "1999, 1", "2000, 2", "45000, 45", "60000, 60", "3600000, 60"})
     void seconds_whileTheStoreRefuses_areAsLongAsItHas(long refusedMillis, int expected) {
-        MetricFinding behind = new MetricFinding("lag", CheckReason.THRESHOLD_EXCEEDED, 5, 1, null, 0, null);
+        MetricCheckResult behind = new MetricCheckResult("lag", CheckReason.THRESHOLD_EXCEEDED, 5, 1, null, 0, null);
         Duration refused = Duration.ofMillis(refusedMillis);
-        assertThat(seconds(new Verdict.ByMetrics(behind.reason(), behind, List.of(behind)), refused))
+        assertThat(seconds(new CheckVerdict.MetricsVerdict(behind.reason(), behind, List.of(behind)), refused))
                 .isEqualTo(expected);
-        assertThat(seconds(new Verdict.LowPriorityDenied(0), refused)).isEqualTo(expected);
+        assertThat(seconds(new CheckVerdict.LowPriorityDenied(0), refused)).isEqualTo(expected);
     }
 
     /** A rule that has ended between the verdict and now is over in a second, not in none. */
@@ -43,13 +43,14 @@ class RetryAfterTest {
     @Test
     void seconds_whereOnlyAPersonCanChangeTheAnswer_areTheMost() {
         assertThat(seconds(held(1, Expiry.NEVER), Duration.ZERO)).isEqualTo(60);
-        assertThat(seconds(new Verdict.UnknownStore(0, false), Duration.ZERO)).isEqualTo(60);
-        assertThat(seconds(new Verdict.NoApp(), Duration.ZERO)).isEqualTo(60);
+        assertThat(seconds(new CheckVerdict.UnknownStore(0, false), Duration.ZERO))
+                .isEqualTo(60);
+        assertThat(seconds(new CheckVerdict.NoApp(), Duration.ZERO)).isEqualTo(60);
     }
 
     @Test
     void seconds_whereTheNextAnswerMayBeAnother_areOne() {
         assertThat(seconds(held(0.5, Expiry.NEVER), Duration.ofHours(1))).isEqualTo(1);
-        assertThat(seconds(new Verdict.NoLeader(), Duration.ofHours(1))).isEqualTo(1);
+        assertThat(seconds(new CheckVerdict.NoLeader(), Duration.ofHours(1))).isEqualTo(1);
     }
 }

@@ -16,14 +16,14 @@ class CatchUpEstimatorTest {
     private long nanos;
 
     /** So many bytes of one history. */
-    private record Log(int history, double bytes) implements Position {
+    private record Log(int history, double bytes) implements ReplicationPosition {
         @Override
-        public boolean contains(Position other) {
+        public boolean contains(ReplicationPosition other) {
             return missingBytes(other) == 0;
         }
 
         @Override
-        public double missingBytes(Position other) {
+        public double missingBytes(ReplicationPosition other) {
             return other instanceof Log log && log.history == history ? Math.max(0, log.bytes - bytes) : Double.NaN;
         }
     }

@@ -11,9 +11,9 @@ class PositionHistoryTest {
     private final PositionHistory clock = new PositionHistory();
 
     /** So many transactions of one history. */
-    private record Count(long transactions) implements Position {
+    private record Count(long transactions) implements ReplicationPosition {
         @Override
-        public boolean contains(Position other) {
+        public boolean contains(ReplicationPosition other) {
             return other instanceof Count count && transactions >= count.transactions;
         }
     }
@@ -66,14 +66,14 @@ class PositionHistoryTest {
      */
     @Test
     void add_whenThePrimaryCountsInAnotherWay_forgetsWhatWasBefore() {
-        record Place(long offset) implements Position {
+        record Place(long offset) implements ReplicationPosition {
             @Override
-            public boolean contains(Position other) {
+            public boolean contains(ReplicationPosition other) {
                 return other instanceof Place place && offset >= place.offset;
             }
 
             @Override
-            public boolean isComparableWith(Position other) {
+            public boolean isComparableWith(ReplicationPosition other) {
                 return other instanceof Place;
             }
         }

@@ -3,12 +3,12 @@ package dev.freno.core.reading;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.RandomizedCheck;
-import dev.freno.core.reading.Reading.Failure;
-import dev.freno.core.reading.Reading.Value;
+import dev.freno.core.reading.MetricReading.Failure;
+import dev.freno.core.reading.MetricReading.Value;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
-import dev.freno.core.store.QuantityKind;
+import dev.freno.core.store.MetricUnitKind;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -26,11 +26,11 @@ class AggregatorPropertyTest {
     /** Ages in seconds that are not much longer than a reading is fresh, in nanoseconds. */
     private static final double UNIT = 2e-8;
 
-    private static final MetricSpec LAG = new MetricSpec("lag", 2 * UNIT, FRESHNESS, QuantityKind.AGE, false);
+    private static final MetricSpec LAG = new MetricSpec("lag", 2 * UNIT, FRESHNESS, MetricUnitKind.AGE, false);
 
     private record Case(List<HostReading> hosts, IgnoreRules ignore) {
         AggregationResult at(long nowNanos) {
-            return Aggregator.aggregate(hosts, ignore, FRESHNESS, nowNanos);
+            return MetricAggregator.aggregate(hosts, ignore, FRESHNESS, nowNanos);
         }
 
         MetricAggregate aggregate() {
@@ -54,7 +54,7 @@ class AggregatorPropertyTest {
                 : HostStatus.COUNTED;
         HostReading joined = new HostReading(
                 new InstanceKey("h" + number, 3306), status, NOW - random.nextLong(2 * FRESHNESS), null);
-        Reading reading = anyReading(random);
+        MetricReading reading = anyReading(random);
         return (reading == null ? joined : joined.withReading(reading, LAG)).withGraceUntil(anyGrace(random));
     }
 
@@ -62,11 +62,11 @@ class AggregatorPropertyTest {
         return random.nextInt(4) == 0 ? NOW + random.nextLong(-FRESHNESS, 3 * FRESHNESS) : HostReading.NO_GRACE;
     }
 
-    private static @Nullable Reading anyReading(RandomGenerator random) {
+    private static @Nullable MetricReading anyReading(RandomGenerator random) {
         long atNanos = NOW - random.nextLong(FRESHNESS + FRESHNESS / 8);
         return switch (random.nextInt(8)) {
             case 0 -> null;
-            case 1, 2 -> new Failure(RandomizedCheck.oneOf(List.of(FailureKind.values()), random), "", atNanos);
+            case 1, 2 -> new Failure(RandomizedCheck.oneOf(List.of(ProbeFailureKind.values()), random), "", atNanos);
             default -> anyValue(atNanos, random);
         };
     }
@@ -93,14 +93,14 @@ class AggregatorPropertyTest {
                 awaited = true;
             } else if (!(given.ignore().connectFailures()
                     && host.reading() instanceof Failure failure
-                    && failure.kind() == FailureKind.CONNECT)) {
+                    && failure.kind() == ProbeFailureKind.CONNECT)) {
                 errors.add(host);
             }
         }
         int tokens = given.ignore().hosts() - errors.size();
         if (tokens < 0) {
             HostReading lowest = Collections.min(errors, Comparator.comparing(HostReading::host));
-            return new MetricAggregate.Failed(lowest.host(), new Failure(FailureKind.QUERY, "", 0));
+            return new MetricAggregate.Failed(lowest.host(), new Failure(ProbeFailureKind.QUERY, "", 0));
         }
         if (values.isEmpty()) {
             return awaited ? MetricAggregate.NOT_COLLECTED : MetricAggregate.NO_HOSTS;
@@ -301,12 +301,12 @@ class AggregatorPropertyTest {
             Case given, AggregationResult present, long now, RandomGenerator random) {
         int index = random.nextInt(given.hosts().size());
         HostReading before = given.hosts().get(index);
-        Reading latest = random.nextInt(12) == 0
-                ? new Failure(RandomizedCheck.oneOf(List.of(FailureKind.values()), random), "", now)
+        MetricReading latest = random.nextInt(12) == 0
+                ? new Failure(RandomizedCheck.oneOf(List.of(ProbeFailureKind.values()), random), "", now)
                 : anyValue(now - random.nextInt(10), random);
         HostReading after = before.withReading(latest, LAG);
         given.hosts().set(index, after);
-        AggregationResult advanced = Aggregator.updateIncrementally(
+        AggregationResult advanced = MetricAggregator.updateIncrementally(
                 present, before, after, given.ignore(), FRESHNESS, now + random.nextInt(10), now);
         return advanced == null ? given.at(now) : advanced;
     }

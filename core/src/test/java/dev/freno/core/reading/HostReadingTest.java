@@ -2,11 +2,11 @@ package dev.freno.core.reading;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.Reading.Failure;
-import dev.freno.core.reading.Reading.Value;
+import dev.freno.core.reading.MetricReading.Failure;
+import dev.freno.core.reading.MetricReading.Value;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
-import dev.freno.core.store.QuantityKind;
+import dev.freno.core.store.MetricUnitKind;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -24,7 +24,7 @@ class HostReadingTest {
     @Test
     void host_whenChanged_keepsTheRest() {
         HostReading host = joinedAt(5, 70);
-        Reading high = new Value(6, 8);
+        MetricReading high = new Value(6, 8);
         assertThat(host.withStatus(HostStatus.COUNTED)).isSameAs(host);
         assertThat(host.withReading(high, METRIC).withStatus(HostStatus.SKIPPED))
                 .isEqualTo(new HostReading(HOST, HostStatus.SKIPPED, 5, high, 70, null));
@@ -42,7 +42,7 @@ class HostReadingTest {
     @Test
     void withReading_whenItIsAFailure_keepsTheGrace() {
         assertThat(joinedAt(5, 70)
-                        .withReading(new Failure(FailureKind.QUERY, "", 6), METRIC)
+                        .withReading(new Failure(ProbeFailureKind.QUERY, "", 6), METRIC)
                         .graceUntilNanos())
                 .isEqualTo(70);
     }
@@ -50,17 +50,17 @@ class HostReadingTest {
     @Test
     void joining_whileThereIsNoReading_isForTheLengthOfADeadlineOrTheGrace() {
         assertThat(joinedAt(5, HostReading.NO_GRACE).joiningReason(FRESHNESS, 105))
-                .isEqualTo(JoiningReason.FIRST_READING);
+                .isEqualTo(NewHostExclusionReason.FIRST_READING);
         assertThat(joinedAt(5, HostReading.NO_GRACE).joiningReason(FRESHNESS, 106))
                 .isNull();
-        assertThat(joinedAt(5, 300).joiningReason(FRESHNESS, 300)).isEqualTo(JoiningReason.FIRST_READING);
+        assertThat(joinedAt(5, 300).joiningReason(FRESHNESS, 300)).isEqualTo(NewHostExclusionReason.FIRST_READING);
         assertThat(joinedAt(5, 300).joiningReason(FRESHNESS, 301)).isNull();
     }
 
     @Test
     void joining_withAHighReading_isForTheLengthOfTheGrace() {
         HostReading high = joinedAt(5, 300).withReading(new Value(600, 6), METRIC);
-        assertThat(high.joiningReason(FRESHNESS, 300)).isEqualTo(JoiningReason.GRACE);
+        assertThat(high.joiningReason(FRESHNESS, 300)).isEqualTo(NewHostExclusionReason.GRACE);
         assertThat(high.status(FRESHNESS, 300)).isEqualTo(HostStatus.JOINING);
         assertThat(high.joiningReason(FRESHNESS, 301)).isNull();
         assertThat(high.status(FRESHNESS, 301)).isEqualTo(HostStatus.COUNTED);
@@ -70,10 +70,10 @@ class HostReadingTest {
     @Test
     void joining_forAMetricOfThePrimary_awaitsThatItIsKnown() {
         MetricSpec load = new MetricSpec(
-                "load", THRESHOLD, FRESHNESS, QuantityKind.NUMBER, false, MetricSpec.ProbeTarget.PRIMARY);
+                "load", THRESHOLD, FRESHNESS, MetricUnitKind.NUMBER, false, MetricSpec.ProbeTarget.PRIMARY);
         HostReading host = joinedAt(5, HostReading.NO_GRACE).withStatus(HostStatus.JOINING);
-        assertThat(host.joiningReason(load, 1_000)).isEqualTo(JoiningReason.PRIMARY);
-        assertThat(host.joiningReason(METRIC, 1_000)).isEqualTo(JoiningReason.FIRST_HTTP_CHECK);
+        assertThat(host.joiningReason(load, 1_000)).isEqualTo(NewHostExclusionReason.PRIMARY);
+        assertThat(host.joiningReason(METRIC, 1_000)).isEqualTo(NewHostExclusionReason.FIRST_HTTP_CHECK);
     }
 
     @Test
@@ -81,7 +81,7 @@ class HostReadingTest {
         HostReading unchecked = joinedAt(5, HostReading.NO_GRACE)
                 .withReading(new Value(1, 6), METRIC)
                 .withStatus(HostStatus.JOINING);
-        assertThat(unchecked.joiningReason(FRESHNESS, 1_000_000)).isEqualTo(JoiningReason.FIRST_HTTP_CHECK);
+        assertThat(unchecked.joiningReason(FRESHNESS, 1_000_000)).isEqualTo(NewHostExclusionReason.FIRST_HTTP_CHECK);
         assertThat(unchecked.withStatus(HostStatus.COUNTED).joiningReason(FRESHNESS, 7))
                 .isNull();
     }

@@ -3,7 +3,7 @@ package dev.freno.core.reading;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import dev.freno.core.reading.Reading.Value;
+import dev.freno.core.reading.MetricReading.Value;
 import dev.freno.core.store.InstanceKey;
 import java.util.function.DoubleUnaryOperator;
 import org.assertj.core.data.Offset;

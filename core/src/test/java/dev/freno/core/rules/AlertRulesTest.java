@@ -17,7 +17,7 @@ class AlertRulesTest {
 
     private void apply(RuleCommand command) {
         for (RuleCommand one : rules.expandCommand(command)) {
-            rules = rules.apply(one).rules();
+            rules = rules.applyCommand(one).rules();
         }
     }
 

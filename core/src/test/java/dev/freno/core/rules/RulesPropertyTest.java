@@ -71,7 +71,7 @@ class RulesPropertyTest {
     private static Rules replay(Rules from, List<RuleCommand> log) {
         Rules rules = from;
         for (RuleCommand command : log) {
-            rules = rules.apply(command).rules();
+            rules = rules.applyCommand(command).rules();
         }
         return rules;
     }
@@ -88,7 +88,7 @@ class RulesPropertyTest {
             Rules tail = replay(restored, log.subList(cut, log.size()));
             assertThat(tail).isEqualTo(whole);
             assertThat(tail.throttles()).isEqualTo(whole.throttles());
-            assertThat(tail.firstExpiry()).isEqualTo(whole.firstExpiry());
+            assertThat(tail.earliestExpiry()).isEqualTo(whole.earliestExpiry());
         });
     }
 
@@ -99,13 +99,16 @@ class RulesPropertyTest {
             List<RuleCommand> log = anyLog(random);
             long now = 5L * log.size();
             Rules rules = replay(Rules.NONE, log);
-            Rules dropped = rules.apply(new RuleCommand.DropExpired(now)).rules();
+            Rules dropped = rules.applyCommand(new RuleCommand.DropExpired(now)).rules();
             RuleCommand next = anyCommand(random, now);
             for (long at = now; at < now + 50; at += 1 + random.nextInt(9)) {
                 assertSameAnswers(rules, dropped, at);
-                assertSameAnswers(rules.apply(next).rules(), dropped.apply(next).rules(), at);
+                assertSameAnswers(
+                        rules.applyCommand(next).rules(),
+                        dropped.applyCommand(next).rules(),
+                        at);
             }
-            assertThat(dropped.firstExpiry().isActiveAt(now)).isTrue();
+            assertThat(dropped.earliestExpiry().isActiveAt(now)).isTrue();
         });
     }
 
@@ -119,7 +122,7 @@ class RulesPropertyTest {
             }
         }
         for (InstanceKey host : INSTANCES) {
-            assertThat(other.isSkipped(host, now)).isEqualTo(one.isSkipped(host, now));
+            assertThat(other.isHostSkipped(host, now)).isEqualTo(one.isHostSkipped(host, now));
         }
     }
 

@@ -28,7 +28,7 @@ class RulesTest {
     private static Rules rules(RuleCommand... commands) {
         Rules rules = Rules.NONE;
         for (RuleCommand command : commands) {
-            Rules.ApplyResult change = rules.apply(command);
+            Rules.ApplyResult change = rules.applyCommand(command);
             assertThat(change.refusal()).isNull();
             rules = change.rules();
         }
@@ -55,7 +55,7 @@ class RulesTest {
         Rules throttled = rules(throttle("a", null, 0.5, Expiry.afterMinutes(NOW, 30)));
         assertThat(only(rules(command)))
                 .isEqualTo(new Throttle("a", null, newRatio, Expiry.afterMinutes(NOW, newTtl), RuleOrigin.ofTime(NOW)));
-        assertThat(only(throttled.apply(command).rules()))
+        assertThat(only(throttled.applyCommand(command).rules()))
                 .isEqualTo(
                         new Throttle("a", null, keptRatio, Expiry.afterMinutes(NOW, keptTtl), RuleOrigin.ofTime(NOW)));
     }
@@ -84,12 +84,12 @@ class RulesTest {
         assertThat(rules.findExemption("batch", "s2", NOW)).returns(TEN_MINUTES, Exemption::expiry);
         assertThat(rules.findExemption("other", "s1", NOW)).isNull();
         assertThat(rules.findExemption("batch", "s1", HOUR.epochMillis())).isNull();
-        assertThat(rules.firstExpiry()).isEqualTo(TEN_MINUTES);
+        assertThat(rules.earliestExpiry()).isEqualTo(TEN_MINUTES);
 
-        Rules later = rules.apply(new RuleCommand.DropExpired(TEN_MINUTES.epochMillis()))
+        Rules later = rules.applyCommand(new RuleCommand.DropExpired(TEN_MINUTES.epochMillis()))
                 .rules();
         assertThat(later.exemptions()).extracting(Exemption::key).containsExactly("batch/s1");
-        Rules ended = later.apply(new RuleCommand.UnexemptApp("batch", "s1", RuleOrigin.ofTime(NOW)))
+        Rules ended = later.applyCommand(new RuleCommand.UnexemptApp("batch", "s1", RuleOrigin.ofTime(NOW)))
                 .rules();
         assertThat(ended).isEqualTo(rules(throttle("batch", null, 1.0, null)));
         assertThat(rules.expandCommand(new RuleCommand.UnexemptApp("BATCH", null, RuleOrigin.ofTime(NOW))))
@@ -105,10 +105,10 @@ class RulesTest {
             most.add(new Exemption("a" + i, null, HOUR, RuleOrigin.ofTime(NOW)));
         }
         Rules full = Rules.of(most);
-        assertThat(full.apply(new RuleCommand.ExemptApp("b", null, HOUR, RuleOrigin.ofTime(NOW)))
+        assertThat(full.applyCommand(new RuleCommand.ExemptApp("b", null, HOUR, RuleOrigin.ofTime(NOW)))
                         .refusal())
                 .isEqualTo("there are already 1000 exemptions");
-        assertThat(full.apply(new RuleCommand.ExemptApp("a1", null, TEN_MINUTES, RuleOrigin.ofTime(NOW)))
+        assertThat(full.applyCommand(new RuleCommand.ExemptApp("a1", null, TEN_MINUTES, RuleOrigin.ofTime(NOW)))
                         .refusal())
                 .isNull();
     }
@@ -121,17 +121,20 @@ class RulesTest {
             before.add(new Throttle("a" + i, "main1", 0.5, Expiry.NEVER, RuleOrigin.UNKNOWN));
         }
         Rules full = Rules.of(before);
-        assertThat(full.apply(throttle("last", "main1", 0.5, null)).refusal()).contains("the last 1000 places");
-        Rules.ApplyResult granted = full.apply(throttle("last", "main1", 0.5, null), 0);
+        assertThat(full.applyCommand(throttle("last", "main1", 0.5, null)).refusal())
+                .contains("the last 1000 places");
+        Rules.ApplyResult granted = full.applyCommand(throttle("last", "main1", 0.5, null), 0);
         assertThat(granted.refusal()).isNull();
-        assertThat(granted.rules().apply(throttle("more", null, 1.0, null), 0).refusal())
+        assertThat(granted.rules()
+                        .applyCommand(throttle("more", null, 1.0, null), 0)
+                        .refusal())
                 .contains("there are already 10000");
     }
 
     @Test
     void apply_throttle_whenTheOldRuleHasEnded_countsAsNew() {
         Rules ended = rules(throttle("a", null, 0.5, new Expiry(NOW)));
-        assertThat(only(ended.apply(throttle("a", null, null, null)).rules()))
+        assertThat(only(ended.applyCommand(throttle("a", null, null, null)).rules()))
                 .isEqualTo(new Throttle("a", null, 1, HOUR, RuleOrigin.ofTime(NOW)));
     }
 
@@ -158,8 +161,8 @@ class RulesTest {
                 new RuleCommand.UnthrottleApp("b", null, RuleOrigin.ofTime(NOW)),
                 new RuleCommand.RecoverHost("h", RuleOrigin.ofTime(NOW)),
                 new RuleCommand.DropExpired(NOW))) {
-            assertThat(rules.apply(command)).isEqualTo(new Rules.ApplyResult(rules, null));
-            assertThat(rules.apply(command).rules()).isSameAs(rules);
+            assertThat(rules.applyCommand(command)).isEqualTo(new Rules.ApplyResult(rules, null));
+            assertThat(rules.applyCommand(command).rules()).isSameAs(rules);
         }
     }
 
@@ -239,12 +242,12 @@ class RulesTest {
         assertThat(skipped(rules, "[::1]:3306")).isTrue();
         assertThat(skipped(rules, "[::1]:3307")).isFalse();
         assertThat(skipped(rules, "[::2]:9")).isTrue();
-        assertThat(rules.isSkipped(InstanceKey.parse("h1:1", 1), TEN_MINUTES.epochMillis() - 1))
+        assertThat(rules.isHostSkipped(InstanceKey.parse("h1:1", 1), TEN_MINUTES.epochMillis() - 1))
                 .isTrue();
-        assertThat(rules.isSkipped(InstanceKey.parse("h1:1", 1), TEN_MINUTES.epochMillis()))
+        assertThat(rules.isHostSkipped(InstanceKey.parse("h1:1", 1), TEN_MINUTES.epochMillis()))
                 .isFalse();
         assertThat(skipped(
-                        rules.apply(new RuleCommand.RecoverHost("h1", RuleOrigin.ofTime(NOW)))
+                        rules.applyCommand(new RuleCommand.RecoverHost("h1", RuleOrigin.ofTime(NOW)))
                                 .rules(),
                         "h1:1"))
                 .isFalse();
@@ -264,7 +267,7 @@ class RulesTest {
     }
 
     private static boolean skipped(Rules rules, String host) {
-        return rules.isSkipped(InstanceKey.parse(host, 1), NOW);
+        return rules.isHostSkipped(InstanceKey.parse(host, 1), NOW);
     }
 
     @Test
@@ -275,11 +278,11 @@ class RulesTest {
                 throttle("b", null, 1.0, Expiry.NEVER),
                 new RuleCommand.SkipHost("h1", new Expiry(NOW), RuleOrigin.ofTime(NOW)),
                 new RuleCommand.SkipHost("h2", new Expiry(NOW + 1), RuleOrigin.ofTime(NOW)));
-        assertThat(rules.firstExpiry()).isEqualTo(new Expiry(NOW));
-        Rules left = rules.apply(new RuleCommand.DropExpired(NOW)).rules();
+        assertThat(rules.earliestExpiry()).isEqualTo(new Expiry(NOW));
+        Rules left = rules.applyCommand(new RuleCommand.DropExpired(NOW)).rules();
         assertThat(left.throttles()).extracting(Throttle::key).containsExactly("a/s", "b");
         assertThat(left.skippedHosts()).extracting(SkippedHost::host).containsExactly("h2");
-        assertThat(left.firstExpiry()).isEqualTo(new Expiry(NOW + 1));
+        assertThat(left.earliestExpiry()).isEqualTo(new Expiry(NOW + 1));
         assertThat(rules.findExpiredAndRemoved(left, NOW)).extracting(Rule::key).containsExactly("a", "h1");
         assertThat(rules.findExpiredAndRemoved(Rules.NONE, NOW))
                 .as("somebody has ended the others")
@@ -295,13 +298,15 @@ class RulesTest {
             many.add(new Throttle("app" + i / 2, i % 2 == 0 ? null : "s", 1, HOUR, RuleOrigin.ofTime(NOW)));
         }
         Rules full = Rules.of(many);
-        Rules.ApplyResult refused = full.apply(throttle("one-more", null, null, null));
+        Rules.ApplyResult refused = full.applyCommand(throttle("one-more", null, null, null));
         assertThat(refused.rules()).isSameAs(full);
         assertThat(refused.refusal()).contains("10000");
-        assertThat(full.apply(throttle("app0", "s", 0.5, null)).refusal()).isNull();
-        Rules room = full.apply(new RuleCommand.UnthrottleApp("app0", "s", RuleOrigin.ofTime(NOW)))
+        assertThat(full.applyCommand(throttle("app0", "s", 0.5, null)).refusal())
+                .isNull();
+        Rules room = full.applyCommand(new RuleCommand.UnthrottleApp("app0", "s", RuleOrigin.ofTime(NOW)))
                 .rules();
-        assertThat(room.apply(throttle("one-more", null, null, null)).refusal()).isNull();
+        assertThat(room.applyCommand(throttle("one-more", null, null, null)).refusal())
+                .isNull();
     }
 
     @Test
@@ -311,10 +316,11 @@ class RulesTest {
             many.add(new SkippedHost("h" + i, HOUR, RuleOrigin.ofTime(NOW)));
         }
         Rules full = Rules.of(many);
-        Rules.ApplyResult refused = full.apply(new RuleCommand.SkipHost("one-more", HOUR, RuleOrigin.ofTime(NOW)));
+        Rules.ApplyResult refused =
+                full.applyCommand(new RuleCommand.SkipHost("one-more", HOUR, RuleOrigin.ofTime(NOW)));
         assertThat(refused.rules()).isSameAs(full);
         assertThat(refused.refusal()).contains("10000");
-        assertThat(full.apply(new RuleCommand.SkipHost("h0", TEN_MINUTES, RuleOrigin.ofTime(NOW)))
+        assertThat(full.applyCommand(new RuleCommand.SkipHost("h0", TEN_MINUTES, RuleOrigin.ofTime(NOW)))
                         .refusal())
                 .isNull();
     }
@@ -327,10 +333,13 @@ class RulesTest {
             many.add(new Throttle("app" + i, null, 1, HOUR, RuleOrigin.ofTime(NOW)));
         }
         Rules crowded = Rules.of(many);
-        assertThat(crowded.apply(throttle("b", null, 0.9, null)).refusal()).contains("9000", "1000", "wholly");
-        assertThat(crowded.apply(throttle("b", "s", 1.0, null)).refusal()).isNotNull();
-        assertThat(crowded.apply(throttle("app0", null, 0.5, null)).refusal()).isNull();
-        Rules.ApplyResult brake = crowded.apply(throttle("b", null, null, null));
+        assertThat(crowded.applyCommand(throttle("b", null, 0.9, null)).refusal())
+                .contains("9000", "1000", "wholly");
+        assertThat(crowded.applyCommand(throttle("b", "s", 1.0, null)).refusal())
+                .isNotNull();
+        assertThat(crowded.applyCommand(throttle("app0", null, 0.5, null)).refusal())
+                .isNull();
+        Rules.ApplyResult brake = crowded.applyCommand(throttle("b", null, null, null));
         assertThat(brake.refusal()).isNull();
         assertThat(brake.rules().findThrottle("b", "s", NOW)).isNotNull();
         assertThat(brake.rules().throttles()).hasSize(many.size() + 1);
@@ -361,10 +370,10 @@ class RulesTest {
                         .throttles())
                 .extracting(Throttle::key)
                 .containsExactly("Billing/s");
-        assertThat(rules.addsRule(rules.expandCommand(throttle("billing", null, 0.5, null))
+        assertThat(rules.wouldAddRule(rules.expandCommand(throttle("billing", null, 0.5, null))
                         .getFirst()))
                 .isFalse();
-        assertThat(rules.addsRule(
+        assertThat(rules.wouldAddRule(
                         rules.expandCommand(throttle("billing", "t", 0.5, null)).getFirst()))
                 .isTrue();
     }
@@ -387,7 +396,7 @@ class RulesTest {
     private static Rules run(Rules rules, RuleCommand command) {
         Rules changed = rules;
         for (RuleCommand each : rules.expandCommand(command)) {
-            changed = changed.apply(each).rules();
+            changed = changed.applyCommand(each).rules();
         }
         return changed;
     }
@@ -440,16 +449,16 @@ class RulesTest {
     @Test
     void skipsSameHosts_whenOnlyThrottlesDiffer() {
         Rules before = rules(new RuleCommand.SkipHost("h", HOUR, RuleOrigin.ofTime(NOW)));
-        Rules throttled = before.apply(throttle("a", null, null, null)).rules();
-        assertThat(before.skipsSameHosts(throttled)).isTrue();
+        Rules throttled = before.applyCommand(throttle("a", null, null, null)).rules();
+        assertThat(before.hasSameSkippedHosts(throttled)).isTrue();
         assertThat(before.hasSkippedHosts()).isTrue();
-        Rules recovered = before.apply(new RuleCommand.RecoverHost("h", RuleOrigin.ofTime(NOW)))
+        Rules recovered = before.applyCommand(new RuleCommand.RecoverHost("h", RuleOrigin.ofTime(NOW)))
                 .rules();
-        assertThat(before.skipsSameHosts(recovered)).isFalse();
+        assertThat(before.hasSameSkippedHosts(recovered)).isFalse();
         assertThat(recovered.hasSkippedHosts()).isFalse();
-        assertThat(recovered.skipsSameHosts(Rules.NONE)).isTrue();
-        Rules longer = before.apply(new RuleCommand.SkipHost("h", TEN_MINUTES, RuleOrigin.ofTime(NOW)))
+        assertThat(recovered.hasSameSkippedHosts(Rules.NONE)).isTrue();
+        Rules longer = before.applyCommand(new RuleCommand.SkipHost("h", TEN_MINUTES, RuleOrigin.ofTime(NOW)))
                 .rules();
-        assertThat(before.skipsSameHosts(longer)).isFalse();
+        assertThat(before.hasSameSkippedHosts(longer)).isFalse();
     }
 }

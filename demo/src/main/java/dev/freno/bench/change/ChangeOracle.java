@@ -1,6 +1,6 @@
 package dev.freno.bench.change;
 
-import dev.freno.bench.change.JobCaseRunner.Outcome;
+import dev.freno.bench.change.JobCaseRunner.JobOutcome;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -24,10 +24,10 @@ public final class ChangeOracle implements AutoCloseable {
     private static final int LONGEST_LINE = 400;
     private static final int LONGEST_REFUSAL = 90;
 
-    private final ServerKind kind;
+    private final DatabaseProduct kind;
     private final TestDatabaseServer server;
-    private final Map<Outcome, Integer> outcomes = new EnumMap<>(Outcome.class);
-    private final Map<InjectedEvent, Integer> events = new EnumMap<>(InjectedEvent.class);
+    private final Map<JobOutcome, Integer> outcomes = new EnumMap<>(JobOutcome.class);
+    private final Map<JobDisturbance, Integer> events = new EnumMap<>(JobDisturbance.class);
     private final Map<String, Integer> refusals = new TreeMap<>();
     private final Map<String, List<Long>> violatingSeeds = new TreeMap<>();
     private int jobs;
@@ -36,30 +36,30 @@ public final class ChangeOracle implements AutoCloseable {
     /**
      * The result of testing one generated job.
      *
-     * @param formatCaseLog a log of the job, its steps, and the events between the steps
+     * @param caseLog a log of the job, its steps, and the events between the steps
      */
-    public record Result(boolean isViolation, String formatCaseLog) {}
+    public record Result(boolean isViolation, String caseLog) {}
 
     /**
      * Starts the database server for the test, which takes a few seconds.
      *
-     * @param mySqlRoot the directory in which MySQL is installed; only read for {@link ServerKind#MYSQL}
+     * @param mySqlRoot the directory in which MySQL is installed; only read for {@link DatabaseProduct#MYSQL}
      */
-    public ChangeOracle(ServerKind kind, Path mySqlRoot) throws SQLException {
+    public ChangeOracle(DatabaseProduct kind, Path mySqlRoot) throws SQLException {
         this.kind = kind;
         this.server = TestDatabaseServer.start(kind, mySqlRoot);
     }
 
     /** Generates the job for this seed, runs the job, and verifies its effects. */
     public Result run(long seed) throws SQLException {
-        JobCase job = JobCaseGenerator.generate(kind, seed);
+        JobTestCase job = JobCaseGenerator.generate(kind, seed);
         jobs++;
         try (JobCaseRunner scenario = new JobCaseRunner(server, job, seed)) {
             try {
-                Outcome outcome = scenario.runCase();
+                JobOutcome outcome = scenario.runCase();
                 recordOutcome(scenario, outcome);
                 return new Result(false, formatCaseLog(seed, job, scenario, outcome.name()));
-            } catch (Guarantee.Violation violation) {
+            } catch (ChangeGuarantee.Violation violation) {
                 violatingSeeds
                         .computeIfAbsent(violation.kind, _ -> new ArrayList<>())
                         .add(seed);
@@ -70,27 +70,28 @@ public final class ChangeOracle implements AutoCloseable {
         }
     }
 
-    private void recordOutcome(JobCaseRunner scenario, Outcome outcome) {
+    private void recordOutcome(JobCaseRunner scenario, JobOutcome outcome) {
         outcomes.merge(outcome, 1, Integer::sum);
-        if (outcome == Outcome.REFUSED || outcome == Outcome.GAVE_UP) {
+        if (outcome == JobOutcome.REFUSED || outcome == JobOutcome.GAVE_UP) {
             String message = scenario.refusalMessage().replaceAll("\\d+", "N").replaceAll("\\s+", " ");
-            refusals.merge(shorten(message, LONGEST_REFUSAL), 1, Integer::sum);
+            refusals.merge(truncateText(message, LONGEST_REFUSAL), 1, Integer::sum);
         } else if (scenario.changedOrderCount() > 0) {
             executed++;
             scenario.injectedEvents().forEach(event -> events.merge(event, 1, Integer::sum));
         }
     }
 
-    private String formatCaseLog(long seed, JobCase job, JobCaseRunner scenario, String end) {
+    private String formatCaseLog(long seed, JobTestCase job, JobCaseRunner scenario, String end) {
         StringBuilder text = new StringBuilder("%s, seed %d: %s\n  %s\n".formatted(kind, seed, end, job));
         scenario.eventLog().stream()
                 .limit(LONGEST_STORY)
-                .forEach(line ->
-                        text.append("  ").append(shorten(line, LONGEST_LINE)).append('\n'));
+                .forEach(line -> text.append("  ")
+                        .append(truncateText(line, LONGEST_LINE))
+                        .append('\n'));
         return text.toString();
     }
 
-    private static String shorten(String text, int length) {
+    private static String truncateText(String text, int length) {
         return text.length() <= length ? text : text.substring(0, length) + "…";
     }
 

@@ -29,7 +29,7 @@ final class ConcurrentWriteGenerator {
         if (now.orders().isEmpty()) {
             return RowGenerator.insertOrders(List.of(rows.generateOrder()));
         }
-        return switch (dice.pick(dice.chanceOneIn(6) ? List.of("orders", "items", "shops") : readTables)) {
+        return switch (dice.pickElement(dice.chanceOneIn(6) ? List.of("orders", "items", "shops") : readTables)) {
             case "items" -> generateItemsWrite(now);
             case "shops" -> generateShopsWrite();
             default -> generateOrdersWrite(now);
@@ -46,20 +46,23 @@ final class ConcurrentWriteGenerator {
     }
 
     private String generateOrdersWrite(TablesSnapshot now) {
-        Row target = pickOrder(now);
-        String column = dice.pick(dice.chanceOneIn(5) ? COLUMNS : readColumns);
+        TableRow target = pickOrder(now);
+        String column = dice.pickElement(dice.chanceOneIn(5) ? COLUMNS : readColumns);
         // Copy the column value from another row that matches the job's WHERE condition. The updated row then moves
         // within the index, but continues to match.
-        Row changed =
-                target.withValue(column, dice.chanceOneIn(2) ? pickOrder(now).get(column) : rows.randomValue(column));
+        TableRow changed = target.withValue(
+                column, dice.chanceOneIn(2) ? pickOrder(now).columnValue(column) : rows.randomValue(column));
         return switch (dice.nextIntBetween(1, 8)) {
-            case 1 -> RowGenerator.insertOrders(List.of(rows.generateOrder().withValue("follows", target.get("n"))));
-            case 2 -> RowGenerator.insertOrders(List.of(rows.generateOrder().withValue(column, target.get(column))));
+            case 1 ->
+                RowGenerator.insertOrders(List.of(rows.generateOrder().withValue("follows", target.columnValue("n"))));
+            case 2 ->
+                RowGenerator.insertOrders(List.of(rows.generateOrder().withValue(column, target.columnValue(column))));
             case 3, 4 ->
                 "delete from orders where n = "
-                        + dice.pick(List.copyOf(now.orders().keySet()));
+                        + dice.pickElement(List.copyOf(now.orders().keySet()));
             default ->
-                "update orders set " + column + " = " + changed.sqlLiteral(column) + " where n = " + target.get("n");
+                "update orders set " + column + " = " + changed.sqlLiteral(column) + " where n = "
+                        + target.columnValue("n");
         };
     }
 
@@ -68,8 +71,9 @@ final class ConcurrentWriteGenerator {
         return switch (dice.nextIntBetween(1, 4)) {
             case 1 ->
                 "delete from items where ordered = "
-                        + dice.pick(List.copyOf(now.orders().keySet()));
-            case 2 -> "update items set note = '" + dice.pick(List.of("late", "sent")) + "' where ordered = " + order;
+                        + dice.pickElement(List.copyOf(now.orders().keySet()));
+            case 2 ->
+                "update items set note = '" + dice.pickElement(List.of("late", "sent")) + "' where ordered = " + order;
             default -> "insert into items values " + rows.generateItemValues(order);
         };
     }
@@ -85,11 +89,11 @@ final class ConcurrentWriteGenerator {
     }
 
     /** Picks a random row of {@code orders}, usually one that matches the job's condition. */
-    private Row pickOrder(TablesSnapshot now) {
-        List<Row> matching = now.orders().values().stream()
+    private TableRow pickOrder(TablesSnapshot now) {
+        List<TableRow> matching = now.orders().values().stream()
                 .filter(order -> now.matching().contains(order.intValue("n")))
                 .toList();
-        return dice.pick(
+        return dice.pickElement(
                 matching.isEmpty() || dice.chanceOneIn(4)
                         ? List.copyOf(now.orders().values())
                         : matching);

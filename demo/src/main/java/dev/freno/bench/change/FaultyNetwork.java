@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class FaultyNetwork implements AutoCloseable {
     private final TestDatabaseServer server;
-    private final Account account;
+    private final TestAccount account;
     private final List<String> settings;
     private final List<Session> sessions = new ArrayList<>();
-    private @Nullable Fault planned;
+    private @Nullable ConnectionLoss planned;
     private int statementsBeforeFault;
     private int faults;
 
-    enum Fault {
+    enum ConnectionLoss {
         /** The connection is lost before the next COMMIT reaches the server. */
         BEFORE_COMMIT,
         /** The server commits, but the connection is lost before the job receives the response. */
@@ -39,7 +39,7 @@ final class FaultyNetwork implements AutoCloseable {
      *
      * @param settings SQL statements to execute on each new connection
      */
-    FaultyNetwork(TestDatabaseServer server, Account account, List<String> settings) {
+    FaultyNetwork(TestDatabaseServer server, TestAccount account, List<String> settings) {
         this.server = server;
         this.account = account;
         this.settings = settings;
@@ -57,9 +57,9 @@ final class FaultyNetwork implements AutoCloseable {
     /**
      * Schedules the loss of the job's connection.
      *
-     * @param statements the number of statements that succeed before an {@link Fault#AFTER_STATEMENT} fault
+     * @param statements the number of statements that succeed before an {@link ConnectionLoss#AFTER_STATEMENT} fault
      */
-    void scheduleFault(Fault fault, int statements) {
+    void scheduleFault(ConnectionLoss fault, int statements) {
         planned = fault;
         statementsBeforeFault = statements;
     }
@@ -131,11 +131,11 @@ final class FaultyNetwork implements AutoCloseable {
                 throw connectionLostException();
             }
             boolean isCommit = method.getName().equals("commit");
-            if (isCommit && planned == Fault.BEFORE_COMMIT) {
+            if (isCommit && planned == ConnectionLoss.BEFORE_COMMIT) {
                 throw dropConnection();
             }
             Object result = invokeOnTarget(real, method, arguments);
-            if (isCommit && planned == Fault.AFTER_COMMIT) {
+            if (isCommit && planned == ConnectionLoss.AFTER_COMMIT) {
                 throw dropConnection();
             }
             return result instanceof Statement statement
@@ -151,7 +151,7 @@ final class FaultyNetwork implements AutoCloseable {
                 throw connectionLostException();
             }
             Object result = invokeOnTarget(statement, method, arguments);
-            if (executes && planned == Fault.AFTER_STATEMENT && statementsBeforeFault-- == 0) {
+            if (executes && planned == ConnectionLoss.AFTER_STATEMENT && statementsBeforeFault-- == 0) {
                 throw dropConnection();
             }
             return result;

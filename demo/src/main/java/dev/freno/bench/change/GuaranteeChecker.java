@@ -1,8 +1,8 @@
 package dev.freno.bench.change;
 
-import dev.freno.bench.change.JobCase.Action;
-import dev.freno.bench.change.JobCase.ConditionInput;
-import dev.freno.bench.change.Schema.ForeignKey;
+import dev.freno.bench.change.JobTestCase.ConditionInput;
+import dev.freno.bench.change.JobTestCase.JobAction;
+import dev.freno.bench.change.TestSchema.ForeignKey;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -34,7 +34,7 @@ final class GuaranteeChecker {
     /** The maximum number of characters that a finished job may leave in freno's checkpoint tables. */
     private static final int LEFT_CHARACTERS = 16 * 1024;
 
-    private final JobCase job;
+    private final JobTestCase job;
     private final TestDatabase shop;
     private final TestDatabase untouched;
     private final String condition;
@@ -52,7 +52,7 @@ final class GuaranteeChecker {
     /** The rows that one step of the job has changed: the numbers of the orders, and the count of deleted items. */
     record ChangedRows(Set<Integer> orders, int items) {}
 
-    GuaranteeChecker(JobCase job, TestDatabaseServer server) throws SQLException {
+    GuaranteeChecker(JobTestCase job, TestDatabaseServer server) throws SQLException {
         this.job = job;
         this.shop = server.jobDatabase();
         this.untouched = server.controlDatabase();
@@ -71,16 +71,16 @@ final class GuaranteeChecker {
     }
 
     /** Rereads the tables after other sessions have written, so that their writes are not attributed to the job. */
-    void observeWrites() throws SQLException {
+    void recordConcurrentWrites() throws SQLException {
         TablesSnapshot before = now;
         now = shop.snapshot(condition);
         wouldMatch = untouched.findMatchingOrders(condition);
-        Set<Integer> withNewKeys = filter(
+        Set<Integer> withNewKeys = filterToSortedSet(
                 now.orders().keySet(),
                 n -> before.orders().containsKey(n)
                         && !rowByNumber(before.orders(), n)
-                                .get("stage")
-                                .equals(rowByNumber(now.orders(), n).get("stage")));
+                                .columnValue("stage")
+                                .equals(rowByNumber(now.orders(), n).columnValue("stage")));
         matchedThroughout.removeAll(withNewKeys);
         wouldHaveMatchedThroughout.removeAll(withNewKeys);
         matchedThroughout.retainAll(now.matching());
@@ -109,15 +109,15 @@ final class GuaranteeChecker {
             direct.removeIf(n -> orders.contains(rowByNumber(before.orders(), n).intValue("follows")));
         }
         requireNoWrongRows(
-                filter(direct, n -> !allowed.contains(n)),
-                Guarantee.STILL_MATCHING,
+                filterToSortedSet(direct, n -> !allowed.contains(n)),
+                ChangeGuarantee.STILL_MATCHING,
                 "changed orders that do not match");
-        int items = checkItems(before, orders, allowed);
+        int items = verifyChildRowChanges(before, orders, allowed);
         if (direct.size() > CHUNK_TOLERANCE * job.chunkRows()) {
-            throw Guarantee.BOUNDED.violation("changed more orders than a chunk has", direct);
+            throw ChangeGuarantee.BOUNDED.newViolation("changed more orders than a chunk has", direct);
         }
         if (job.deletesChildrenFirst() && orders.size() + items > FAMILY_ROWS) {
-            throw Guarantee.BOUNDED.violation("deleted more children than a chunk has", items);
+            throw ChangeGuarantee.BOUNDED.newViolation("deleted more children than a chunk has", items);
         }
         if (job.hasLongKeys()) {
             checkCheckpointWrites();
@@ -130,25 +130,31 @@ final class GuaranteeChecker {
         TablesSnapshot before = now;
         now = shop.snapshot(condition);
         Set<Integer> deleted =
-                filter(before.orders().keySet(), n -> !now.orders().containsKey(n));
-        Set<Integer> updated =
-                filter(before.orders().keySet(), n -> isUpdated(rowByNumber(before.orders(), n), deleted));
-        Set<Integer> copied = checkCopies(before);
-        if (job.action() == Action.MOVE) {
+                filterToSortedSet(before.orders().keySet(), n -> !now.orders().containsKey(n));
+        Set<Integer> updated = filterToSortedSet(
+                before.orders().keySet(), n -> wasOrderUpdated(rowByNumber(before.orders(), n), deleted));
+        Set<Integer> copied = verifyArchivedRows(before);
+        if (job.action() == JobAction.MOVE) {
             requireNoWrongRows(
-                    filter(deleted, n -> !copied.contains(n)), Guarantee.ONCE, "deleted orders without a copy");
+                    filterToSortedSet(deleted, n -> !copied.contains(n)),
+                    ChangeGuarantee.ONCE,
+                    "deleted orders without a copy");
             requireNoWrongRows(
-                    filter(copied, n -> !deleted.contains(n)), Guarantee.ONCE, "copied orders that it did not delete");
+                    filterToSortedSet(copied, n -> !deleted.contains(n)),
+                    ChangeGuarantee.ONCE,
+                    "copied orders that it did not delete");
         }
-        requireNoWrongRows(job.deletesOrders() ? Set.of() : deleted, Guarantee.STILL_MATCHING, "deleted orders");
-        requireNoWrongRows(job.copiesOrders() ? Set.of() : copied, Guarantee.STILL_MATCHING, "copied orders");
+        requireNoWrongRows(job.deletesOrders() ? Set.of() : deleted, ChangeGuarantee.STILL_MATCHING, "deleted orders");
+        requireNoWrongRows(job.copiesOrders() ? Set.of() : copied, ChangeGuarantee.STILL_MATCHING, "copied orders");
         requireNoWrongRows(
-                job.action() == Action.UPDATE ? Set.of() : updated, Guarantee.STILL_MATCHING, "updated orders");
+                job.action() == JobAction.UPDATE ? Set.of() : updated,
+                ChangeGuarantee.STILL_MATCHING,
+                "updated orders");
         Set<Integer> orders = job.deletesOrders() ? deleted : job.copiesOrders() ? copied : updated;
-        requireNoWrongRows(filter(orders, changed::contains), Guarantee.ONCE, "changed orders twice");
+        requireNoWrongRows(filterToSortedSet(orders, changed::contains), ChangeGuarantee.ONCE, "changed orders twice");
         requireNoWrongRows(
-                filter(updated, n -> rowByNumber(now.orders(), n).intValue("times") > 1),
-                Guarantee.ONCE,
+                filterToSortedSet(updated, n -> rowByNumber(now.orders(), n).intValue("times") > 1),
+                ChangeGuarantee.ONCE,
                 "changed orders twice");
         changed.addAll(orders);
         matchedThroughout.retainAll(now.matching());
@@ -156,25 +162,25 @@ final class GuaranteeChecker {
     }
 
     /** Returns whether an order's values have changed, ignoring a reference cleared by {@code ON DELETE SET NULL}. */
-    private boolean isUpdated(Row before, Set<Integer> deleted) {
-        Row after = now.orders().get(before.intValue("n"));
+    private boolean wasOrderUpdated(TableRow before, Set<Integer> deleted) {
+        TableRow after = now.orders().get(before.intValue("n"));
         boolean isCleared =
                 job.schema().follows() == ForeignKey.SET_NULL && deleted.contains(before.intValue("follows"));
-        return after != null && !after.equals(isCleared ? before.withValue("follows", Row.NULL) : before);
+        return after != null && !after.equals(isCleared ? before.withValue("follows", TableRow.NULL) : before);
     }
 
     /** Verifies that each newly archived order was copied once and with all its values, and returns those orders. */
-    private Set<Integer> checkCopies(TablesSnapshot before) {
-        List<Row> added = new ArrayList<>(now.archive());
+    private Set<Integer> verifyArchivedRows(TablesSnapshot before) {
+        List<TableRow> added = new ArrayList<>(now.archive());
         before.archive().forEach(added::remove);
         Set<Integer> copied = new TreeSet<>();
-        for (Row copy : added) {
-            Row original = before.orders().get(copy.intValue("n"));
+        for (TableRow copy : added) {
+            TableRow original = before.orders().get(copy.intValue("n"));
             if (!copy.equals(original)) {
-                throw Guarantee.ONCE.violation("copied an order with other values", original + " as " + copy);
+                throw ChangeGuarantee.ONCE.newViolation("copied an order with other values", original + " as " + copy);
             }
             if (!copied.add(copy.intValue("n"))) {
-                throw Guarantee.ONCE.violation("changed orders twice", copy);
+                throw ChangeGuarantee.ONCE.newViolation("changed orders twice", copy);
             }
         }
         return copied;
@@ -184,23 +190,25 @@ final class GuaranteeChecker {
      * Verifies that a step of the job changed child rows (table {@code items}) only if their parent row matches the
      * WHERE condition. Returns the number of deleted child rows.
      */
-    private int checkItems(TablesSnapshot before, Set<Integer> orders, Set<Integer> allowed) {
+    private int verifyChildRowChanges(TablesSnapshot before, Set<Integer> orders, Set<Integer> allowed) {
         Set<Integer> deleted =
-                filter(before.items().keySet(), id -> !now.items().containsKey(id));
+                filterToSortedSet(before.items().keySet(), id -> !now.items().containsKey(id));
         requireNoWrongRows(
-                job.action() == Action.MOVE ? deleted : Set.of(), Guarantee.ONCE, "deleted items without a copy");
+                job.action() == JobAction.MOVE ? deleted : Set.of(),
+                ChangeGuarantee.ONCE,
+                "deleted items without a copy");
         Set<Integer> parents = new HashSet<>(job.deletesOrders() ? orders : Set.of());
-        if (job.action() == Action.DELETE_WITH_ITEMS) {
+        if (job.action() == JobAction.DELETE_WITH_ITEMS) {
             parents.addAll(allowed);
         }
-        Set<Integer> touched = filter(
+        Set<Integer> touched = filterToSortedSet(
                 before.items().keySet(),
                 id -> !rowByNumber(before.items(), id).equals(now.items().get(id)));
         requireNoWrongRows(
-                filter(
+                filterToSortedSet(
                         touched,
                         id -> !parents.contains(rowByNumber(before.items(), id).intValue("ordered"))),
-                Guarantee.STILL_MATCHING,
+                ChangeGuarantee.STILL_MATCHING,
                 "changed items of orders that do not match");
         return deleted.size();
     }
@@ -209,10 +217,10 @@ final class GuaranteeChecker {
         Set<String> before = checkpointRows;
         Set<String> after = shop.checkpointRows();
         checkpointRows = after;
-        int written = totalLength(filter(after, row -> !before.contains(row)));
-        int removed = totalLength(filter(before, row -> !after.contains(row)));
+        int written = countCharacters(filterToSortedSet(after, row -> !before.contains(row)));
+        int removed = countCharacters(filterToSortedSet(before, row -> !after.contains(row)));
         if (Math.max(written, removed) > CHECKPOINT_CHARACTERS) {
-            throw Guarantee.BOUNDED.violation(
+            throw ChangeGuarantee.BOUNDED.newViolation(
                     "changed too much of its own tables in one step",
                     written + " characters written, " + removed + " removed");
         }
@@ -221,38 +229,40 @@ final class GuaranteeChecker {
     /**
      * Returns the orders that matched throughout the job but were not changed, for one tenant or, if empty, for all.
      */
-    Set<Integer> missedOrders(String tenant) {
-        return filter(
+    Set<Integer> findMissedOrderRows(String tenant) {
+        return filterToSortedSet(
                 now.orders().keySet(),
                 n -> (matchedThroughout.contains(n) || wouldHaveMatchedThroughout.contains(n))
                         && !changed.contains(n)
                         && (tenant.isEmpty()
-                                || rowByNumber(now.orders(), n).get("tenant").equals(tenant)));
+                                || rowByNumber(now.orders(), n)
+                                        .columnValue("tenant")
+                                        .equals(tenant)));
     }
 
     void checkKeyListIsRemoved() throws SQLException {
-        int left = job.hasLongKeys() ? totalLength(shop.checkpointRows()) : 0;
+        int left = job.hasLongKeys() ? countCharacters(shop.checkpointRows()) : 0;
         if (left > LEFT_CHARACTERS) {
-            throw Guarantee.BOUNDED.violation("left its key list behind", left + " characters");
+            throw ChangeGuarantee.BOUNDED.newViolation("left its key list behind", left + " characters");
         }
     }
 
     /** Runs the job's SQL without chunks in the control database, and verifies that both databases are then equal. */
     void checkSameResultAsPlainSql() throws SQLException {
-        untouched.execute(job.referenceStatements(wouldMatch));
+        untouched.execute(job.expectedResultSql(wouldMatch));
         TablesSnapshot plain = untouched.snapshot("false");
         requireSameRows("orders", plain.orders().values(), now.orders().values());
         requireSameRows("items", plain.items().values(), now.items().values());
         requireSameRows("old_orders", plain.archive(), now.archive());
     }
 
-    private static void requireSameRows(String table, Collection<Row> expected, Collection<Row> found) {
-        List<Row> missing = new ArrayList<>(expected);
+    private static void requireSameRows(String table, Collection<TableRow> expected, Collection<TableRow> found) {
+        List<TableRow> missing = new ArrayList<>(expected);
         missing.removeAll(new HashSet<>(found));
-        List<Row> extra = new ArrayList<>(found);
+        List<TableRow> extra = new ArrayList<>(found);
         extra.removeAll(new HashSet<>(expected));
         if (!missing.isEmpty() || !extra.isEmpty()) {
-            throw Guarantee.SAME_RESULT.violation(
+            throw ChangeGuarantee.SAME_RESULT.newViolation(
                     table + " differs from the plain statement's",
                     "%d rows are missing, such as %s; %d should not be there, such as %s"
                             .formatted(
@@ -264,21 +274,21 @@ final class GuaranteeChecker {
     }
 
     /** Fails the test case with a violation of the given guarantee if any wrong rows were found. */
-    static void requireNoWrongRows(Set<Integer> wrongRows, Guarantee property, String what) {
+    static void requireNoWrongRows(Set<Integer> wrongRows, ChangeGuarantee property, String what) {
         if (!wrongRows.isEmpty()) {
-            throw property.violation(what, wrongRows);
+            throw property.newViolation(what, wrongRows);
         }
     }
 
-    private static Row rowByNumber(Map<Integer, Row> rows, int number) {
+    private static TableRow rowByNumber(Map<Integer, TableRow> rows, int number) {
         return Objects.requireNonNull(rows.get(number));
     }
 
-    private static int totalLength(Set<String> rows) {
+    private static int countCharacters(Set<String> rows) {
         return rows.stream().mapToInt(String::length).sum();
     }
 
-    private static <T extends Comparable<T>> Set<T> filter(Set<T> all, Predicate<T> wanted) {
+    private static <T extends Comparable<T>> Set<T> filterToSortedSet(Set<T> all, Predicate<T> wanted) {
         Set<T> found = new TreeSet<>();
         all.stream().filter(wanted).forEach(found::add);
         return found;

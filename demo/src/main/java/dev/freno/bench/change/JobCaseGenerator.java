@@ -1,9 +1,9 @@
 package dev.freno.bench.change;
 
-import dev.freno.bench.change.JobCase.Action;
-import dev.freno.bench.change.JobCase.ConditionInput;
-import dev.freno.bench.change.Schema.ForeignKey;
-import dev.freno.bench.change.Schema.SpecialFeature;
+import dev.freno.bench.change.JobTestCase.ConditionInput;
+import dev.freno.bench.change.JobTestCase.JobAction;
+import dev.freno.bench.change.TestSchema.ForeignKey;
+import dev.freno.bench.change.TestSchema.SpecialFeature;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -43,7 +43,7 @@ final class JobCaseGenerator {
             total < (select avg(quota) from shops)
             """;
 
-    private static final String ITEM_CONDITIONS = CommandGenerator.NO_ITEMS + "\n" + """
+    private static final String ITEM_CONDITIONS = ChangeArgumentsGenerator.NO_ITEMS + "\n" + """
             n not in (select ordered from items where ordered is not null)
             n in (select ordered from items where note = 'late')
             count_items(n) = 0
@@ -85,37 +85,38 @@ final class JobCaseGenerator {
             """;
 
     private final SeededRandom dice;
-    private final Schema schema;
+    private final TestSchema schema;
 
-    private JobCaseGenerator(SeededRandom dice, Schema schema) {
+    private JobCaseGenerator(SeededRandom dice, TestSchema schema) {
         this.dice = dice;
         this.schema = schema;
     }
 
-    static JobCase generate(ServerKind server, long seed) {
-        Schema schema = Schema.generate(server, new SeededRandom(Math.floorDiv(seed, SEEDS_PER_SCHEMA)).split());
+    static JobTestCase generate(DatabaseProduct server, long seed) {
+        TestSchema schema =
+                TestSchema.generate(server, new SeededRandom(Math.floorDiv(seed, SEEDS_PER_SCHEMA)).split());
         return new JobCaseGenerator(new SeededRandom(seed), schema).generate();
     }
 
-    private JobCase generate() {
-        Action action = pickAction();
+    private JobTestCase generate() {
+        JobAction action = pickAction();
         ConditionInput reads = pickConditionInput(action);
-        boolean hasLongKeys = schema.key() == Schema.Key.CODE
+        boolean hasLongKeys = schema.key() == TestSchema.PrimaryKeyKind.CODE
                 && reads == ConditionInput.ITS_OWN_TABLE
                 && schema.follows() != ForeignKey.CASCADE
                 && dice.chanceOneIn(3);
         String condition = hasLongKeys ? dice.fillRandomTemplate(LARGE_CONDITIONS) : pickCondition(reads, action);
-        if (schema.items() == ForeignKey.RESTRICT && (action == Action.DELETE || action == Action.MOVE)) {
-            condition = "(" + condition + ") and " + CommandGenerator.NO_ITEMS;
+        if (schema.items() == ForeignKey.RESTRICT && (action == JobAction.DELETE || action == JobAction.MOVE)) {
+            condition = "(" + condition + ") and " + ChangeArgumentsGenerator.NO_ITEMS;
         }
-        String assignments = action == Action.UPDATE ? dice.fillRandomTemplate(ASSIGNMENTS) : "";
-        return new JobCase(
+        String assignments = action == JobAction.UPDATE ? dice.fillRandomTemplate(ASSIGNMENTS) : "";
+        return new JobTestCase(
                 schema,
                 action,
                 reads,
                 condition,
                 assignments,
-                new CommandGenerator(dice, schema, action, reads, condition, assignments).generate(),
+                new ChangeArgumentsGenerator(dice, schema, action, reads, condition, assignments).generate(),
                 pickAccount(action, condition),
                 pickEvents(action, condition),
                 hasLongKeys ? 1_200 : reads == ConditionInput.AN_INDEX ? 120 : dice.nextIntBetween(20, 50),
@@ -123,41 +124,41 @@ final class JobCaseGenerator {
                 hasLongKeys);
     }
 
-    private Action pickAction() {
-        if (schema.key() == Schema.Key.NONE && !dice.chanceOneIn(10)) {
+    private JobAction pickAction() {
+        if (schema.key() == TestSchema.PrimaryKeyKind.NONE && !dice.chanceOneIn(10)) {
             // The table has no unique key, so generate a delete or a move; most other kinds of job need a key.
-            return dice.chanceOneIn(3) ? Action.MOVE : Action.DELETE;
+            return dice.chanceOneIn(3) ? JobAction.MOVE : JobAction.DELETE;
         }
-        if (schema.allowsChildrenFirst() && dice.chanceOneIn(4)) {
-            return Action.DELETE_WITH_ITEMS;
+        if (schema.supportsChildrenFirstDelete() && dice.chanceOneIn(4)) {
+            return JobAction.DELETE_WITH_ITEMS;
         }
         if (schema.quirk() == SpecialFeature.NARROW_ARCHIVE
                 || schema.quirk() == SpecialFeature.GENERATED_COLUMN
                 || schema.preventsSomeDeletes()) {
-            return dice.pick(List.of(Action.MOVE, Action.MOVE, Action.DELETE, Action.UPDATE));
+            return dice.pickElement(List.of(JobAction.MOVE, JobAction.MOVE, JobAction.DELETE, JobAction.UPDATE));
         }
         // Avoid DELETE jobs for this schema: ON DELETE CASCADE could reach a row of "orders" that has child rows in
         // "items", and violate their foreign key even without freno.
         if (schema.items() == ForeignKey.RESTRICT && schema.follows() == ForeignKey.CASCADE) {
-            return dice.chanceOneIn(4) ? Action.COPY : Action.UPDATE;
+            return dice.chanceOneIn(4) ? JobAction.COPY : JobAction.UPDATE;
         }
         // freno must refuse to archive rows if ON DELETE CASCADE would delete other rows with them. So generate fewer
         // archiving jobs for such schemas.
         boolean cascades = schema.items() == ForeignKey.CASCADE || schema.follows() != ForeignKey.NONE;
         if (dice.chanceOneIn(cascades ? 8 : 3)) {
-            return Action.MOVE;
+            return JobAction.MOVE;
         }
         if (dice.chanceOneIn(7)) {
-            return dice.chanceOneIn(3) ? Action.COPY : Action.DELETE_WITH_ITEMS;
+            return dice.chanceOneIn(3) ? JobAction.COPY : JobAction.DELETE_WITH_ITEMS;
         }
-        return dice.chanceOneIn(2) ? Action.DELETE : Action.UPDATE;
+        return dice.chanceOneIn(2) ? JobAction.DELETE : JobAction.UPDATE;
     }
 
-    private ConditionInput pickConditionInput(Action action) {
+    private ConditionInput pickConditionInput(JobAction action) {
         if (schema.hasTenants() || schema.preventsSomeDeletes()) {
             return dice.chanceOneIn(3) ? ConditionInput.OTHER_TABLES : ConditionInput.THE_ROW;
         }
-        if (action == Action.MOVE && dice.chanceOneIn(15)) {
+        if (action == JobAction.MOVE && dice.chanceOneIn(15)) {
             return ConditionInput.CHANCE;
         }
         if (schema.hasIndexes() && dice.chanceOneIn(4)) {
@@ -165,21 +166,21 @@ final class JobCaseGenerator {
         }
         // Jobs that copy rows or delete child rows get no WHERE condition that reads other rows of "orders". In a job
         // with two SQL statements, the second would evaluate that condition against rows that the first has changed.
-        boolean allowsOwnTable = action != Action.DELETE_WITH_ITEMS && action != Action.COPY;
+        boolean allowsOwnTable = action != JobAction.DELETE_WITH_ITEMS && action != JobAction.COPY;
         // If the WHERE condition reads the table that the job changes, freno first collects the keys of all matching
         // rows. freno must therefore refuse such a job on a table without a unique key.
-        return allowsOwnTable && dice.nextIntBetween(1, schema.key() == Schema.Key.NONE ? 30 : 5) <= 2
+        return allowsOwnTable && dice.nextIntBetween(1, schema.key() == TestSchema.PrimaryKeyKind.NONE ? 30 : 5) <= 2
                 ? ConditionInput.ITS_OWN_TABLE
-                : dice.pick(List.of(ConditionInput.THE_ROW, ConditionInput.OTHER_TABLES));
+                : dice.pickElement(List.of(ConditionInput.THE_ROW, ConditionInput.OTHER_TABLES));
     }
 
-    private String pickCondition(ConditionInput reads, Action action) {
+    private String pickCondition(ConditionInput reads, JobAction action) {
         return switch (reads) {
             case THE_ROW -> dice.fillRandomTemplate(ROW_CONDITIONS);
             case AN_INDEX -> dice.fillRandomTemplate(INDEXED_CONDITIONS);
             case OTHER_TABLES ->
                 dice.fillRandomTemplate(
-                        action == Action.DELETE_WITH_ITEMS ? SHOP_CONDITIONS : SHOP_CONDITIONS + ITEM_CONDITIONS);
+                        action == JobAction.DELETE_WITH_ITEMS ? SHOP_CONDITIONS : SHOP_CONDITIONS + ITEM_CONDITIONS);
             case ITS_OWN_TABLE -> dice.fillRandomTemplate(OWN_TABLE_CONDITIONS);
             case CHANCE -> schema.isPostgres() ? "random() < 0.5" : "rand() < 0.5";
         };
@@ -194,25 +195,27 @@ final class JobCaseGenerator {
         return !schema.isPostgres() && condition.contains("count_orders");
     }
 
-    private Account pickAccount(Action action, String condition) {
+    private TestAccount pickAccount(JobAction action, String condition) {
         if (needsDatabasePrivileges(condition)) {
-            return Account.OWNER;
+            return TestAccount.OWNER;
         }
         if (schema.hasTenants() || schema.quirk() == SpecialFeature.POLICY_KEEPS_ROWS) {
-            return Account.COLLEAGUE;
+            return TestAccount.COLLEAGUE;
         }
         // MariaDB hides foreign keys from accounts with only table-level privileges, so freno must refuse archiving
         // jobs of these accounts. Run most archiving jobs as the owner of the database.
-        if (action == Action.MOVE && schema.server() == ServerKind.MARIADB && !dice.chanceOneIn(3)) {
-            return Account.OWNER;
+        if (action == JobAction.MOVE && schema.server() == DatabaseProduct.MARIADB && !dice.chanceOneIn(3)) {
+            return TestAccount.OWNER;
         }
-        return dice.chanceOneIn(10) ? Account.GUEST : dice.chanceOneIn(3) ? Account.COLLEAGUE : Account.OWNER;
+        return dice.chanceOneIn(10)
+                ? TestAccount.GUEST
+                : dice.chanceOneIn(3) ? TestAccount.COLLEAGUE : TestAccount.OWNER;
     }
 
     /** Picks only a few kinds of events for each test case, so that a failure shows which events caused it. */
-    private Set<InjectedEvent> pickEvents(Action action, String condition) {
-        Set<InjectedEvent> events = EnumSet.noneOf(InjectedEvent.class);
-        for (InjectedEvent event : EnumSet.complementOf(EnumSet.of(InjectedEvent.ADVICE))) {
+    private Set<JobDisturbance> pickEvents(JobAction action, String condition) {
+        Set<JobDisturbance> events = EnumSet.noneOf(JobDisturbance.class);
+        for (JobDisturbance event : EnumSet.complementOf(EnumSet.of(JobDisturbance.ADVICE))) {
             int oneIn =
                     switch (event) {
                         case WRITE, CHANGE_KEY -> 2;
@@ -225,13 +228,13 @@ final class JobCaseGenerator {
                 events.add(event);
             }
         }
-        if (schema.key() != Schema.Key.STAGE_AND_ID || action == Action.COPY) {
-            events.remove(InjectedEvent.CHANGE_KEY);
+        if (schema.key() != TestSchema.PrimaryKeyKind.STAGE_AND_ID || action == JobAction.COPY) {
+            events.remove(JobDisturbance.CHANGE_KEY);
         }
         if (schema.hasTenants()
                 || schema.quirk() == SpecialFeature.POLICY_KEEPS_ROWS
                 || needsDatabasePrivileges(condition)) {
-            events.remove(InjectedEvent.CHANGE_ROLE);
+            events.remove(JobDisturbance.CHANGE_ROLE);
         }
         return events;
     }

@@ -1,8 +1,8 @@
 package dev.freno.bench.change;
 
-import dev.freno.bench.change.FaultyNetwork.Fault;
-import dev.freno.bench.change.JobCase.Action;
-import dev.freno.bench.change.Schema.SpecialFeature;
+import dev.freno.bench.change.FaultyNetwork.ConnectionLoss;
+import dev.freno.bench.change.JobTestCase.JobAction;
+import dev.freno.bench.change.TestSchema.SpecialFeature;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -17,7 +17,7 @@ import java.util.Set;
 
 /**
  * Executes one test case: runs the job step by step, injects events between the steps, and follows the command's advice
- * when the job stops. Throws a {@link Guarantee.Violation} if the job violates a guarantee.
+ * when the job stops. Throws a {@link ChangeGuarantee.Violation} if the job violates a guarantee.
  */
 final class JobCaseRunner implements AutoCloseable {
     private static final int MAX_STEPS = 600;
@@ -28,12 +28,12 @@ final class JobCaseRunner implements AutoCloseable {
     private static final String INTEGRITY_VIOLATION = "23";
 
     private final TestDatabaseServer server;
-    private final JobCase job;
+    private final JobTestCase job;
     private final SeededRandom dice;
     private final RowGenerator rows;
     private final ConcurrentWriteGenerator others;
     private final List<String> story = new ArrayList<>();
-    private final Set<InjectedEvent> played = EnumSet.noneOf(InjectedEvent.class);
+    private final Set<JobDisturbance> played = EnumSet.noneOf(JobDisturbance.class);
 
     private final List<CommandRun> started = new ArrayList<>();
     private final List<CommandRun> running = new ArrayList<>();
@@ -53,12 +53,12 @@ final class JobCaseRunner implements AutoCloseable {
     private String jobName = "freno change 0123456789ab";
     private int interruptions;
     private boolean othersHaveWritten;
-    private Outcome outcome = Outcome.DONE;
+    private JobOutcome outcome = JobOutcome.DONE;
     private String refusal = "";
     private Optional<String> keptRowsStatement = Optional.empty();
 
     /** The ways in which a test job can end without violating a guarantee. */
-    enum Outcome {
+    enum JobOutcome {
         /** The job has ended with exit status 0. */
         DONE,
         /**
@@ -74,26 +74,26 @@ final class JobCaseRunner implements AutoCloseable {
     /** One simulated process of {@code freno change}. */
     private final class CommandRun {
         final int number = started.size() + 1;
-        final Account account;
+        final TestAccount account;
         final String tenant;
         final FaultyNetwork network;
-        final EngineRun engine;
+        final SimulatedChangeRun engine;
         final Map<String, Long> ownCounts = new HashMap<>();
         Map<String, Long> totalsAtStart = Map.of();
         int steps;
         boolean diesAtFault;
 
-        CommandRun(Account account, String tenant) {
+        CommandRun(TestAccount account, String tenant) {
             this.account = account;
             this.tenant = tenant;
             this.network = new FaultyNetwork(server, account, sessionSettings(tenant));
-            this.engine = new EngineRun(arguments, jobName, typedNanos, job.chunkRows(), network);
+            this.engine = new SimulatedChangeRun(arguments, jobName, typedNanos, job.chunkRows(), network);
             started.add(this);
         }
     }
 
     /** Prepares a test case by creating and filling its tables. */
-    JobCaseRunner(TestDatabaseServer server, JobCase job, long seed) throws SQLException {
+    JobCaseRunner(TestDatabaseServer server, JobTestCase job, long seed) throws SQLException {
         this.server = server;
         this.job = job;
         this.arguments = job.command().arguments();
@@ -105,7 +105,7 @@ final class JobCaseRunner implements AutoCloseable {
         this.check = fillTables(server, job, rows);
     }
 
-    private static GuaranteeChecker fillTables(TestDatabaseServer server, JobCase job, RowGenerator rows)
+    private static GuaranteeChecker fillTables(TestDatabaseServer server, JobTestCase job, RowGenerator rows)
             throws SQLException {
         List<String> inserts = new ArrayList<>(rows.insertOrdersAndItems());
         inserts.add(rows.insertShops());
@@ -115,14 +115,14 @@ final class JobCaseRunner implements AutoCloseable {
         return new GuaranteeChecker(job, server);
     }
 
-    Outcome runCase() throws SQLException {
-        if (job.events().contains(InjectedEvent.EARLIER_JOB)) {
-            runEarlierJob();
+    JobOutcome runCase() throws SQLException {
+        if (job.events().contains(JobDisturbance.EARLIER_JOB)) {
+            runJobOfOtherAccount();
         }
         runToEnd(job.events());
-        if (outcome == Outcome.DONE && job.events().contains(InjectedEvent.NEXT_NIGHT)) {
+        if (outcome == JobOutcome.DONE && job.events().contains(JobDisturbance.NEXT_NIGHT)) {
             story.add("next night: the tables are filled again");
-            played.add(InjectedEvent.NEXT_NIGHT);
+            played.add(JobDisturbance.NEXT_NIGHT);
             server.jobDatabase().deleteAllRows();
             server.controlDatabase().deleteAllRows();
             check = fillTables(server, job, rows);
@@ -139,7 +139,7 @@ final class JobCaseRunner implements AutoCloseable {
         return story;
     }
 
-    Set<InjectedEvent> injectedEvents() {
+    Set<JobDisturbance> injectedEvents() {
         return played;
     }
 
@@ -161,49 +161,52 @@ final class JobCaseRunner implements AutoCloseable {
                 && !job.schema().isPostgres()) {
             settings.add("set sql_mode = ''");
         }
-        if (job.reads() == JobCase.ConditionInput.AN_INDEX && job.schema().isPostgres()) {
+        if (job.reads() == JobTestCase.ConditionInput.AN_INDEX && job.schema().isPostgres()) {
             settings.add("set enable_seqscan = off"); // Make PostgreSQL use the index, as it would for a large table.
         }
         return settings;
     }
 
-    private void runEarlierJob() throws SQLException {
-        Account account = job.account() == Account.OWNER ? Account.COLLEAGUE : Account.OWNER;
+    private void runJobOfOtherAccount() throws SQLException {
+        TestAccount account = job.account() == TestAccount.OWNER ? TestAccount.COLLEAGUE : TestAccount.OWNER;
         List<String> other = List.of("--update", "shops", "--set", "quota = quota + 0", "--where", "true");
         try (FaultyNetwork network = new FaultyNetwork(server, account, List.of());
-                EngineRun earlier = new EngineRun(other, "earlier", typedNanos, RowGenerator.SHOPS, network)) {
-            ObservedStep progress = earlier.runNextStep();
-            for (int step = 0; progress instanceof ObservedStep.Running && step < MAX_STEPS; step++) {
+                SimulatedChangeRun earlier =
+                        new SimulatedChangeRun(other, "earlier", typedNanos, RowGenerator.SHOPS, network)) {
+            JobStepResult progress = earlier.runNextStep();
+            for (int step = 0; progress instanceof JobStepResult.Running && step < MAX_STEPS; step++) {
                 progress = earlier.runNextStep();
             }
-            if (!(progress instanceof ObservedStep.Finished)) {
-                throw Guarantee.TRUE_REPORT.violation("failed without a cause", "the earlier job: " + progress);
+            if (!(progress instanceof JobStepResult.Finished)) {
+                throw ChangeGuarantee.TRUE_REPORT.newViolation(
+                        "failed without a cause", "the earlier job: " + progress);
             }
         }
         story.add(account.userName() + " has run another job before");
-        played.add(InjectedEvent.EARLIER_JOB);
+        played.add(JobDisturbance.EARLIER_JOB);
     }
 
-    private void runToEnd(Set<InjectedEvent> events) throws SQLException {
+    private void runToEnd(Set<JobDisturbance> events) throws SQLException {
         boolean hasTenants = job.schema().hasTenants();
-        running.add(new CommandRun(job.account(), hasTenants ? Account.COLLEAGUE.userName() : ""));
+        running.add(new CommandRun(job.account(), hasTenants ? TestAccount.COLLEAGUE.userName() : ""));
         if (hasTenants) {
-            Account second = job.schema().quirk() == SpecialFeature.TENANTS_BY_ROLE ? Account.NEIGHBOUR : job.account();
-            waiting.add(new CommandRun(second, Account.NEIGHBOUR.userName()));
+            TestAccount second =
+                    job.schema().quirk() == SpecialFeature.TENANTS_BY_ROLE ? TestAccount.NEIGHBOUR : job.account();
+            waiting.add(new CommandRun(second, TestAccount.NEIGHBOUR.userName()));
         }
-        if (events.contains(InjectedEvent.LOSE_CONNECTION) && dice.chanceOneIn(3)) {
+        if (events.contains(JobDisturbance.LOSE_CONNECTION) && dice.chanceOneIn(3)) {
             // Schedule the connection loss before the job starts, so that the loss hits the job's preparatory queries
             // or its first write.
             scheduleConnectionLoss(running.getFirst(), false);
         }
         for (int step = 0; !running.isEmpty() || !waiting.isEmpty(); step++) {
             if (step == MAX_STEPS) {
-                throw Guarantee.TRUE_REPORT.violation("never ends", story.getLast());
+                throw ChangeGuarantee.TRUE_REPORT.newViolation("never ends", story.getLast());
             }
             if (running.isEmpty()) {
                 running.add(waiting.remove());
             }
-            CommandRun run = dice.pick(running);
+            CommandRun run = dice.pickElement(running);
             runAndCheckStep(run);
             if (running.contains(run)) {
                 injectEvents(events, run);
@@ -218,40 +221,42 @@ final class JobCaseRunner implements AutoCloseable {
             run.totalsAtStart = Map.copyOf(tenantTotals);
         }
         int faultsBefore = run.network.faultCount();
-        ObservedStep progress = run.engine.runNextStep();
+        JobStepResult progress = run.engine.runNextStep();
         story.add("run " + run.number + ": " + progress);
         GuaranteeChecker.ChangedRows changes = check.checkStep();
         if (!changes.orders().isEmpty()) {
             story.add("  changed the orders "
                     + (job.hasLongKeys() ? changes.orders().size() : changes.orders()));
         }
-        for (String table : countedTables()) {
+        for (String table : tablesWithRowCounts()) {
             long count =
                     table.equals("items") ? changes.items() : changes.orders().size();
             run.ownCounts.merge(table, count, Long::sum);
             tenantTotals.merge(table, count, Long::sum);
         }
         switch (progress) {
-            case ObservedStep.Running _ -> {
-                if (run.diesAtFault && run.network.faultCount() > faultsBefore && run.engine.advisesSameCommand()) {
-                    played.add(InjectedEvent.KILL);
+            case JobStepResult.Running _ -> {
+                if (run.diesAtFault
+                        && run.network.faultCount() > faultsBefore
+                        && run.engine.advisesRerunningCommand()) {
+                    played.add(JobDisturbance.KILL);
                     stopAndResume(run, run.account);
                 }
             }
-            case ObservedStep.Finished finished -> {
+            case JobStepResult.Finished finished -> {
                 endRun(run);
-                checkReport(run, finished);
+                verifyFinalReport(run, finished);
             }
-            case ObservedStep.Refused(String message, List<String> advice) -> {
-                if (!followAdvice(run, advice)) {
+            case JobStepResult.Refused(String message, List<String> advice) -> {
+                if (!runSuggestedCommand(run, advice)) {
                     checkErrorIsJustified(run, message, true);
                 }
             }
-            case ObservedStep.Failed(String message) -> checkErrorIsJustified(run, message, false);
+            case JobStepResult.Failed(String message) -> checkErrorIsJustified(run, message, false);
         }
     }
 
-    private List<String> countedTables() {
+    private List<String> tablesWithRowCounts() {
         return switch (job.action()) {
             case DELETE, UPDATE -> List.of("orders");
             case MOVE -> List.of("orders", "old_orders");
@@ -260,25 +265,27 @@ final class JobCaseRunner implements AutoCloseable {
         };
     }
 
-    private void injectEvents(Set<InjectedEvent> events, CommandRun run) throws SQLException {
-        if (events.contains(InjectedEvent.WRITE) && dice.chanceOneIn(2)) {
-            writeFromOtherSession(InjectedEvent.WRITE);
+    private void injectEvents(Set<JobDisturbance> events, CommandRun run) throws SQLException {
+        if (events.contains(JobDisturbance.WRITE) && dice.chanceOneIn(2)) {
+            writeFromOtherSession(JobDisturbance.WRITE);
         }
-        if (events.contains(InjectedEvent.CHANGE_KEY) && dice.chanceOneIn(3)) {
-            writeFromOtherSession(InjectedEvent.CHANGE_KEY);
+        if (events.contains(JobDisturbance.CHANGE_KEY) && dice.chanceOneIn(3)) {
+            writeFromOtherSession(JobDisturbance.CHANGE_KEY);
         }
-        List<InjectedEvent> possible =
-                events.stream().filter(event -> canInterrupt(event, run)).toList();
+        List<JobDisturbance> possible = events.stream()
+                .filter(event -> canEventInterruptRun(event, run))
+                .toList();
         if (possible.isEmpty() || interruptions == MAX_INTERRUPTIONS || !dice.chanceOneIn(3)) {
             return;
         }
         interruptions++;
-        InjectedEvent event = dice.pick(possible);
+        JobDisturbance event = dice.pickElement(possible);
         switch (event) {
             case STOP -> stopAndResume(run, run.account);
-            case CHANGE_ROLE -> stopAndResume(run, run.account == Account.OWNER ? Account.COLLEAGUE : Account.OWNER);
+            case CHANGE_ROLE ->
+                stopAndResume(run, run.account == TestAccount.OWNER ? TestAccount.COLLEAGUE : TestAccount.OWNER);
             case LOSE_CONNECTION, KILL -> {
-                scheduleConnectionLoss(run, event == InjectedEvent.KILL);
+                scheduleConnectionLoss(run, event == JobDisturbance.KILL);
                 return;
             }
             case SECOND_RUN -> {
@@ -290,9 +297,9 @@ final class JobCaseRunner implements AutoCloseable {
                 TestDatabase shop = server.jobDatabase();
                 story.add(
                         dice.chanceOneIn(2)
-                                ? shop.rewriteOrders()
+                                ? shop.rebuildOrdersTable()
                                 : shop.addIndex(dice.fillRandomTemplate("total\ncreated\ncustomer")));
-                if (run.engine.advisesSameCommand() && !dice.chanceOneIn(3)) {
+                if (run.engine.advisesRerunningCommand() && !dice.chanceOneIn(3)) {
                     stopAndResume(run, run.account);
                 }
             }
@@ -306,18 +313,18 @@ final class JobCaseRunner implements AutoCloseable {
      * Returns whether an event can interrupt this run now. The job is not stopped and resumed if the command has warned
      * that a restart is unsafe.
      */
-    private boolean canInterrupt(InjectedEvent event, CommandRun run) {
+    private boolean canEventInterruptRun(JobDisturbance event, CommandRun run) {
         return switch (event) {
             case LOSE_CONNECTION, KILL, ALTER_TABLE -> true;
-            case STOP, SECOND_RUN -> run.engine.advisesSameCommand();
-            case CHANGE_ROLE -> run.engine.advisesSameCommand() && job.account() != Account.GUEST;
+            case STOP, SECOND_RUN -> run.engine.advisesRerunningCommand();
+            case CHANGE_ROLE -> run.engine.advisesRerunningCommand() && job.account() != TestAccount.GUEST;
             // Reload the table only while rows remain to be changed. After the last chunk, the same command would
             // correctly report that the job is done.
             case RELOAD ->
-                run.engine.advisesSameCommand()
+                run.engine.advisesRerunningCommand()
                         && running.size() == 1
                         && waiting.isEmpty()
-                        && !check.missedOrders(run.tenant).isEmpty();
+                        && !check.findMissedOrderRows(run.tenant).isEmpty();
             case WRITE, CHANGE_KEY, EARLIER_JOB, NEXT_NIGHT, ADVICE -> false;
         };
     }
@@ -326,9 +333,9 @@ final class JobCaseRunner implements AutoCloseable {
      * Executes a few writes of another session. The job takes no step between the writes, so they act like one
      * transaction.
      */
-    private void writeFromOtherSession(InjectedEvent event) throws SQLException {
+    private void writeFromOtherSession(JobDisturbance event) throws SQLException {
         for (int left = dice.nextIntBetween(1, 3); left > 0; left--) {
-            String sql = event == InjectedEvent.WRITE
+            String sql = event == JobDisturbance.WRITE
                     ? others.generateWrite(check.currentSnapshot())
                     : others.generateKeyUpdate(check.currentSnapshot());
             try {
@@ -346,16 +353,16 @@ final class JobCaseRunner implements AutoCloseable {
             played.add(event);
             othersHaveWritten = true;
         }
-        check.observeWrites();
+        check.recordConcurrentWrites();
     }
 
     private void scheduleConnectionLoss(CommandRun run, boolean dies) {
-        Fault fault = dice.pick(List.of(Fault.values()));
+        ConnectionLoss fault = dice.pickElement(List.of(ConnectionLoss.values()));
         int statements = dice.nextIntBetween(0, run.steps == 0 ? 30 : 6);
         run.network.scheduleFault(fault, statements);
         run.diesAtFault = dies;
         story.add("run " + run.number + " will " + (dies ? "be killed " : "lose its connection ") + fault
-                + (fault == Fault.AFTER_STATEMENT ? " " + (statements + 1) : ""));
+                + (fault == ConnectionLoss.AFTER_STATEMENT ? " " + (statements + 1) : ""));
     }
 
     private void truncateAndReload(CommandRun run) throws SQLException {
@@ -367,12 +374,12 @@ final class JobCaseRunner implements AutoCloseable {
         }
         story.add("run " + run.number + " is stopped; orders is truncated and loaded again");
         othersHaveWritten = true;
-        check.observeWrites();
+        check.recordConcurrentWrites();
         check.expectMatchingRows();
         running.add(new CommandRun(run.account, run.tenant));
     }
 
-    private void stopAndResume(CommandRun run, Account account) throws SQLException {
+    private void stopAndResume(CommandRun run, TestAccount account) throws SQLException {
         endRun(run);
         CommandRun resumed = new CommandRun(account, run.tenant);
         story.add("run " + run.number + " is stopped; " + account.userName() + " types run " + resumed.number);
@@ -382,7 +389,7 @@ final class JobCaseRunner implements AutoCloseable {
     private void endRun(CommandRun run) throws SQLException {
         running.remove(run);
         if (run.network.faultCount() > 0) {
-            played.add(InjectedEvent.LOSE_CONNECTION);
+            played.add(JobDisturbance.LOSE_CONNECTION);
         }
         run.engine.close();
         run.network.close();
@@ -392,19 +399,20 @@ final class JobCaseRunner implements AutoCloseable {
      * Verifies that freno accepts the command that it suggested. Returns true if the suggested command does the same
      * job, and has been started in place of the refused run.
      */
-    private boolean followAdvice(CommandRun refused, List<String> advice) throws SQLException {
+    private boolean runSuggestedCommand(CommandRun refused, List<String> advice) throws SQLException {
         if (advice.isEmpty()) {
             return false;
         }
         endRun(refused);
         try (FaultyNetwork network = new FaultyNetwork(server, refused.account, sessionSettings(refused.tenant));
-                EngineRun advised = new EngineRun(advice, jobName, typedNanos, job.chunkRows(), network)) {
-            ObservedStep first = advised.runNextStep();
-            if (first instanceof ObservedStep.Refused || first instanceof ObservedStep.Failed) {
-                throw Guarantee.TRUE_REPORT.violation("advised a command that it refuses", first);
+                SimulatedChangeRun advised =
+                        new SimulatedChangeRun(advice, jobName, typedNanos, job.chunkRows(), network)) {
+            JobStepResult first = advised.runNextStep();
+            if (first instanceof JobStepResult.Refused || first instanceof JobStepResult.Failed) {
+                throw ChangeGuarantee.TRUE_REPORT.newViolation("advised a command that it refuses", first);
             }
         }
-        played.add(InjectedEvent.ADVICE);
+        played.add(JobDisturbance.ADVICE);
         if (!job.command().needsAdvice()) {
             return false;
         }
@@ -416,7 +424,9 @@ final class JobCaseRunner implements AutoCloseable {
     /** Verifies that a job had a valid reason to end with an error, and follows the advice in the error message. */
     private void checkErrorIsJustified(CommandRun run, String message, boolean isOwnMessage) throws SQLException {
         endRun(run);
-        if (isOwnMessage && played.contains(InjectedEvent.RELOAD) && EngineRun.advisesAnotherName(message)) {
+        if (isOwnMessage
+                && played.contains(JobDisturbance.RELOAD)
+                && SimulatedChangeRun.advisesAnotherJobName(message)) {
             jobName += "+";
             running.add(new CommandRun(run.account, run.tenant));
             return;
@@ -431,29 +441,31 @@ final class JobCaseRunner implements AutoCloseable {
             return;
         }
         boolean isFirstOfTenant = started.stream()
-                .noneMatch(other -> other.tenant.equals(run.tenant) && other.engine.wasAccepted() && other != run);
+                .noneMatch(other -> other.tenant.equals(run.tenant) && other.engine.wasJobAccepted() && other != run);
         boolean isCommitUnknown = run.network.faultCount() > 0 && !run.engine.hasCheckpoint();
         if (isOwnMessage && !hasChangedRows && (isFirstOfTenant || check.changedOrderCount() == 0)) {
-            outcome = check.changedOrderCount() == 0 ? Outcome.REFUSED : Outcome.GAVE_UP;
-        } else if (job.mayFail() || isCommitUnknown) {
-            outcome = Outcome.GAVE_UP;
+            outcome = check.changedOrderCount() == 0 ? JobOutcome.REFUSED : JobOutcome.GAVE_UP;
+        } else if (job.isAllowedToFail() || isCommitUnknown) {
+            outcome = JobOutcome.GAVE_UP;
         } else {
-            throw Guarantee.TRUE_REPORT.violation("failed without a cause", message);
+            throw ChangeGuarantee.TRUE_REPORT.newViolation("failed without a cause", message);
         }
         refusal = message;
     }
 
-    private void checkReport(CommandRun run, ObservedStep.Finished finished) {
-        Set<Integer> missed = check.missedOrders(run.tenant);
+    private void verifyFinalReport(CommandRun run, JobStepResult.Finished finished) {
+        Set<Integer> missed = check.findMissedOrderRows(run.tenant);
         if (finished.keptRows() == 0) {
-            GuaranteeChecker.requireNoWrongRows(missed, Guarantee.TRUE_REPORT, "exit status 0, but missed orders");
-        } else if (job.mayFail() || (othersHaveWritten && job.mayAffectOwnCondition())) {
-            outcome = Outcome.KEPT_ROWS;
+            GuaranteeChecker.requireNoWrongRows(
+                    missed, ChangeGuarantee.TRUE_REPORT, "exit status 0, but missed orders");
+        } else if (job.isAllowedToFail() || (othersHaveWritten && job.mayAffectOwnCondition())) {
+            outcome = JobOutcome.KEPT_ROWS;
             keptRowsStatement = finished.keptRowsStatement().or(() -> keptRowsStatement);
         } else {
-            throw Guarantee.TRUE_REPORT.violation("kept rows without a cause", finished.keptRows());
+            throw ChangeGuarantee.TRUE_REPORT.newViolation("kept rows without a cause", finished.keptRows());
         }
-        finished.counts().ifPresent(counts -> countedTables().forEach(table -> checkReportedCount(run, table, counts)));
+        finished.counts()
+                .ifPresent(counts -> tablesWithRowCounts().forEach(table -> checkReportedCount(run, table, counts)));
     }
 
     /**
@@ -473,32 +485,32 @@ final class JobCaseRunner implements AutoCloseable {
         }
         // The reported count may be too low: servers do not count rows deleted by a cascade, and without a checkpoint,
         // a chunk whose commit response was lost is not counted.
-        boolean mayBeLower = (job.deletesOrders() && job.schema().follows() == Schema.ForeignKey.CASCADE)
+        boolean mayBeLower = (job.deletesOrders() && job.schema().follows() == TestSchema.ForeignKey.CASCADE)
                 || (run.network.faultCount() > 0 && !run.engine.hasCheckpoint());
         // The reported count may be too high: when an idempotent update is repeated, the server also counts rows that
         // already have the new values.
-        boolean mayBeHigher = job.action() == Action.UPDATE
+        boolean mayBeHigher = job.action() == JobAction.UPDATE
                 && !job.assignments().contains("times + 1")
                 && (started.size() > 1 || run.network.faultCount() > 0);
         if (!truthful.contains(reported) && !(mayBeLower && reported <= total) && !mayBeHigher) {
-            throw Guarantee.TRUE_REPORT.violation(
+            throw ChangeGuarantee.TRUE_REPORT.newViolation(
                     "reported a wrong count", reported + " rows of " + table + " instead of " + truthful);
         }
     }
 
     private void checkFinalState() throws SQLException {
-        if (outcome == Outcome.DONE) {
+        if (outcome == JobOutcome.DONE) {
             check.checkKeyListIsRemoved();
-            if (!othersHaveWritten && job.reads() != JobCase.ConditionInput.CHANCE) {
+            if (!othersHaveWritten && job.reads() != JobTestCase.ConditionInput.CHANCE) {
                 check.checkSameResultAsPlainSql();
             }
         }
-        if (outcome == Outcome.KEPT_ROWS && !job.mayFail()) {
+        if (outcome == JobOutcome.KEPT_ROWS && !job.isAllowedToFail()) {
             String advice = keptRowsStatement.orElseThrow(
-                    () -> Guarantee.TRUE_REPORT.violation("kept rows without advice", story.getLast()));
+                    () -> ChangeGuarantee.TRUE_REPORT.newViolation("kept rows without advice", story.getLast()));
             story.add("as advised: " + advice);
             try {
-                server.jobDatabase().execute(EngineRun.splitStatements(advice));
+                server.jobDatabase().execute(SimulatedChangeRun.splitStatements(advice));
             } catch (SQLException refused) {
                 if (!othersHaveWritten || !String.valueOf(refused.getSQLState()).startsWith("23")) {
                     throw refused;
@@ -509,7 +521,7 @@ final class JobCaseRunner implements AutoCloseable {
             }
             check.checkNoOrderChangedTwice();
             GuaranteeChecker.requireNoWrongRows(
-                    check.missedOrders(""), Guarantee.TRUE_REPORT, "missed orders that it did not report");
+                    check.findMissedOrderRows(""), ChangeGuarantee.TRUE_REPORT, "missed orders that it did not report");
         }
     }
 

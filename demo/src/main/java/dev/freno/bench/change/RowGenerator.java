@@ -27,7 +27,7 @@ final class RowGenerator {
     private static final int LARGE_FAMILY = 130;
 
     private final SeededRandom dice;
-    private final JobCase job;
+    private final JobTestCase job;
     private final boolean hasShuffledKeys;
     private int lastOrder;
     private int lastItem;
@@ -38,7 +38,7 @@ final class RowGenerator {
      */
     private int loadedAfter;
 
-    RowGenerator(SeededRandom dice, JobCase job) {
+    RowGenerator(SeededRandom dice, JobTestCase job) {
         this.dice = dice;
         this.job = job;
         this.hasShuffledKeys = dice.chanceOneIn(2);
@@ -58,23 +58,28 @@ final class RowGenerator {
     /** Returns the {@code INSERT} statements that fill the empty tables {@code orders} and {@code items}. */
     List<String> insertOrdersAndItems() {
         loadedAfter = lastOrder;
-        List<Row> orders = new ArrayList<>();
+        List<TableRow> orders = new ArrayList<>();
         for (int i = 0; i < job.rows(); i++) {
-            Row order = generateOrder();
+            TableRow order = generateOrder();
             boolean isReply = i > 3 && dice.chanceOneIn(3);
-            orders.add(isReply ? order.withValue("follows", dice.pick(orders).get("n")) : order);
+            orders.add(
+                    isReply
+                            ? order.withValue(
+                                    "follows", dice.pickElement(orders).columnValue("n"))
+                            : order);
         }
         int largeFamily = job.deletesChildrenFirst() ? LARGE_FAMILY : 0;
-        Row largeParent = dice.pick(orders);
+        TableRow largeParent = dice.pickElement(orders);
         String items = IntStream.range(0, Math.min(job.rows(), 40) + largeFamily)
-                .mapToObj(i -> generateItemValues((i < largeFamily ? largeParent : dice.pick(orders)).intValue("n")))
+                .mapToObj(i ->
+                        generateItemValues((i < largeFamily ? largeParent : dice.pickElement(orders)).intValue("n")))
                 .collect(Collectors.joining(", "));
         return List.of(insertOrders(orders), "insert into items values " + items);
     }
 
-    static String insertOrders(List<Row> orders) {
-        List<String> columns = List.of(Schema.COLUMNS.split(", ", -1));
-        return "insert into orders (" + Schema.COLUMNS + ") values "
+    static String insertOrders(List<TableRow> orders) {
+        List<String> columns = List.of(TestSchema.COLUMNS.split(", ", -1));
+        return "insert into orders (" + TestSchema.COLUMNS + ") values "
                 + orders.stream()
                         .map(order ->
                                 columns.stream().map(order::sqlLiteral).collect(Collectors.joining(", ", "(", ")")))
@@ -88,7 +93,7 @@ final class RowGenerator {
     /**
      * Generates a row of the test table {@code orders} whose self-referencing foreign key, {@code follows}, is NULL.
      */
-    Row generateOrder() {
+    TableRow generateOrder() {
         int n = ++lastOrder;
         int place = n - loadedAfter;
         int id = hasShuffledKeys ? place * 787 % KEYS : place;
@@ -96,23 +101,23 @@ final class RowGenerator {
         values.put("id", Integer.toString(id));
         values.put("code", "aBZ_".charAt(id % 4) + "" + id + (job.hasLongKeys() ? "x".repeat(235) : ""));
         values.put("n", Integer.toString(n));
-        values.put("tenant", (dice.chanceOneIn(2) ? Account.COLLEAGUE : Account.NEIGHBOUR).userName());
-        values.put("follows", Row.NULL);
+        values.put("tenant", (dice.chanceOneIn(2) ? TestAccount.COLLEAGUE : TestAccount.NEIGHBOUR).userName());
+        values.put("follows", TableRow.NULL);
         values.put("times", "0");
         for (String column : List.of("day", "stage", "customer", "shop", "created", "total", "state", "mail")) {
             values.put(column, randomValue(column));
         }
-        return new Row(values);
+        return new TableRow(values);
     }
 
     /** Returns a random value for a column of the table {@code orders}. */
     String randomValue(String column) {
         if (!column.equals("day") && !column.equals("stage") && dice.chanceOneIn(25)) {
-            return Row.NULL;
+            return TableRow.NULL;
         }
         return switch (column) {
             case "day" -> FIRST_DAY.plusDays(dice.nextIntBetween(0, 4)).toString();
-            case "stage" -> dice.pick(List.of("open", "paid", "sent"));
+            case "stage" -> dice.pickElement(List.of("open", "paid", "sent"));
             case "customer" -> Integer.toString(dice.nextIntBetween(1, 6));
             case "shop" -> Integer.toString(dice.nextIntBetween(1, SHOPS + 2));
             case "created" ->

@@ -20,7 +20,7 @@ final class SeededRandom {
         return random.nextInt(number) == 0;
     }
 
-    <T> T pick(List<T> choices) {
+    <T> T pickElement(List<T> choices) {
         return choices.get(random.nextInt(choices.size()));
     }
 
@@ -29,7 +29,7 @@ final class SeededRandom {
      * by a number from 1 to 5.
      */
     String fillRandomTemplate(String templates) {
-        return pick(templates.lines().toList())
+        return pickElement(templates.lines().toList())
                 .replace("~", Integer.toString(nextIntBetween(10, 89)))
                 .replace("?", Integer.toString(nextIntBetween(1, 5)));
     }

@@ -12,4 +12,5 @@ import java.util.Set;
  * @param archive the rows of {@code old_orders}, ordered by {@code n}
  * @param matching the numbers of the orders that match the job's condition
  */
-record TablesSnapshot(Map<Integer, Row> orders, Map<Integer, Row> items, List<Row> archive, Set<Integer> matching) {}
+record TablesSnapshot(
+        Map<Integer, TableRow> orders, Map<Integer, TableRow> items, List<TableRow> archive, Set<Integer> matching) {}

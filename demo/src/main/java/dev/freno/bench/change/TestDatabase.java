@@ -26,13 +26,13 @@ final class TestDatabase implements AutoCloseable {
     /**
      * The schema of the existing tables. The tables are recreated only if the next test case has a different schema.
      */
-    private @Nullable Schema installed;
+    private @Nullable TestSchema installed;
 
     private int installations;
     private int addedIndexes;
 
-    TestDatabase(ServerKind kind, String name, Connection connection) {
-        this.isPostgres = kind == ServerKind.POSTGRESQL;
+    TestDatabase(DatabaseProduct kind, String name, Connection connection) {
+        this.isPostgres = kind == DatabaseProduct.POSTGRESQL;
         this.name = name;
         this.connection = connection;
     }
@@ -50,7 +50,7 @@ final class TestDatabase implements AutoCloseable {
     }
 
     /** Resets the database to the empty tables of this schema, and drops the checkpoint tables of earlier jobs. */
-    void reset(Schema schema) throws SQLException {
+    void reset(TestSchema schema) throws SQLException {
         if (!schema.equals(installed)) {
             createTables(schema);
             return;
@@ -64,16 +64,16 @@ final class TestDatabase implements AutoCloseable {
         deleteAllRows();
     }
 
-    private void createTables(Schema schema) throws SQLException {
+    private void createTables(TestSchema schema) throws SQLException {
         installed = null;
         addedIndexes = 0;
-        String creators = Account.COLLEAGUE.userName() + ", " + Account.NEIGHBOUR.userName();
-        String writers = creators + ", " + Account.GUEST.userName();
+        String creators = TestAccount.COLLEAGUE.userName() + ", " + TestAccount.NEIGHBOUR.userName();
+        String writers = creators + ", " + TestAccount.GUEST.userName();
         if (isPostgres) {
             execute(List.of(
                     "drop schema public cascade",
-                    "create schema public authorization " + Account.OWNER.userName(),
-                    "set role " + Account.OWNER.userName()));
+                    "create schema public authorization " + TestAccount.OWNER.userName(),
+                    "set role " + TestAccount.OWNER.userName()));
             execute(schema.createStatements());
             execute(List.of(
                     "grant usage on schema public to " + writers,
@@ -87,7 +87,7 @@ final class TestDatabase implements AutoCloseable {
         } else {
             execute(List.of("drop database " + name, "create database " + name, "use " + name));
             execute(schema.createStatements());
-            for (String table : Schema.TABLES) {
+            for (String table : TestSchema.TABLES) {
                 execute(connection, "grant select, insert, update, delete on " + table + " to " + writers);
             }
             execute(List.of(
@@ -100,10 +100,11 @@ final class TestDatabase implements AutoCloseable {
 
     void deleteAllRows() throws SQLException {
         if (isPostgres) {
-            execute(connection, "truncate " + String.join(", ", Schema.TABLES));
+            execute(connection, "truncate " + String.join(", ", TestSchema.TABLES));
         } else {
-            executeWithoutForeignKeys(
-                    Schema.TABLES.stream().map(table -> "delete from " + table).toList());
+            executeWithoutForeignKeys(TestSchema.TABLES.stream()
+                    .map(table -> "delete from " + table)
+                    .toList());
         }
     }
 
@@ -138,7 +139,7 @@ final class TestDatabase implements AutoCloseable {
      * Rebuilds the table {@code orders} with {@code VACUUM FULL} or {@code OPTIMIZE TABLE}, and returns the executed
      * statement.
      */
-    String rewriteOrders() throws SQLException {
+    String rebuildOrdersTable() throws SQLException {
         String sql = isPostgres ? "vacuum full orders" : "optimize table orders";
         execute(connection, sql);
         return sql;
@@ -146,14 +147,14 @@ final class TestDatabase implements AutoCloseable {
 
     TablesSnapshot snapshot(String condition) throws SQLException {
         return new TablesSnapshot(
-                indexByColumn("n", queryRows("select * from orders")),
-                indexByColumn("id", queryRows("select * from items")),
+                mapRowsByColumn("n", queryRows("select * from orders")),
+                mapRowsByColumn("id", queryRows("select * from items")),
                 queryRows("select * from old_orders order by n"),
                 findMatchingOrders(condition));
     }
 
     Set<Integer> findMatchingOrders(String condition) throws SQLException {
-        return new TreeSet<>(indexByColumn("n", queryRows("select n from orders where " + condition))
+        return new TreeSet<>(mapRowsByColumn("n", queryRows("select n from orders where " + condition))
                 .keySet());
     }
 
@@ -175,14 +176,14 @@ final class TestDatabase implements AutoCloseable {
                 .toList();
     }
 
-    private static Map<Integer, Row> indexByColumn(String column, List<Row> rows) {
-        Map<Integer, Row> numbered = new TreeMap<>();
+    private static Map<Integer, TableRow> mapRowsByColumn(String column, List<TableRow> rows) {
+        Map<Integer, TableRow> numbered = new TreeMap<>();
         rows.forEach(row -> numbered.put(row.intValue(column), row));
         return numbered;
     }
 
-    private List<Row> queryRows(String query) throws SQLException {
-        List<Row> rows = new ArrayList<>();
+    private List<TableRow> queryRows(String query) throws SQLException {
+        List<TableRow> rows = new ArrayList<>();
         try (Statement statement = connection.createStatement();
                 ResultSet result = statement.executeQuery(query)) {
             ResultSetMetaData columns = result.getMetaData();
@@ -195,7 +196,7 @@ final class TestDatabase implements AutoCloseable {
                 for (int i = 0; i < names.size(); i++) {
                     values.put(names.get(i), String.valueOf(result.getString(i + 1)));
                 }
-                rows.add(new Row(values));
+                rows.add(new TableRow(values));
             }
         }
         return rows;

@@ -16,27 +16,27 @@ import java.util.Map;
 
 /**
  * The database server for the randomized test of {@code freno change}, with durability turned off. Has the databases
- * {@code shop} and {@code untouched}, and a login for each {@link Account}. The lock timeout is one second, so a job
+ * {@code shop} and {@code untouched}, and a login for each {@link TestAccount}. The lock timeout is one second, so a job
  * that holds locks between its steps causes an error instead of blocking the single test thread forever.
  */
 final class TestDatabaseServer implements AutoCloseable {
     private static final String ADMINISTRATOR = "administrator";
 
-    private final ServerKind kind;
+    private final DatabaseProduct kind;
     private final DatabaseServer server;
     private final Runnable stop;
     private final TestDatabase shop;
     private final TestDatabase untouched;
 
     /** A pool of idle connections, because opening a PostgreSQL session costs more than running a whole job. */
-    private final Map<Account, Deque<Connection>> idle = new EnumMap<>(Account.class);
+    private final Map<TestAccount, Deque<Connection>> idle = new EnumMap<>(TestAccount.class);
 
-    private TestDatabaseServer(ServerKind kind, DatabaseServer server, Runnable stop) throws SQLException {
+    private TestDatabaseServer(DatabaseProduct kind, DatabaseServer server, Runnable stop) throws SQLException {
         this.kind = kind;
         this.server = server;
         this.stop = stop;
         try {
-            if (kind == ServerKind.POSTGRESQL) {
+            if (kind == DatabaseProduct.POSTGRESQL) {
                 createPostgresAccounts(server);
             } else {
                 createMySqlAccounts(server);
@@ -52,9 +52,9 @@ final class TestDatabaseServer implements AutoCloseable {
     /**
      * Starts a database server of the given kind, and creates the test databases and accounts.
      *
-     * @param mySqlRoot the directory in which MySQL is installed; only read for {@link ServerKind#MYSQL}
+     * @param mySqlRoot the directory in which MySQL is installed; only read for {@link DatabaseProduct#MYSQL}
      */
-    static TestDatabaseServer start(ServerKind kind, Path mySqlRoot) throws SQLException {
+    static TestDatabaseServer start(DatabaseProduct kind, Path mySqlRoot) throws SQLException {
         return switch (kind) {
             case POSTGRESQL -> {
                 PostgresCluster cluster = PostgresCluster.start(TestClusterConfig.ofReplicas(0)
@@ -92,19 +92,19 @@ final class TestDatabaseServer implements AutoCloseable {
     }
 
     private static void createPostgresAccounts(DatabaseServer server) {
-        for (Account account : Account.values()) {
+        for (TestAccount account : TestAccount.values()) {
             server.execute("create role " + account.userName() + " login");
         }
         server.execute(
                 "create role " + ADMINISTRATOR + " superuser login",
-                "create database shop owner " + Account.OWNER.userName(),
-                "create database untouched owner " + Account.OWNER.userName(),
+                "create database shop owner " + TestAccount.OWNER.userName(),
+                "create database untouched owner " + TestAccount.OWNER.userName(),
                 "copy (select 'host all all 127.0.0.1/32 trust') to '" + server.queryText("show hba_file") + "'",
                 "select pg_reload_conf()");
     }
 
     private static void createMySqlAccounts(DatabaseServer server) {
-        for (Account account : Account.values()) {
+        for (TestAccount account : TestAccount.values()) {
             server.execute("create user " + account.userName());
         }
         server.execute(
@@ -112,13 +112,14 @@ final class TestDatabaseServer implements AutoCloseable {
                 "grant all on *.* to " + ADMINISTRATOR + " with grant option",
                 "create database shop",
                 "create database untouched",
-                "grant all on shop.* to " + Account.OWNER.userName(),
-                "grant create, select, insert, update, delete on shop.freno_jobs to " + Account.COLLEAGUE.userName(),
+                "grant all on shop.* to " + TestAccount.OWNER.userName(),
+                "grant create, select, insert, update, delete on shop.freno_jobs to "
+                        + TestAccount.COLLEAGUE.userName(),
                 "set global innodb_lock_wait_timeout = 1, global lock_wait_timeout = 1");
     }
 
     private Connection connect(String user, String database) throws SQLException {
-        String url = kind == ServerKind.POSTGRESQL
+        String url = kind == DatabaseProduct.POSTGRESQL
                 ? "jdbc:postgresql://%s/%s?sslmode=disable"
                 : "jdbc:mariadb://%s/%s?allowPublicKeyRetrieval=true";
         return DriverManager.getConnection(url.formatted(server.address(), database), user, "");
@@ -137,18 +138,18 @@ final class TestDatabaseServer implements AutoCloseable {
     /**
      * Returns a connection to the database {@code shop} with default settings. Pass it to {@link #releaseConnection} after use.
      */
-    Connection acquireConnection(Account account) throws SQLException {
+    Connection acquireConnection(TestAccount account) throws SQLException {
         Connection reused = idleConnections(account).poll();
         return reused != null ? reused : connect(account.userName(), "shop");
     }
 
     /** Takes back a connection. The connection's transaction and locks are released before this method returns. */
-    void releaseConnection(Account account, Connection connection) throws SQLException {
+    void releaseConnection(TestAccount account, Connection connection) throws SQLException {
         if (!connection.getAutoCommit()) {
             connection.rollback();
             connection.setAutoCommit(true);
         }
-        if (kind == ServerKind.POSTGRESQL) {
+        if (kind == DatabaseProduct.POSTGRESQL) {
             connection.setReadOnly(false);
             TestDatabase.execute(connection, "rollback");
             TestDatabase.execute(connection, "discard all");
@@ -160,7 +161,7 @@ final class TestDatabaseServer implements AutoCloseable {
         }
     }
 
-    private Deque<Connection> idleConnections(Account account) {
+    private Deque<Connection> idleConnections(TestAccount account) {
         return idle.computeIfAbsent(account, _ -> new ArrayDeque<>());
     }
 

@@ -3,7 +3,7 @@ package dev.freno.bench.faults;
 import dev.freno.bench.FrenoNodeGroup;
 import dev.freno.bench.FrenoNodeGroup.ProxyLink;
 import dev.freno.bench.FrenoNodeProcess;
-import dev.freno.bench.faults.FaultPlan.Fault;
+import dev.freno.bench.faults.FaultPlan.PlannedFault;
 import dev.freno.lab.LabException;
 import dev.freno.lab.MariaDbCluster;
 import java.time.Duration;
@@ -33,9 +33,9 @@ final class FaultInjector {
          * Returns true if freno wrongly allowed this check: the check was made during this stall of the replica, after
          * the lag had certainly exceeded the threshold.
          */
-        boolean wasWronglyAllowed(RecordedRequest call) {
+        boolean wasCheckWronglyAllowed(RecordedRequest call) {
             return call.action() == RequestKind.CHECK_SHAKY
-                    && call.outcome() == RecordedRequest.Outcome.ALLOWED
+                    && call.outcome() == RecordedRequest.RequestOutcome.ALLOWED
                     && call.startNanos() > fromNanos + FaultSuite.THRESHOLD.toNanos()
                     && call.endNanos() < untilNanos;
         }
@@ -48,11 +48,11 @@ final class FaultInjector {
     }
 
     /** Injects a fault, and returns a description that names the fault and the affected node, if any. */
-    String injectFault(Fault fault) {
+    String injectFault(PlannedFault fault) {
         return fault.kind().isDatabaseFault() ? injectDatabaseFault(fault) : injectNodeFault(fault);
     }
 
-    private String injectDatabaseFault(Fault fault) {
+    private String injectDatabaseFault(PlannedFault fault) {
         // Inject one database fault at a time: a frozen server executes no statement, and a failover needs all
         // replicas.
         if (hasDatabaseFault) {
@@ -81,7 +81,7 @@ final class FaultInjector {
         return fault.kind().toString();
     }
 
-    private String injectNodeFault(Fault fault) {
+    private String injectNodeFault(PlannedFault fault) {
         List<FrenoNodeProcess> running = group.nodes().stream()
                 .filter(node -> node.shouldBeRunning() && !node.isFrozen())
                 .toList();
@@ -159,7 +159,7 @@ final class FaultInjector {
     }
 
     /** Returns and clears the recorded periods in which the replica was stalled or frozen. */
-    List<StallPeriod> takeStallPeriods() {
+    List<StallPeriod> drainReplicaStallPeriods() {
         List<StallPeriod> taken = stallPeriods;
         stallPeriods = new ArrayList<>();
         return taken;

@@ -18,12 +18,12 @@ final class FaultPlan {
     private static final int MAX_QUIET_MILLIS = 1_500;
 
     private final Random random;
-    private final List<Kind> remainingKinds = new ArrayList<>();
+    private final List<FaultKind> remainingKinds = new ArrayList<>();
 
     /**
      * The kinds of fault that {@link FaultInjector} implements. The last four affect the databases, not freno's nodes.
      */
-    enum Kind {
+    enum FaultKind {
         FREEZE,
         KILL,
         RESTART,
@@ -58,29 +58,29 @@ final class FaultPlan {
      * @param pick a non-negative random number that selects the follower, link or delay
      * @param time the wait until the next fault is injected, or until all faults are repaired
      */
-    record Fault(Kind kind, boolean leader, int pick, Duration time) {}
+    record PlannedFault(FaultKind kind, boolean leader, int pick, Duration time) {}
 
     /** One round of the fault suite: one fault or two overlapping faults, and the pause after their repair. */
-    record Round(List<Fault> faults, Duration pauseAfterRepair) {}
+    record FaultRound(List<PlannedFault> faults, Duration pauseAfterRepair) {}
 
     FaultPlan(long seed) {
         random = new Random(seed);
     }
 
-    Round nextRound() {
-        List<Fault> faults = random.nextInt(4) == 0 ? List.of(nextFault(), nextFault()) : List.of(nextFault());
-        return new Round(faults, Duration.ofMillis(random.nextInt(MAX_QUIET_MILLIS)));
+    FaultRound nextRound() {
+        List<PlannedFault> faults = random.nextInt(4) == 0 ? List.of(nextFault(), nextFault()) : List.of(nextFault());
+        return new FaultRound(faults, Duration.ofMillis(random.nextInt(MAX_QUIET_MILLIS)));
     }
 
-    private Fault nextFault() {
+    private PlannedFault nextFault() {
         if (remainingKinds.isEmpty()) {
-            remainingKinds.addAll(List.of(Kind.values()));
+            remainingKinds.addAll(List.of(FaultKind.values()));
             Collections.shuffle(remainingKinds, random);
         }
-        Kind kind = remainingKinds.removeLast();
+        FaultKind kind = remainingKinds.removeLast();
         int minMillis = kind.isDatabaseFault() ? MIN_STORE_MILLIS : MIN_MILLIS;
         int maxMillis = kind.isDatabaseFault() ? MIN_STORE_MILLIS + MIN_MILLIS : MAX_MILLIS;
-        return new Fault(
+        return new PlannedFault(
                 kind,
                 random.nextInt(3) > 0,
                 random.nextInt(1_000),

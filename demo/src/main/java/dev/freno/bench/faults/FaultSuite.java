@@ -84,7 +84,7 @@ public final class FaultSuite implements AutoCloseable {
 
     /** Returns the JSON configuration of the stores "steady" and "shaky", both with the default lag metric. */
     public static String storesJson(MariaDbCluster lab) {
-        List<String> hosts = StoresConfigJson.addresses(lab.replicas());
+        List<String> hosts = StoresConfigJson.hostAddresses(lab.replicas());
         return StoresConfigJson.databaseTypeSection(
                 "MySQL",
                 lab.probeUser(),
@@ -102,24 +102,24 @@ public final class FaultSuite implements AutoCloseable {
         FaultPlan plan = new FaultPlan(seed);
         long end = System.nanoTime() + time.toNanos();
         do {
-            List<RuleClient> working = new ArrayList<>();
+            List<ThrottleRuleClient> working = new ArrayList<>();
             for (int i = 0; i < CLIENTS; i++) {
-                working.add(new RuleClient(++clients, seed, group, watch, journal));
+                working.add(new ThrottleRuleClient(++clients, seed, group, watch, journal));
             }
             while (shouldContinue(end) && !journal.isFull()) {
                 runRound(plan.nextRound());
             }
-            working.forEach(RuleClient::close);
+            working.forEach(ThrottleRuleClient::close);
             verifyFinalRules();
             verifyLeadersAndChecks();
         } while (shouldContinue(end) && removeAllRules());
         // A run without an acknowledged command or a leader has tested nothing, and must not pass.
-        if (journal.acknowledgedCommandCount() == 0 || watch.claimCount() == 0) {
+        if (journal.acknowledgedCommandCount() == 0 || watch.leadershipClaimCount() == 0) {
             journal.recordViolation("nothing to judge: no command acknowledged, or no leader seen", List.of());
         }
-        out.println(rounds + " rounds, " + watch.leaderChangeCount() + " leader changes, " + watch.claimCount()
-                + " answers of leaders");
-        journal.counts().forEach((what, count) -> out.println("  " + what + ": " + count));
+        out.println(rounds + " rounds, " + watch.leaderChangeCount() + " leader changes, "
+                + watch.leadershipClaimCount() + " answers of leaders");
+        journal.requestCounts().forEach((what, count) -> out.println("  " + what + ": " + count));
         journal.suiteErrors().forEach(out::println);
         journal.violations().forEach(out::println);
         out.println(journal.violations().isEmpty() ? "no violations" : "promises were broken");
@@ -130,10 +130,10 @@ public final class FaultSuite implements AutoCloseable {
         return System.nanoTime() < end && journal.violations().isEmpty();
     }
 
-    private void runRound(FaultPlan.Round round) {
+    private void runRound(FaultPlan.FaultRound round) {
         rounds++;
         List<String> done = new ArrayList<>();
-        for (FaultPlan.Fault fault : round.faults()) {
+        for (FaultPlan.PlannedFault fault : round.faults()) {
             journal.runSuiteStep(fault.kind().toString(), () -> done.add(injector.injectFault(fault)));
             journal.appendLine("# at " + System.nanoTime() / 1e6 + " ms: " + String.join(" + ", done));
             LockSupport.parkNanos(fault.time().toNanos());
@@ -178,11 +178,11 @@ public final class FaultSuite implements AutoCloseable {
      */
     private void verifyLeadersAndChecks() {
         watch.drainSplitBrainEvidence().forEach(proof -> journal.recordViolation("two leaders at once", proof));
-        List<FaultInjector.StallPeriod> stallPeriods = injector.takeStallPeriods();
+        List<FaultInjector.StallPeriod> stallPeriods = injector.drainReplicaStallPeriods();
         journal.runSuiteStep("read the databases", trueLag::awaitFreshReadings);
         for (RecordedRequest call : journal.drainAllowedChecks()) {
             stallPeriods.stream()
-                    .filter(period -> period.wasWronglyAllowed(call))
+                    .filter(period -> period.wasCheckWronglyAllowed(call))
                     .forEach(period -> journal.recordViolation("allowed without fresh data", List.of(period, call)));
             List<MariaDbTestServer> hosts =
                     call.action() == RequestKind.CHECK_SHAKY ? lab.replicas() : List.of(lab.replica(HEALTHY_REPLICA));
@@ -204,7 +204,7 @@ public final class FaultSuite implements AutoCloseable {
                             .distinct()
                             .toList(),
                     all -> all.size() == 1);
-            findUnexplainedRules(rules.getFirst(), journal.possibleRules())
+            findUnexplainedRules(rules.getFirst(), journal.possibleRuleStates())
                     .forEach(subject -> journal.recordViolation(
                             "at the end " + subject + " is in a state that no order of its calls leads to",
                             journal.logLinesFor(subject)));

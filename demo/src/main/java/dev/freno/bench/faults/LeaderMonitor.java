@@ -56,7 +56,8 @@ final class LeaderMonitor implements AutoCloseable {
             while (running) {
                 TimedResponse answer = client.get("/leader-check");
                 if (answer.status() == 200) {
-                    recordClaim(new LeadershipClaim(node.nodeNumber(), answer.sentNanos(), answer.endNanos()));
+                    recordLeadershipClaim(
+                            new LeadershipClaim(node.nodeNumber(), answer.sentNanos(), answer.endNanos()));
                 }
                 next = Math.max(next + INTERVAL_NANOS, System.nanoTime());
                 LockSupport.parkNanos(next - System.nanoTime());
@@ -64,7 +65,7 @@ final class LeaderMonitor implements AutoCloseable {
         }
     }
 
-    private synchronized void recordClaim(LeadershipClaim claim) {
+    private synchronized void recordLeadershipClaim(LeadershipClaim claim) {
         claims.add(claim);
         total++;
         if (last != claim.node) {
@@ -84,7 +85,7 @@ final class LeaderMonitor implements AutoCloseable {
     }
 
     /** Returns the total number of responses in which a node reported being the leader. */
-    synchronized long claimCount() {
+    synchronized long leadershipClaimCount() {
         return total;
     }
 

@@ -1,6 +1,6 @@
 package dev.freno.bench.faults;
 
-import dev.freno.bench.faults.RecordedRequest.Outcome;
+import dev.freno.bench.faults.RecordedRequest.RequestOutcome;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -42,9 +42,9 @@ final class LinearizabilityChecker {
     static Set<RequestKind> possibleFinalStates(List<RecordedRequest> history) {
         List<RequestBoundary> events = new ArrayList<>();
         for (RecordedRequest call : history) {
-            if (call.outcome() != Outcome.NOTHING && call.outcome() != Outcome.NOTHING_LEARNED) {
+            if (call.outcome() != RequestOutcome.NOTHING && call.outcome() != RequestOutcome.NOTHING_LEARNED) {
                 events.add(new RequestBoundary(call.startNanos(), false, call));
-                if (call.outcome() != Outcome.UNKNOWN) {
+                if (call.outcome() != RequestOutcome.UNKNOWN) {
                     events.add(new RequestBoundary(call.endNanos(), true, call));
                 }
             }

@@ -17,7 +17,13 @@ import java.util.regex.Pattern;
  * @param answer the HTTP status and reason, or the error message
  */
 record RecordedRequest(
-        int node, String subject, RequestKind action, long startNanos, long endNanos, Outcome outcome, String answer) {
+        int node,
+        String subject,
+        RequestKind action,
+        long startNanos,
+        long endNanos,
+        RequestOutcome outcome,
+        String answer) {
     private static final Pattern REASON = Pattern.compile("\"Reason\":\"([A-Z_]+)\"");
     private static final Set<String> STORE_REASONS =
             Set.of("THRESHOLD_EXCEEDED", "STALE", "PROBE_FAILED", "NOT_COLLECTED_YET", "NO_HOSTS");
@@ -25,7 +31,7 @@ record RecordedRequest(
     /**
      * What the fault suite can conclude about the throttling rules from a node's response, or from a missing response.
      */
-    enum Outcome {
+    enum RequestOutcome {
         /** The node confirmed that the command has taken effect. */
         ACKNOWLEDGED,
         /** The command was rejected or never sent, so it will never take effect. */
@@ -59,28 +65,28 @@ record RecordedRequest(
      * Classifies a node's response to a command such as {@code throttle-app}. The outcome is unknown unless the
      * response guarantees that the command took effect, or that it changed nothing.
      */
-    private static Outcome classifyCommandResponse(TimedResponse answer) {
+    private static RequestOutcome classifyCommandResponse(TimedResponse answer) {
         if (answer.status() == 200) {
-            return Outcome.ACKNOWLEDGED;
+            return RequestOutcome.ACKNOWLEDGED;
         }
         boolean hadNoEffect = !answer.wasSent()
                 || answer.status() == 400
                 || (answer.status() == 503 && answer.body().contains("nothing has changed"));
-        return hadNoEffect ? Outcome.NOTHING : Outcome.UNKNOWN;
+        return hadNoEffect ? RequestOutcome.NOTHING : RequestOutcome.UNKNOWN;
     }
 
     /**
      * Classifies a node's response to a check. freno evaluates throttles before metrics, so a refusal because of a
      * metric, such as lag, proves that no throttle refused the check.
      */
-    private static Outcome classifyCheckResponse(TimedResponse answer, String reason) {
+    private static RequestOutcome classifyCheckResponse(TimedResponse answer, String reason) {
         if (answer.status() == 200) {
-            return Outcome.ALLOWED;
+            return RequestOutcome.ALLOWED;
         }
         if (reason.equals("APP_DENIED")) {
-            return Outcome.DENIED;
+            return RequestOutcome.DENIED;
         }
-        return STORE_REASONS.contains(reason) ? Outcome.HELD_BY_STORE : Outcome.NOTHING_LEARNED;
+        return STORE_REASONS.contains(reason) ? RequestOutcome.HELD_BY_STORE : RequestOutcome.NOTHING_LEARNED;
     }
 
     /** Formats the request as one log line, with times in milliseconds from an arbitrary origin. */

@@ -2,7 +2,7 @@ package dev.freno.bench.faults;
 
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 
-import dev.freno.bench.faults.RecordedRequest.Outcome;
+import dev.freno.bench.faults.RecordedRequest.RequestOutcome;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -49,7 +49,7 @@ final class RequestJournal implements AutoCloseable {
     synchronized void recordRequest(RecordedRequest call) {
         appendLine(call.toString());
         counts.merge((call.action().isCommand() ? "commands " : "checks ") + call.outcome(), 1L, Long::sum);
-        if (call.outcome() == Outcome.ALLOWED) {
+        if (call.outcome() == RequestOutcome.ALLOWED) {
             allowedChecks.add(call);
         }
     }
@@ -136,7 +136,7 @@ final class RequestJournal implements AutoCloseable {
      * Returns the possible final states (such as throttled or not throttled) of each app or host that may have a rule.
      * Several states are possible if the outcome of a command is unknown.
      */
-    synchronized Map<String, Set<RequestKind>> possibleRules() {
+    synchronized Map<String, Set<RequestKind>> possibleRuleStates() {
         return Map.copyOf(possibleRules);
     }
 
@@ -158,12 +158,12 @@ final class RequestJournal implements AutoCloseable {
     }
 
     /** Returns the number of requests by kind and outcome, and the numbers of violations and of the suite's errors. */
-    synchronized Map<String, Long> counts() {
+    synchronized Map<String, Long> requestCounts() {
         return new TreeMap<>(counts);
     }
 
     synchronized long acknowledgedCommandCount() {
-        return counts.getOrDefault("commands " + Outcome.ACKNOWLEDGED, 0L);
+        return counts.getOrDefault("commands " + RequestOutcome.ACKNOWLEDGED, 0L);
     }
 
     /** Returns and clears the list of checks that freno has allowed. */

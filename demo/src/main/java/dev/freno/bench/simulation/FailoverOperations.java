@@ -1,6 +1,6 @@
 package dev.freno.bench.simulation;
 
-import dev.freno.bench.simulation.SimulatedServer.Health;
+import dev.freno.bench.simulation.SimulatedServer.ServerHealth;
 import java.util.Comparator;
 import java.util.List;
 
@@ -17,9 +17,9 @@ final class FailoverOperations {
 
     private final SimulatedCluster world;
     private final IncidentFollowUps followUps;
-    private final ChannelOperations channels;
+    private final ReplicationOperations channels;
 
-    FailoverOperations(SimulatedCluster world, IncidentFollowUps followUps, ChannelOperations channels) {
+    FailoverOperations(SimulatedCluster world, IncidentFollowUps followUps, ReplicationOperations channels) {
         this.world = world;
         this.followUps = followUps;
         this.channels = channels;
@@ -60,9 +60,7 @@ final class FailoverOperations {
             } else if (world.trueLagNanos(next) > 0) {
                 promoteWhenCaughtUp(old, next, attempts - 1);
             } else {
-                promote(
-                        next,
-                        world.hasMisleadingIncidents && canKeepChannelAfterPromotion() && world.randomInt(3) == 0);
+                promote(next, world.hasMisleadingIncidents && canKeepReplicationChannel() && world.randomInt(3) == 0);
                 followUps.scheduleAfter(world.randomInt(1_000), () -> channels.pointToPrimary(old));
             }
         });
@@ -72,7 +70,7 @@ final class FailoverOperations {
      * Simulates a lost transaction: the primary commits a transaction that no replica applies, and then fails. freno
      * may already have seen that transaction on the primary.
      */
-    void failOverAndLoseTransaction(Health failure) {
+    void failOverAndLoseTransaction(ServerHealth failure) {
         int millis = 1 + world.randomInt(2_000);
         world.logEvent(world.primary + " commits a transaction that no replica applies for " + millis + " ms");
         for (SimulatedServer server : world.servers) {
@@ -89,7 +87,7 @@ final class FailoverOperations {
      * @param returnsWritable whether the old primary comes back writable, although the application no longer writes to
      *     it
      */
-    void failOver(Health failure, boolean returnsWritable) {
+    void failOver(ServerHealth failure, boolean returnsWritable) {
         SimulatedServer old = world.primary;
         if (!old.isRunning()) {
             return;
@@ -105,7 +103,7 @@ final class FailoverOperations {
             }
             boolean isUnfenced =
                     returnsWritable && !world.hasMasterMasterPair && world.dialect.allowsWritesOnReplicas();
-            promote(next, isUnfenced && canKeepChannelAfterPromotion() && world.randomInt(2) == 0);
+            promote(next, isUnfenced && canKeepReplicationChannel() && world.randomInt(2) == 0);
             followUps.scheduleAfter(world.randomInt(6_000), () -> {
                 old.isReadOnly = !isUnfenced;
                 world.recoverServer(old);
@@ -115,7 +113,7 @@ final class FailoverOperations {
         });
     }
 
-    private boolean canKeepChannelAfterPromotion() {
+    private boolean canKeepReplicationChannel() {
         return world.dialect.allowsWritesOnReplicas() && !world.hasMasterMasterPair && !world.usesServiceAddress;
     }
 
@@ -132,7 +130,7 @@ final class FailoverOperations {
             next.disconnectFromSource();
             next.isReplicationStopped = true;
         } else if (!world.hasMasterMasterPair) {
-            world.setSource(next, null);
+            world.setReplicationSource(next, null);
         }
         world.promote(next);
         followUps.scheduleAfter(

@@ -1,6 +1,6 @@
 package dev.freno.bench.simulation;
 
-import dev.freno.bench.simulation.SimulatedServer.Health;
+import dev.freno.bench.simulation.SimulatedServer.ServerHealth;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -9,25 +9,25 @@ import org.jspecify.annotations.Nullable;
  * Incidents can overlap.
  */
 final class IncidentGenerator {
-    private static final List<Health> FAILURES =
-            List.of(Health.SHUTTING_DOWN, Health.STOPPED, Health.FROZEN, Health.DEAD);
+    private static final List<ServerHealth> FAILURES =
+            List.of(ServerHealth.SHUTTING_DOWN, ServerHealth.STOPPED, ServerHealth.FROZEN, ServerHealth.DEAD);
 
     private final SimulatedCluster world;
     private final SimulatedHostDiscovery discovery;
     private final IncidentFollowUps followUps;
-    private final ChannelOperations channels;
+    private final ReplicationOperations channels;
     private final FailoverOperations failovers;
     private final NodeIncidents operations;
 
-    IncidentGenerator(SimulatedCluster world, SimulatedHostDiscovery discovery, SimulatedNode node) {
+    IncidentGenerator(SimulatedCluster world, SimulatedHostDiscovery discovery, SimulatedFrenoNode node) {
         this.world = world;
         this.discovery = discovery;
         this.followUps = new IncidentFollowUps(world);
-        this.channels = new ChannelOperations(world, followUps);
+        this.channels = new ReplicationOperations(world, followUps);
         this.failovers = new FailoverOperations(world, followUps, channels);
         this.operations = new NodeIncidents(world, followUps, discovery, node);
         if (world.randomInt(3) == 0) {
-            channels.moveBelowRelay(world.servers.getLast());
+            channels.pointReplicaToRelay(world.servers.getLast());
         }
     }
 
@@ -35,28 +35,28 @@ final class IncidentGenerator {
     void startRandomIncident() {
         SimulatedServer server = world.pickRandom(world.servers);
         int millis = 1 + world.randomInt(world.randomInt(2) == 0 ? 500 : 6_000);
-        Health failure = world.pickRandom(FAILURES);
+        ServerHealth failure = world.pickRandom(FAILURES);
         switch (world.randomInt(world.hasMisleadingIncidents ? 34 : 30)) {
-            case 0, 1 -> runIncident("a replica stalls", () -> stallApplier(server, millis));
+            case 0, 1 -> runIncident("a replica stalls", () -> stallReplicaApplier(server, millis));
             case 2 -> runIncident("a replica is slow", () -> slowDownApplier(server, millis));
             case 3 -> runIncident("a server fails", () -> failServer(server, failure, millis));
-            case 4, 5 -> runIncident("a server is unreachable", () -> cutOffFromFreno(server, millis));
+            case 4, 5 -> runIncident("a server is unreachable", () -> partitionServerFromFreno(server, millis));
             case 6, 7, 8 -> runIncident("a switchover", failovers::switchOver);
             case 9, 10 -> runIncident("a failover", () -> failovers.failOver(failure, false));
             case 11 -> runIncident("a transaction is lost", () -> failovers.failOverAndLoseTransaction(failure));
-            case 12 -> runIncident("a relay is set up", () -> channels.moveBelowRelay(server));
+            case 12 -> runIncident("a relay is set up", () -> channels.pointReplicaToRelay(server));
             case 13 -> runIncident("the node freezes", () -> operations.freezeNode(millis));
             case 14 -> runIncident("a reload", operations::reloadWithRandomThreshold);
             case 15 -> runIncident("another node leads", () -> operations.loseLeadership(millis));
             case 16 -> runIncident("a host is skipped", () -> operations.skipHostTemporarily(server, millis));
-            case 17 -> runIncident("host discovery fails", () -> operations.disturbDiscovery(millis));
+            case 17 -> runIncident("host discovery fails", () -> operations.disruptHostDiscovery(millis));
             case 18 -> runIncident("a host is not listed", () -> operations.omitHostTemporarily(server, 2 * millis));
             case 19 -> runIncident("a server is renamed", () -> operations.changeServerAddress(server));
             case 20 -> runIncident("no job sends checks", () -> operations.pauseChecks(millis));
             case 21 -> runIncident("replication is stopped", () -> channels.stopReplication(server, millis));
             case 22, 23 -> runIncident("a relay loses its link", () -> channels.stopRelayReplication(2 * millis));
             case 24, 25 -> runIncident("an errant transaction", () -> writeErrantTransactions(server));
-            case 26 -> runIncident("a clean shutdown", () -> failServer(server, Health.SHUTTING_DOWN, millis));
+            case 26 -> runIncident("a clean shutdown", () -> failServer(server, ServerHealth.SHUTTING_DOWN, millis));
             case 27, 28 -> runIncident("freno is restarted", operations::restartNode);
             case 29 -> runIncident("the workload changes", () -> changeWorkload(2 * millis));
             case 30, 31 -> runIncident("an old primary returns", () -> failovers.failOver(failure, true));
@@ -65,7 +65,7 @@ final class IncidentGenerator {
         }
         // Send one transaction to an idle primary, because otherwise none of its replicas could fall behind during the
         // incident.
-        if (world.workload == Workload.IDLE && world.randomInt(2) == 0) {
+        if (world.workload == WriteWorkload.IDLE && world.randomInt(2) == 0) {
             followUps.scheduleAfter(world.randomInt(1_000), () -> {
                 world.logEvent("a job sends one transaction to " + world.primary);
                 world.writeOnPrimary();
@@ -88,7 +88,7 @@ final class IncidentGenerator {
                     operations.omitHostTemporarily(server, 1_000);
                 }
             }
-            case 3 -> operations.disturbDiscovery(1_000);
+            case 3 -> operations.disruptHostDiscovery(1_000);
             case 4 -> writeErrantTransactions(server);
             default -> throw new IllegalStateException();
         }
@@ -102,7 +102,7 @@ final class IncidentGenerator {
                         && discovery.isListed(other));
     }
 
-    private void stallApplier(SimulatedServer server, int millis) {
+    private void stallReplicaApplier(SimulatedServer server, int millis) {
         world.logEvent(server + " applies nothing for " + millis + " ms");
         server.stalledUntilNanos = world.scheduler.nowNanos() + millis * SimulatedCluster.MILLI;
     }
@@ -113,14 +113,14 @@ final class IncidentGenerator {
         followUps.scheduleAfter(millis, () -> server.transactionsPerStep = SimulatedServer.FULL_SPEED);
     }
 
-    private void failServer(SimulatedServer server, Health failure, int millis) {
+    private void failServer(SimulatedServer server, ServerHealth failure, int millis) {
         if (server.isRunning()) {
             world.failServer(server, failure);
             followUps.scheduleAfter(millis, () -> world.recoverServer(server));
         }
     }
 
-    private void cutOffFromFreno(SimulatedServer server, int millis) {
+    private void partitionServerFromFreno(SimulatedServer server, int millis) {
         world.logEvent("the node cannot reach " + server + " for " + millis + " ms");
         server.isCutOff = true;
         followUps.scheduleAfter(millis, () -> server.isCutOff = false);
@@ -141,7 +141,7 @@ final class IncidentGenerator {
     }
 
     private void changeWorkload(int millis) {
-        world.workload = world.usualWorkload == Workload.BUSY ? Workload.IDLE : Workload.BUSY;
+        world.workload = world.usualWorkload == WriteWorkload.BUSY ? WriteWorkload.IDLE : WriteWorkload.BUSY;
         world.logEvent("the primary is " + world.workload + " for " + millis + " ms");
         followUps.scheduleAfter(millis, () -> world.workload = world.usualWorkload);
     }
@@ -161,7 +161,7 @@ final class IncidentGenerator {
         if (underMaintenance != null) {
             world.logEvent("only " + underMaintenance + " is down for maintenance, and is skipped");
             if (underMaintenance.isRunning()) {
-                world.failServer(underMaintenance, Health.SHUTTING_DOWN);
+                world.failServer(underMaintenance, ServerHealth.SHUTTING_DOWN);
             }
         }
         repairAllExcept(underMaintenance);

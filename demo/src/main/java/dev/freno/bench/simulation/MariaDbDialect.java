@@ -1,6 +1,6 @@
 package dev.freno.bench.simulation;
 
-import dev.freno.core.position.Position;
+import dev.freno.core.position.ReplicationPosition;
 import dev.freno.server.stores.mysql.MariaDbPosition;
 import dev.freno.server.stores.topology.WritePosition;
 import java.util.Map;
@@ -43,12 +43,12 @@ final class MariaDbDialect implements SimulatedDialect {
      */
     @Override
     public boolean canReplicate(SimulatedServer replica, SimulatedServer source) {
-        return replica.lastApplied.values().stream().allMatch(source::hasExecuted);
+        return replica.lastApplied.values().stream().allMatch(source::hasExecutedTransaction);
     }
 
     @Override
-    public Position replicaPosition(SimulatedServer server) {
-        Position position = server.cachedPosition;
+    public ReplicationPosition replicaPosition(SimulatedServer server) {
+        ReplicationPosition position = server.cachedPosition;
         if (position == null) {
             position = toPosition(server.lastApplied, server);
             server.cachedPosition = position;
@@ -57,7 +57,7 @@ final class MariaDbDialect implements SimulatedDialect {
     }
 
     @Override
-    public WritePosition writePosition(SimulatedServer server) {
+    public WritePosition primaryPosition(SimulatedServer server) {
         MariaDbPosition logged = server.lastLogged.equals(server.lastApplied)
                 ? (MariaDbPosition) replicaPosition(server)
                 : toPosition(server.lastLogged, server);

@@ -1,6 +1,6 @@
 package dev.freno.bench.simulation;
 
-import dev.freno.core.position.Position;
+import dev.freno.core.position.ReplicationPosition;
 import dev.freno.server.stores.mysql.GtidSet;
 
 /** Simulates MySQL replication with GTIDs and auto-positioning. */
@@ -23,8 +23,8 @@ final class MySqlDialect implements SimulatedDialect {
     }
 
     @Override
-    public Position replicaPosition(SimulatedServer server) {
-        Position position = server.cachedPosition;
+    public ReplicationPosition replicaPosition(SimulatedServer server) {
+        ReplicationPosition position = server.cachedPosition;
         if (position == null) {
             position = GtidSet.parse(server.ranges.gtidExecuted(), false);
             server.cachedPosition = position;

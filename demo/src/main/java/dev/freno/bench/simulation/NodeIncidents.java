@@ -7,11 +7,14 @@ final class NodeIncidents {
     private final SimulatedCluster world;
     private final IncidentFollowUps followUps;
     private final SimulatedHostDiscovery discovery;
-    private final SimulatedNode node;
+    private final SimulatedFrenoNode node;
     private int renames;
 
     NodeIncidents(
-            SimulatedCluster world, IncidentFollowUps followUps, SimulatedHostDiscovery discovery, SimulatedNode node) {
+            SimulatedCluster world,
+            IncidentFollowUps followUps,
+            SimulatedHostDiscovery discovery,
+            SimulatedFrenoNode node) {
         this.world = world;
         this.followUps = followUps;
         this.discovery = discovery;
@@ -19,7 +22,7 @@ final class NodeIncidents {
     }
 
     void reloadWithRandomThreshold() {
-        double threshold = SimulatedNode.StoreSettings.randomThreshold(world);
+        double threshold = SimulatedFrenoNode.StoreSettings.randomThreshold(world);
         world.logEvent("a reload with a threshold of " + threshold + " s");
         node.reload(threshold);
     }
@@ -47,7 +50,7 @@ final class NodeIncidents {
                 || (primary.isReachable()
                         && !primary.isReadOnly
                         && (primary.sourceAddress == null || world.hasMasterMasterPair)
-                        && node.isLeading()
+                        && node.isLeader()
                         && discovery.respondsImmediately());
     }
 
@@ -58,8 +61,8 @@ final class NodeIncidents {
 
     void loseLeadership(int millis) {
         world.logEvent("the node is not the leader for " + millis + " ms");
-        node.setLeading(false);
-        followUps.scheduleAfter(millis, () -> node.setLeading(true));
+        node.setLeader(false);
+        followUps.scheduleAfter(millis, () -> node.setLeader(true));
     }
 
     void skipHostTemporarily(SimulatedServer server, int millis) {
@@ -69,11 +72,11 @@ final class NodeIncidents {
         followUps.scheduleAfter(millis, () -> node.recoverHost(address));
     }
 
-    void disturbDiscovery(int millis) {
+    void disruptHostDiscovery(int millis) {
         boolean isLate = world.randomInt(2) == 0;
         world.logEvent("the proxy answers " + (isLate ? "late" : "with an error") + " for " + millis + " ms");
-        discovery.setAnswering(isLate, isLate ? world.randomInt(4_000) * SimulatedCluster.MILLI : 0);
-        followUps.scheduleAfter(millis, () -> discovery.setAnswering(true, 0));
+        discovery.setAvailabilityAndLatency(isLate, isLate ? world.randomInt(4_000) * SimulatedCluster.MILLI : 0);
+        followUps.scheduleAfter(millis, () -> discovery.setAvailabilityAndLatency(true, 0));
     }
 
     void omitHostTemporarily(SimulatedServer server, int millis) {
@@ -120,8 +123,8 @@ final class NodeIncidents {
             node.skipHost(underMaintenance.address);
         }
         world.servers.forEach(discovery::restoreHost);
-        discovery.setAnswering(true, 0);
+        discovery.setAvailabilityAndLatency(true, 0);
         node.receivesChecks = true;
-        node.setLeading(true);
+        node.setLeader(true);
     }
 }

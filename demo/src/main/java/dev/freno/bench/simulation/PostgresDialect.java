@@ -1,6 +1,6 @@
 package dev.freno.bench.simulation;
 
-import dev.freno.core.position.Position;
+import dev.freno.core.position.ReplicationPosition;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.stores.postgresql.WalPosition;
 import dev.freno.server.stores.topology.ServerStatus;
@@ -48,7 +48,7 @@ final class PostgresDialect implements SimulatedDialect {
     }
 
     @Override
-    public Position replicaPosition(SimulatedServer server) {
+    public ReplicationPosition replicaPosition(SimulatedServer server) {
         return new WalPosition(
                 server.systemIdentifier,
                 server.timeline,
@@ -57,7 +57,7 @@ final class PostgresDialect implements SimulatedDialect {
 
     @Override
     public ServerStatus replicationStatus(SimulatedServer server) {
-        Position position = replicaPosition(server);
+        ReplicationPosition position = replicaPosition(server);
         InstanceKey sourceAddress = server.sourceAddress;
         boolean isPrimary = sourceAddress == null;
         List<SourceChannel> sources = sourceAddress == null || server.source == null
@@ -71,14 +71,14 @@ final class PostgresDialect implements SimulatedDialect {
                 null,
                 null,
                 new Timeline(isPrimary, server.timeline, server.systemIdentifier),
-                isPrimary ? writePosition(server) : null,
+                isPrimary ? primaryPosition(server) : null,
                 null);
     }
 
     @Override
-    public WritePosition writePosition(SimulatedServer server) {
+    public WritePosition primaryPosition(SimulatedServer server) {
         return server.sourceAddress == null
-                ? SimulatedDialect.super.writePosition(server)
+                ? SimulatedDialect.super.primaryPosition(server)
                 : new WritePosition(null, true);
     }
 

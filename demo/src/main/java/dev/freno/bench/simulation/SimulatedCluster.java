@@ -1,6 +1,6 @@
 package dev.freno.bench.simulation;
 
-import dev.freno.bench.simulation.SimulatedServer.Health;
+import dev.freno.bench.simulation.SimulatedServer.ServerHealth;
 import dev.freno.core.store.InstanceKey;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -50,9 +50,9 @@ final class SimulatedCluster {
     final List<SimulatedServer> secondCluster = new ArrayList<>();
 
     /** How often the application writes while no incident changes its workload. */
-    final Workload usualWorkload;
+    final WriteWorkload usualWorkload;
 
-    Workload workload;
+    WriteWorkload workload;
 
     /** The true primary, to which the simulated application and the jobs write. */
     SimulatedServer primary;
@@ -98,7 +98,7 @@ final class SimulatedCluster {
         usesServiceAddress = randomInt(4) == 0;
         hasMasterMasterPair = dialect.allowsWritesOnReplicas() && !usesServiceAddress && randomInt(4) == 0;
         isPassiveWritable = hasMasterMasterPair && randomInt(3) == 0;
-        usualWorkload = pickRandom(List.of(Workload.values()));
+        usualWorkload = pickRandom(List.of(WriteWorkload.values()));
         workload = usualWorkload;
         int size = 2 + randomInt(3);
         logEvent(dialect + " with " + size + " servers; the primary is " + workload);
@@ -110,10 +110,10 @@ final class SimulatedCluster {
         primary = servers.getFirst();
         primary.isReadOnly = false;
         addresses.put(SERVICE, primary);
-        servers.subList(1, size).forEach(replica -> setSource(replica, primary));
+        servers.subList(1, size).forEach(replica -> setReplicationSource(replica, primary));
         if (hasMasterMasterPair) {
             logEvent("db1 and db2 replicate from each other" + (isPassiveWritable ? ", and both are writable" : ""));
-            setSource(primary, servers.get(1));
+            setReplicationSource(primary, servers.get(1));
             servers.get(1).isReadOnly = !isPassiveWritable;
         }
         if (hasMisleadingIncidents && randomInt(3) == 0) {
@@ -178,7 +178,7 @@ final class SimulatedCluster {
     /** Commits one transaction of the application, if the primary accepts writes. */
     void writeOnPrimary() {
         if (primary.isRunning() && !primary.isReadOnly && !isApplicationPaused) {
-            commit(primary, domainOf(primary), false);
+            commit(primary, gtidDomainOf(primary), false);
         }
     }
 
@@ -191,14 +191,14 @@ final class SimulatedCluster {
     /** Commits an errant transaction on a replica despite {@code read_only}, as {@code ANALYZE TABLE} does. */
     void writeErrantTransaction(SimulatedServer server) {
         logEvent(server + " commits an errant transaction");
-        commit(server, domainOf(server), true);
+        commit(server, gtidDomainOf(server), true);
     }
 
     /**
      * Chooses the MariaDB replication domain for a server's next transaction. Each server of a master-master pair has
      * its own domain, as the manuals of MariaDB and freno require.
      */
-    private String domainOf(SimulatedServer server) {
+    private String gtidDomainOf(SimulatedServer server) {
         if (hasMasterMasterPair) {
             return server.name.substring(2);
         }
@@ -211,7 +211,7 @@ final class SimulatedCluster {
         server.commit(new SimulatedTransaction(writes++, domain, writer, number, scheduler.nowNanos(), isLocal));
     }
 
-    void failServer(SimulatedServer server, Health failure) {
+    void failServer(SimulatedServer server, ServerHealth failure) {
         server.health = failure;
         logEvent(server
                 + switch (failure) {
@@ -221,10 +221,10 @@ final class SimulatedCluster {
                     case DEAD -> " loses its machine";
                     case RUNNING -> throw new IllegalArgumentException("that is no failure");
                 });
-        if (failure == Health.SHUTTING_DOWN) {
+        if (failure == ServerHealth.SHUTTING_DOWN) {
             scheduler.scheduleAfter((20 + randomInt(800)) * MILLI, () -> {
-                if (server.health == Health.SHUTTING_DOWN) {
-                    server.health = Health.STOPPED;
+                if (server.health == ServerHealth.SHUTTING_DOWN) {
+                    server.health = ServerHealth.STOPPED;
                 }
             });
         }
@@ -234,16 +234,16 @@ final class SimulatedCluster {
         if (server.isRunning()) {
             return;
         }
-        if (server.health != Health.FROZEN) {
+        if (server.health != ServerHealth.FROZEN) {
             server.restartCount++;
             server.disconnectFromSource();
         }
-        server.health = Health.RUNNING;
+        server.health = ServerHealth.RUNNING;
         logEvent(server + " is back");
     }
 
     /** Points a server's replication channel to a source and starts the channel. A null source removes the channel. */
-    void setSource(SimulatedServer server, @Nullable SimulatedServer source) {
+    void setReplicationSource(SimulatedServer server, @Nullable SimulatedServer source) {
         server.disconnectFromSource();
         server.isReplicationStopped = false;
         if (server.sourceAddress == null) {
@@ -266,7 +266,7 @@ final class SimulatedCluster {
      * Records that a transaction from elsewhere, such as the passive server of a master-master pair, is now on the
      * primary. Replicas that lack the transaction lag from this instant.
      */
-    void recordArrivalOnPrimary(SimulatedTransaction write) {
+    void recordTransactionOnPrimary(SimulatedTransaction write) {
         arrivalOnPrimaryNanos.put(write, scheduler.nowNanos());
     }
 
@@ -279,7 +279,9 @@ final class SimulatedCluster {
         next.timeline = ++newestTimeline;
         // If the new primary has transactions that the old primary lacks, servers without these transactions count as
         // lagging only from the time of the promotion.
-        next.log.stream().filter(write -> !primary.hasExecuted(write)).forEach(this::recordArrivalOnPrimary);
+        next.log.stream()
+                .filter(write -> !primary.hasExecutedTransaction(write))
+                .forEach(this::recordTransactionOnPrimary);
         for (SimulatedServer server : servers) {
             server.verifiedPrefix = 0;
             server.reachedNanos = server.isReachable() ? scheduler.nowNanos() : Long.MAX_VALUE;
@@ -296,7 +298,7 @@ final class SimulatedCluster {
      * Returns whether replication delivers this transaction from the primary's log to every replica that lacks it. In
      * MariaDB, an errant transaction may never be delivered.
      */
-    boolean mustReachAllReplicas(SimulatedTransaction write) {
+    boolean willTransactionReachAllReplicas(SimulatedTransaction write) {
         return !write.isLocal() || dialect.sendsAllMissingTransactions();
     }
 
@@ -310,7 +312,7 @@ final class SimulatedCluster {
         }
         for (; server.verifiedPrefix < primary.log.size(); server.verifiedPrefix++) {
             SimulatedTransaction write = primary.log.get(server.verifiedPrefix);
-            if (!server.hasExecuted(write) && mustReachAllReplicas(write)) {
+            if (!server.hasExecutedTransaction(write) && willTransactionReachAllReplicas(write)) {
                 Long sinceNanos = arrivalOnPrimaryNanos.isEmpty() ? null : arrivalOnPrimaryNanos.get(write);
                 return scheduler.nowNanos() - (sinceNanos == null ? write.atNanos() : sinceNanos);
             }

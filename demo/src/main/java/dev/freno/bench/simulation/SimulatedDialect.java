@@ -1,6 +1,6 @@
 package dev.freno.bench.simulation;
 
-import dev.freno.core.position.Position;
+import dev.freno.core.position.ReplicationPosition;
 import dev.freno.server.stores.topology.ServerStatus;
 import dev.freno.server.stores.topology.ServerStatus.SourceChannel;
 import dev.freno.server.stores.topology.WritePosition;
@@ -53,22 +53,22 @@ interface SimulatedDialect {
     boolean canReplicate(SimulatedServer replica, SimulatedServer source);
 
     /** Returns the GTID position or LSN that a replica reports as applied. */
-    Position replicaPosition(SimulatedServer server);
+    ReplicationPosition replicaPosition(SimulatedServer server);
 
     /** Returns what a simulated server answers to a probe of its replication status. */
     default ServerStatus replicationStatus(SimulatedServer server) {
         if (server.sourceAddress == null) {
-            return new ServerStatus(serverId(server), List.of(), null, false, null).withMachine(server.name);
+            return new ServerStatus(serverId(server), List.of(), null, false, null).withHostName(server.name);
         }
         SimulatedServer last = server.lastSource;
         SourceChannel source = new SourceChannel(
                 server.sourceAddress, last == null ? "" : serverId(last), last != null, server.source != null);
         return new ServerStatus(serverId(server), List.of(source), replicaPosition(server), false, null)
-                .withMachine(server.name);
+                .withHostName(server.name);
     }
 
     /** Returns what a simulated primary answers to a probe of its position and its {@code read_only} setting. */
-    default WritePosition writePosition(SimulatedServer server) {
+    default WritePosition primaryPosition(SimulatedServer server) {
         return new WritePosition(replicaPosition(server), server.isReadOnly);
     }
 }

@@ -83,7 +83,7 @@ final class SimulatedHostDiscovery implements HostDiscoverySource {
         retiredAddresses.add(address);
     }
 
-    void setAnswering(boolean answers, long afterNanos) {
+    void setAvailabilityAndLatency(boolean answers, long afterNanos) {
         fails = !answers;
         latencyNanos = afterNanos;
     }

@@ -1,14 +1,14 @@
 package dev.freno.bench.simulation;
 
-import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.net.LimitedDatabaseSocket;
 import dev.freno.server.net.ReconnectPolicy;
+import dev.freno.server.stores.probe.DatabaseSession;
 import dev.freno.server.stores.probe.ServerException;
-import dev.freno.server.stores.probe.ServerSession;
 import dev.freno.server.stores.probe.ServerSettings;
 import dev.freno.server.stores.topology.ServerStatus;
 import dev.freno.server.stores.topology.WritePosition;
@@ -41,19 +41,20 @@ record SimulatedNetwork(SimulatedCluster world, RandomGenerator random, LagMetho
     }
 
     @Override
-    public Connector newConnector(Duration limit, TimeSource moments) {
+    public DatabaseConnector newConnector(Duration limit, TimeSource moments) {
         return this::connect;
     }
 
-    private ServerSession connect(InstanceKey address) throws ServerException {
+    private DatabaseSession connect(InstanceKey address) throws ServerException {
         SimulationScheduler scheduler = world.scheduler;
         SimulatedServer server = world.addresses.get(address);
         scheduler.awaitTimeout(scheduler.newTimeout(randomLatencyNanos()));
-        if (server == null || server.health == SimulatedServer.Health.DEAD || server.isCutOff) {
+        if (server == null || server.health == SimulatedServer.ServerHealth.DEAD || server.isCutOff) {
             scheduler.awaitTimeout(scheduler.newTimeout(deadline.toNanos()));
             throw ServerException.unreachable(new SocketTimeoutException("connect timed out"));
         }
-        if (server.health == SimulatedServer.Health.STOPPED || server.health == SimulatedServer.Health.SHUTTING_DOWN) {
+        if (server.health == SimulatedServer.ServerHealth.STOPPED
+                || server.health == SimulatedServer.ServerHealth.SHUTTING_DOWN) {
             throw ServerException.unreachable(new ConnectException("connection refused"));
         }
         SimulatedSession session = new SimulatedSession(server);
@@ -62,7 +63,7 @@ record SimulatedNetwork(SimulatedCluster world, RandomGenerator random, LagMetho
             isGreeted = session.sendProbe(() -> true);
         }
         if (!isGreeted) {
-            throw new ServerException(FailureKind.TIMEOUT, "no answer in time", ReconnectPolicy.SOON);
+            throw new ServerException(ProbeFailureKind.TIMEOUT, "no answer in time", ReconnectPolicy.SOON);
         }
         return session;
     }
@@ -79,7 +80,7 @@ record SimulatedNetwork(SimulatedCluster world, RandomGenerator random, LagMetho
     /**
      * A simulated database connection. It stays connected to the same server even if the address moves to another one.
      */
-    private final class SimulatedSession implements ServerSession {
+    private final class SimulatedSession implements DatabaseSession {
         private final SimulatedServer server;
         private final int starts;
         private final InetAddress machine;
@@ -102,8 +103,8 @@ record SimulatedNetwork(SimulatedCluster world, RandomGenerator random, LagMetho
         public ServerStatus readReplicationState() throws ServerException {
             return Objects.requireNonNull(runProbe(() -> {
                 if (isShuttingDown()) {
-                    return ServerStatus.ofError(world.dialect.serverId(server), FailureKind.QUERY, SHUTDOWN)
-                            .withMachine(server.name);
+                    return ServerStatus.ofError(world.dialect.serverId(server), ProbeFailureKind.QUERY, SHUTDOWN)
+                            .withHostName(server.name);
                 }
                 reportedSource = server.sourceAddress;
                 return world.dialect.replicationStatus(server);
@@ -113,11 +114,11 @@ record SimulatedNetwork(SimulatedCluster world, RandomGenerator random, LagMetho
         @Override
         public WritePosition readLatestWrite() throws ServerException {
             return Objects.requireNonNull(runProbe(
-                    () -> isShuttingDown() ? WritePosition.failed(SHUTDOWN) : world.dialect.writePosition(server)));
+                    () -> isShuttingDown() ? WritePosition.failed(SHUTDOWN) : world.dialect.primaryPosition(server)));
         }
 
         @Override
-        public @Nullable Reading readMetric(int metric, long askedNanos) throws ServerException {
+        public @Nullable MetricReading readMetric(int metric, long askedNanos) throws ServerException {
             boolean showsSource = !(world.dialect instanceof PostgresDialect);
             return runProbe(() -> showsSource && !Objects.equals(reportedSource, server.sourceAddress)
                     ? null
@@ -128,25 +129,27 @@ record SimulatedNetwork(SimulatedCluster world, RandomGenerator random, LagMetho
          * Returns the lag that a replica reports itself, like {@code Seconds_Behind_Source}: the lag behind its direct
          * source, however far that source is behind the primary.
          */
-        private Reading selfReportedLag(long askedNanos) {
+        private MetricReading selfReportedLag(long askedNanos) {
             SimulatedServer source = server.source;
             if (isShuttingDown()) {
-                return new Reading.Failure(FailureKind.QUERY, SHUTDOWN, askedNanos);
+                return new MetricReading.Failure(ProbeFailureKind.QUERY, SHUTDOWN, askedNanos);
             }
             if (server.sourceAddress == null) {
-                return new Reading.Failure(FailureKind.NOT_A_REPLICA, "it replicates from no server", askedNanos);
+                return new MetricReading.Failure(
+                        ProbeFailureKind.NOT_A_REPLICA, "it replicates from no server", askedNanos);
             }
             if (source == null) {
-                return new Reading.Failure(FailureKind.REPLICATION_BROKEN, "it is not connected", askedNanos);
+                return new MetricReading.Failure(
+                        ProbeFailureKind.REPLICATION_BROKEN, "it is not connected", askedNanos);
             }
             long sinceNanos = server.nextInSourceLog < source.log.size()
                     ? source.log.get(server.nextInSourceLog).atNanos()
                     : world.scheduler.nowNanos();
-            return new Reading.Value((world.scheduler.nowNanos() - sinceNanos) / 1e9, askedNanos);
+            return new MetricReading.Value((world.scheduler.nowNanos() - sinceNanos) / 1e9, askedNanos);
         }
 
         private boolean isShuttingDown() {
-            return server.health == SimulatedServer.Health.SHUTTING_DOWN;
+            return server.health == SimulatedServer.ServerHealth.SHUTTING_DOWN;
         }
 
         @Override
@@ -161,7 +164,7 @@ record SimulatedNetwork(SimulatedCluster world, RandomGenerator random, LagMetho
                 answer[0] = query.get();
                 return true;
             })) {
-                throw new ServerException(FailureKind.TIMEOUT, "no answer in time", ReconnectPolicy.SOON);
+                throw new ServerException(ProbeFailureKind.TIMEOUT, "no answer in time", ReconnectPolicy.SOON);
             }
             return answer[0];
         }
@@ -173,7 +176,7 @@ record SimulatedNetwork(SimulatedCluster world, RandomGenerator random, LagMetho
             world.scheduler.scheduleAfter(randomLatencyNanos(), () -> deliverProbe(probe, query, timeout));
             world.scheduler.awaitTimeout(timeout);
             if (probe.isBroken) {
-                throw new ServerException(FailureKind.QUERY, "the connection is lost", ReconnectPolicy.SOON);
+                throw new ServerException(ProbeFailureKind.QUERY, "the connection is lost", ReconnectPolicy.SOON);
             }
             return probe.isAnswered;
         }
@@ -182,13 +185,15 @@ record SimulatedNetwork(SimulatedCluster world, RandomGenerator random, LagMetho
                 PendingProbe probe, Supplier<Boolean> query, SimulationScheduler.ScheduledStep timeout) {
             // PostgreSQL ends its sessions at the start of a shutdown, whereas MySQL answers them with errors.
             boolean hasEndedSessions = isShuttingDown() && world.dialect instanceof PostgresDialect;
-            if (server.health == SimulatedServer.Health.STOPPED || server.restartCount != starts || hasEndedSessions) {
+            if (server.health == SimulatedServer.ServerHealth.STOPPED
+                    || server.restartCount != starts
+                    || hasEndedSessions) {
                 probe.isBroken = true;
                 world.scheduler.shortenTimeout(timeout, randomLatencyNanos());
             } else if (server.isReachable() || (isShuttingDown() && !server.isCutOff)) {
                 probe.isAnswered = query.get();
                 world.scheduler.shortenTimeout(timeout, randomLatencyNanos());
-            } else if (server.health != SimulatedServer.Health.DEAD) {
+            } else if (server.health != SimulatedServer.ServerHealth.DEAD) {
                 // The server is frozen or cut off from freno. Try again every 5 ms, so that it answers as soon as it is
                 // back.
                 world.scheduler.scheduleAfter(5 * SimulatedCluster.MILLI, () -> deliverProbe(probe, query, timeout));

@@ -1,6 +1,6 @@
 package dev.freno.bench.simulation;
 
-import dev.freno.bench.simulation.SimulatedServer.Health;
+import dev.freno.bench.simulation.SimulatedServer.ServerHealth;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +20,7 @@ final class SimulatedReplication {
             return;
         }
         SimulatedServer source = replica.source;
-        if (source != null && (source.health == Health.STOPPED || source.restartCount != replica.sourceStarts)) {
+        if (source != null && (source.health == ServerHealth.STOPPED || source.restartCount != replica.sourceStarts)) {
             replica.disconnectFromSource();
             source = null;
         }
@@ -29,7 +29,7 @@ final class SimulatedReplication {
         }
         // To a replica, a frozen or dead source looks idle: the connection lasts until replica_net_timeout, which is a
         // minute.
-        if (source == null || !(source.isRunning() || source.health == Health.SHUTTING_DOWN)) {
+        if (source == null || !(source.isRunning() || source.health == ServerHealth.SHUTTING_DOWN)) {
             return;
         }
         replica.timeline = Math.max(replica.timeline, source.timeline);
@@ -42,11 +42,12 @@ final class SimulatedReplication {
     private void receiveTransaction(SimulatedServer replica, SimulatedTransaction write) {
         boolean isBeforeStartPosition = replica.resumeAfter.containsKey(write.domain());
         replica.resumeAfter.remove(write.domain(), write);
-        if (replica.hasExecuted(write) || (isBeforeStartPosition && !world.mustReachAllReplicas(write))) {
+        if (replica.hasExecutedTransaction(write)
+                || (isBeforeStartPosition && !world.willTransactionReachAllReplicas(write))) {
             return;
         }
         if (replica == world.primary) {
-            world.recordArrivalOnPrimary(write);
+            world.recordTransactionOnPrimary(write);
         }
         replica.applyReplicated(write);
     }

@@ -1,6 +1,6 @@
 package dev.freno.bench.simulation;
 
-import dev.freno.core.position.Position;
+import dev.freno.core.position.ReplicationPosition;
 import dev.freno.core.store.InstanceKey;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** A simulated database server: its health, its transactions and its replication channel. */
 final class SimulatedServer {
     /** The state of a simulated server, which decides how it reacts to connections and queries. */
-    enum Health {
+    enum ServerHealth {
         RUNNING,
         /** A clean shutdown is under way: queries fail, but replicas still receive the rest of the log. */
         SHUTTING_DOWN,
@@ -49,7 +49,7 @@ final class SimulatedServer {
      */
     String uuid;
 
-    Health health = Health.RUNNING;
+    ServerHealth health = ServerHealth.RUNNING;
     /** Whether the network between freno and this server is down. Replication is not affected. */
     boolean isCutOff;
 
@@ -66,7 +66,7 @@ final class SimulatedServer {
     /** The server's binary log or WAL: its transactions in the order in which it committed them. */
     List<SimulatedTransaction> log = new ArrayList<>();
 
-    TransactionRanges ranges = new TransactionRanges();
+    ExecutedGtidRanges ranges = new ExecutedGtidRanges();
     /** The last transaction of each domain in the log: MariaDB's {@code gtid_binlog_pos}. */
     Map<String, SimulatedTransaction> lastLogged = new TreeMap<>();
     /** The last replicated transaction of each domain, without local transactions: MariaDB's {@code gtid_slave_pos}. */
@@ -79,7 +79,7 @@ final class SimulatedServer {
      */
     int verifiedPrefix;
     /** The server's parsed GTID position, cached because probes are more frequent than writes; null after a write. */
-    @Nullable Position cachedPosition;
+    @Nullable ReplicationPosition cachedPosition;
 
     private BitSet executed = new BitSet();
 
@@ -142,7 +142,7 @@ final class SimulatedServer {
     }
 
     boolean isRunning() {
-        return health == Health.RUNNING;
+        return health == ServerHealth.RUNNING;
     }
 
     /** Returns whether the server is running and freno can reach it over the network. */
@@ -150,7 +150,7 @@ final class SimulatedServer {
         return isRunning() && !isCutOff;
     }
 
-    boolean hasExecuted(SimulatedTransaction write) {
+    boolean hasExecutedTransaction(SimulatedTransaction write) {
         return executed.get(write.index());
     }
 
@@ -164,7 +164,7 @@ final class SimulatedServer {
 
     /** Applies a replicated transaction, unless the server has executed it before. */
     void applyReplicated(SimulatedTransaction write) {
-        if (!hasExecuted(write)) {
+        if (!hasExecutedTransaction(write)) {
             appendToLog(write);
             lastApplied.put(write.domain(), write);
         }
@@ -182,7 +182,7 @@ final class SimulatedServer {
     void rebuildFrom(SimulatedServer original) {
         log = new ArrayList<>();
         executed = new BitSet();
-        ranges = new TransactionRanges();
+        ranges = new ExecutedGtidRanges();
         lastLogged = new TreeMap<>();
         lastApplied = new TreeMap<>();
         cachedPosition = null;

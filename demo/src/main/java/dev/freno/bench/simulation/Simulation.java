@@ -24,7 +24,7 @@ public final class Simulation implements AutoCloseable {
     private final AtomicLong done = new AtomicLong();
     private final AtomicLong refusals = new AtomicLong();
     private final AtomicReference<@Nullable WrongAnswer> failure = new AtomicReference<>();
-    private final NeedlessRefusals needless = new NeedlessRefusals();
+    private final NeedlessRefusalStats needless = new NeedlessRefusalStats();
     private final double strictness;
 
     /**

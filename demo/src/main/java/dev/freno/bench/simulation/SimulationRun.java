@@ -21,9 +21,9 @@ final class SimulationRun {
     private final EventLog events = new EventLog();
     private final SimulationScheduler scheduler = new SimulationScheduler();
     private final SimulatedCluster world;
-    private final SimulatedNode node;
+    private final SimulatedFrenoNode node;
     private final IncidentGenerator incidents;
-    private final AnswerVerifier oracle;
+    private final CheckResponseVerifier oracle;
     private int roundsLeft;
 
     /**
@@ -32,7 +32,8 @@ final class SimulationRun {
      * @param wrongAnswer a description of freno's first wrong answer; null if there was none
      * @param refusals how often freno correctly refused a check because of replication lag
      */
-    record RunOutcome(@Nullable String wrongAnswer, int refusals, NeedlessRefusals needlessRefusals, EventLog events) {}
+    record RunOutcome(
+            @Nullable String wrongAnswer, int refusals, NeedlessRefusalStats needlessRefusals, EventLog events) {}
 
     private SimulationRun(long worldSeed, long nodeSeed, double strictness, HttpFetcher fetcher) {
         SplittableRandom worldRandom = new SplittableRandom(worldSeed);
@@ -40,16 +41,15 @@ final class SimulationRun {
                 DIALECTS.get(worldRandom.nextInt(DIALECTS.size())).get();
         world = new SimulatedCluster(dialect, scheduler, events, worldRandom);
         SimulatedHostDiscovery discovery = new SimulatedHostDiscovery(world);
-        SimulatedNode.StoreSettings settings = SimulatedNode.StoreSettings.random(world);
-        world.logEvent(
-                "the threshold is " + settings.currentThreshold() + " s, and the lag is measured " + settings.lag());
-        node = new SimulatedNode(world, discovery, settings, new SplittableRandom(nodeSeed).split(), fetcher);
+        SimulatedFrenoNode.StoreSettings settings = SimulatedFrenoNode.StoreSettings.random(world);
+        world.logEvent("the threshold is " + settings.threshold() + " s, and the lag is measured " + settings.lag());
+        node = new SimulatedFrenoNode(world, discovery, settings, new SplittableRandom(nodeSeed).split(), fetcher);
         incidents = new IncidentGenerator(world, discovery, node);
-        oracle = new AnswerVerifier(world, discovery, node, strictness);
+        oracle = new CheckResponseVerifier(world, discovery, node, strictness);
         roundsLeft = 1 + world.randomInt(2);
         scheduler.setBeforeEachStep(oracle::verifyAnswer);
         sendChecksPeriodically();
-        scheduler.scheduleAfter(AnswerVerifier.RECOVERY_NANOS, this::startHealthyPeriod);
+        scheduler.scheduleAfter(CheckResponseVerifier.RECOVERY_NANOS, this::startHealthyPeriod);
     }
 
     /**
@@ -106,7 +106,7 @@ final class SimulationRun {
         }
         scheduler.scheduleAfter(length, () -> {
             incidents.repairEverything();
-            scheduler.scheduleAfter(AnswerVerifier.RECOVERY_NANOS, this::startHealthyPeriod);
+            scheduler.scheduleAfter(CheckResponseVerifier.RECOVERY_NANOS, this::startHealthyPeriod);
         });
     }
 }

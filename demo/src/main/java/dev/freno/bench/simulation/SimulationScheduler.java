@@ -92,7 +92,7 @@ final class SimulationScheduler {
             thread.start();
         }
 
-        void giveTurn() {
+        void resumeThread() {
             hasTurn = true;
             LockSupport.unpark(thread);
         }
@@ -220,7 +220,7 @@ final class SimulationScheduler {
                 // The simulation run has ended and no thread is blocked, so return control to the thread that started
                 // the run.
                 if (self != first) {
-                    first.giveTurn();
+                    first.resumeThread();
                 }
                 return;
             }
@@ -236,7 +236,7 @@ final class SimulationScheduler {
             if (own == null) {
                 idle.push(self);
             }
-            other.giveTurn();
+            other.resumeThread();
             if (!self.awaitTurn()) {
                 return;
             }

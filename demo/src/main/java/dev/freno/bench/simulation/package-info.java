@@ -14,7 +14,7 @@
  * </pre>
  *
  * <p>{@link dev.freno.bench.simulation.IncidentGenerator} chooses the events, the {@link dev.freno.bench.simulation.SimulatedCluster}
- * holds the servers, and the {@link dev.freno.bench.simulation.AnswerVerifier} judges the answers. The servers and incidents
+ * holds the servers, and the {@link dev.freno.bench.simulation.CheckResponseVerifier} judges the answers. The servers and incidents
  * never depend on what freno does, and have their own random generator. A seed therefore produces the same events after
  * freno's code has changed.
  */

@@ -11,17 +11,17 @@ import java.util.concurrent.atomic.AtomicLong;
 /** A background job that updates its table chunk by chunk in an endless loop, until the job is stopped. */
 final class BulkJob {
     private final BenchPrimary primary;
-    private final Pacing.Pause pause;
+    private final JobPacing.Pause pause;
     private final AtomicLong rows = new AtomicLong();
     private final FutureTask<Void> work = new FutureTask<>(this::updateChunks, null);
     private final Thread thread = Thread.ofPlatform().daemon().name("job").unstarted(work);
 
-    private BulkJob(BenchPrimary primary, Pacing.Pause pause) {
+    private BulkJob(BenchPrimary primary, JobPacing.Pause pause) {
         this.primary = primary;
         this.pause = pause;
     }
 
-    static BulkJob start(BenchPrimary primary, Pacing.Pause pause) {
+    static BulkJob start(BenchPrimary primary, JobPacing.Pause pause) {
         BulkJob job = new BulkJob(primary, pause);
         job.thread.start();
         return job;

@@ -53,7 +53,7 @@ final class BusySessionMonitor implements AutoCloseable {
     }
 
     /** Blocks until the average number of busy sessions is at most the threshold. */
-    void awaitAtMost(double threshold) throws InterruptedException {
+    void awaitBusySessionsAtMost(double threshold) throws InterruptedException {
         while (average > threshold) {
             Thread.sleep(5);
         }

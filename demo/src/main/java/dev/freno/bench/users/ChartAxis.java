@@ -18,7 +18,7 @@ record ChartAxis(double from, double step, int steps, int length) {
     /**
      * Returns the shortest chart axis that starts at {@code from} and includes {@code highest}, which must be greater.
      */
-    static ChartAxis covering(double highest, double from, int length) {
+    static ChartAxis coveringRange(double highest, double from, int length) {
         double magnitude = Math.pow(10, Math.floor(Math.log10((highest - from) / MAX_STEPS)));
         double step = Stream.of(1, 2, 5, 10)
                 .map(digit -> digit * magnitude)

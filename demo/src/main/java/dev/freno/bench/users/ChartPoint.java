@@ -9,4 +9,4 @@ package dev.freno.bench.users;
  * @param low the lower quartile of the latency ratio
  * @param high the upper quartile of the latency ratio
  */
-record ChartPoint(Pacing pacing, double rows, double latency, double low, double high) {}
+record ChartPoint(JobPacing pacing, double rows, double latency, double low, double high) {}

@@ -47,9 +47,11 @@ public final class LatencyExperiment implements AutoCloseable {
      * Returns a pacing strategy that pauses the bulk job while more than this many database sessions are busy,
      * including the job's own session.
      */
-    public Pacing paceByBusySessions(double sessions) {
-        return new Pacing(
-                String.format(Locale.ROOT, "busy ≤ %.2f", sessions), Pacing.Kind.BUSY, _ -> busy.awaitAtMost(sessions));
+    public JobPacing paceByBusySessions(double sessions) {
+        return new JobPacing(
+                String.format(Locale.ROOT, "busy ≤ %.2f", sessions),
+                JobPacing.PacingKind.BUSY,
+                _ -> busy.awaitBusySessionsAtMost(sessions));
     }
 
     /**
@@ -58,7 +60,7 @@ public final class LatencyExperiment implements AutoCloseable {
      * @param rate the users' transactions per second
      * @param seed the random seed for the start times of the users' transactions
      */
-    public RunResult run(Pacing pacing, double rate, long seed)
+    public LatencyRunResult run(JobPacing pacing, double rate, long seed)
             throws InterruptedException, ExecutionException, SQLException, IOException {
         primary.cleanUpAfterRun();
         if (scenario == LoadScenario.SLOW) {
@@ -69,7 +71,7 @@ public final class LatencyExperiment implements AutoCloseable {
         FutureTask<Percentiles> load = new FutureTask<>(() -> users.run(plan));
         long begin = System.nanoTime();
         Duration othersBefore = ProcessUsage.cpuTimeOfOtherProcesses();
-        BulkJob job = pacing.kind() == Pacing.Kind.NO_JOB ? null : BulkJob.start(primary, pacing.pause());
+        BulkJob job = pacing.kind() == JobPacing.PacingKind.NO_JOB ? null : BulkJob.start(primary, pacing.pause());
         Thread.ofPlatform().daemon().name("users").start(load);
         double lag = 0;
         List<Double> sessions = new ArrayList<>();
@@ -83,7 +85,7 @@ public final class LatencyExperiment implements AutoCloseable {
                 0, ProcessUsage.cpuTimeOfOtherProcesses().minus(othersBefore).toNanos() / nanos);
         double rows = job == null ? 0 : job.stop() * 1e9 / nanos;
         Percentiles latencies = load.get();
-        return new RunResult(
+        return new LatencyRunResult(
                 rows,
                 latencies.percentile(0.5),
                 latencies.percentile(0.95),

@@ -26,11 +26,12 @@ public final class PacingComparison {
      * Returns, for each round, the users' latency under this pacing divided by their latency under a fixed sleep that
      * gives the bulk job the same throughput.
      */
-    Percentiles latencyRelativeToFixedSleep(Pacing pacing) {
+    Percentiles latencyRelativeToFixedSleep(JobPacing pacing) {
         List<Double> ratios = new ArrayList<>();
         for (int round = 0; round < results.runs(pacing).size(); round++) {
             double rows = results.runs(pacing).get(round).rowsPerSecond();
-            ratios.add(results.latencyRatio(pacing, round, RunResult::p95) / interpolateFixedSleepLatency(rows, round));
+            ratios.add(results.latencyRatio(pacing, round, LatencyRunResult::p95)
+                    / interpolateFixedSleepLatency(rows, round));
         }
         return new Percentiles(ratios);
     }
@@ -38,11 +39,11 @@ public final class PacingComparison {
     private double interpolateFixedSleepLatency(double rows, int round) {
         List<FixedSleepPoint> sleeps = Stream.concat(
                         Stream.of(new FixedSleepPoint(0, 1)),
-                        results.pacingsWithJob().stream()
-                                .filter(pacing -> pacing.kind() == Pacing.Kind.FIXED_SLEEP)
+                        results.pacingsExceptBaseline().stream()
+                                .filter(pacing -> pacing.kind() == JobPacing.PacingKind.FIXED_SLEEP)
                                 .map(pacing -> new FixedSleepPoint(
                                         results.runs(pacing).get(round).rowsPerSecond(),
-                                        results.latencyRatio(pacing, round, RunResult::p95))))
+                                        results.latencyRatio(pacing, round, LatencyRunResult::p95))))
                 .sorted(Comparator.comparingDouble(FixedSleepPoint::rows))
                 .toList();
         int next = 1;
@@ -59,7 +60,7 @@ public final class PacingComparison {
      * Returns one report line for each limit on busy sessions that was tested. The line states whether a fixed sleep
      * would have paced the bulk job better.
      */
-    List<String> lines() {
+    List<String> formatReportLines() {
         return busySessionPacings()
                 .map(pacing -> pacing + ": " + TextReport.formatQuartiles("%.2f", latencyRelativeToFixedSleep(pacing))
                         + ", so " + describeComparison(pacing))
@@ -80,11 +81,11 @@ public final class PacingComparison {
                         .collect(Collectors.joining("\n"));
     }
 
-    private Stream<Pacing> busySessionPacings() {
-        return results.pacingsWithJob().stream().filter(pacing -> pacing.kind() == Pacing.Kind.BUSY);
+    private Stream<JobPacing> busySessionPacings() {
+        return results.pacingsExceptBaseline().stream().filter(pacing -> pacing.kind() == JobPacing.PacingKind.BUSY);
     }
 
-    private String describeComparison(Pacing pacing) {
+    private String describeComparison(JobPacing pacing) {
         Percentiles ratios = latencyRelativeToFixedSleep(pacing);
         if (ratios.percentile(0.25) < 1 && ratios.percentile(0.75) > 1) {
             return "the rounds do not agree";

@@ -28,22 +28,22 @@ final class SvgChart {
     private final StringBuilder svg = new StringBuilder();
 
     /** The areas of the chart that points and labels already occupy, which further labels avoid. */
-    private final List<Box> covered = new ArrayList<>();
+    private final List<BoundingBox> covered = new ArrayList<>();
 
-    private record Box(int pixelX, int pixelY, int width, int height) {
-        boolean overlaps(Box other) {
-            return pixelX < other.pixelX + other.width
-                    && other.pixelX < pixelX + width
-                    && pixelY < other.pixelY + other.height
-                    && other.pixelY < pixelY + height;
+    private record BoundingBox(int x, int y, int width, int height) {
+        boolean overlaps(BoundingBox other) {
+            return x < other.x + other.width
+                    && other.x < x + width
+                    && y < other.y + other.height
+                    && other.y < y + height;
         }
     }
 
     SvgChart(List<ChartPoint> points) {
         this.points = points;
-        this.xAxis = ChartAxis.covering(
+        this.xAxis = ChartAxis.coveringRange(
                 points.stream().mapToDouble(ChartPoint::rows).max().orElseThrow(), 0, RIGHT - LEFT);
-        this.yAxis = ChartAxis.covering(
+        this.yAxis = ChartAxis.coveringRange(
                 points.stream().mapToDouble(ChartPoint::high).reduce(1.1, Math::max), 1, BOTTOM - TOP);
     }
 
@@ -64,8 +64,8 @@ final class SvgChart {
                     GREY,
                     String.format(Locale.ROOT, "%,.0f", value));
         }
-        drawConnectingLine(Pacing.Kind.FIXED_SLEEP);
-        drawConnectingLine(Pacing.Kind.BUSY);
+        drawConnectingLine(JobPacing.PacingKind.FIXED_SLEEP);
+        drawConnectingLine(JobPacing.PacingKind.BUSY);
         points.forEach(this::drawMarker);
         points.forEach(this::drawLabel);
         return svg.toString();
@@ -83,7 +83,7 @@ final class SvgChart {
      * Draws a line through the chart points of one kind of pacing, such as all fixed sleeps, from the slowest job to
      * the fastest.
      */
-    private void drawConnectingLine(Pacing.Kind kind) {
+    private void drawConnectingLine(JobPacing.PacingKind kind) {
         String line = points.stream()
                 .filter(point -> point.pacing().kind() == kind)
                 .sorted(Comparator.comparingDouble(ChartPoint::rows))
@@ -100,10 +100,10 @@ final class SvgChart {
         svg.append(
                 "<path d='M%d %d V%d' stroke='%s'/>\n".formatted(x, pixelY(point.low()), pixelY(point.high()), colour));
         svg.append(
-                point.pacing().kind() == Pacing.Kind.BUSY
+                point.pacing().kind() == JobPacing.PacingKind.BUSY
                         ? "<path d='M%d %d l6 6 l-6 6 l-6 -6 z' fill='%s'/>\n".formatted(x, y - 6, colour)
                         : "<circle cx='%d' cy='%d' r='5' fill='%s'/>\n".formatted(x, y, colour));
-        covered.add(new Box(x - 6, y - 6, 12, 12));
+        covered.add(new BoundingBox(x - 6, y - 6, 12, 12));
     }
 
     /** Draws a point's label in the first free position: to the right, to the left, above or below. */
@@ -112,26 +112,21 @@ final class SvgChart {
         int width = name.length() * FONT * 11 / 20;
         int x = pixelX(point);
         int y = pixelY(point.latency());
-        List<Box> places = List.of(
-                new Box(x + 9, y - 8, width, FONT),
-                new Box(x - 9 - width, y - 8, width, FONT),
-                new Box(x - width / 2, y - 24, width, FONT),
-                new Box(x - width / 2, y + 9, width, FONT));
-        Box place = places.stream()
-                .filter(box -> box.pixelX > LEFT && box.pixelX + box.width < WIDTH)
+        List<BoundingBox> places = List.of(
+                new BoundingBox(x + 9, y - 8, width, FONT),
+                new BoundingBox(x - 9 - width, y - 8, width, FONT),
+                new BoundingBox(x - width / 2, y - 24, width, FONT),
+                new BoundingBox(x - width / 2, y + 9, width, FONT));
+        BoundingBox place = places.stream()
+                .filter(box -> box.x > LEFT && box.x + box.width < WIDTH)
                 .filter(box -> covered.stream().noneMatch(box::overlaps))
                 .findFirst()
                 .orElse(places.getFirst());
         covered.add(place);
-        drawText(
-                place.pixelX,
-                place.pixelY + FONT - 1,
-                "start",
-                colour(point.pacing().kind()),
-                name);
+        drawText(place.x, place.y + FONT - 1, "start", colour(point.pacing().kind()), name);
     }
 
-    private static String colour(Pacing.Kind kind) {
+    private static String colour(JobPacing.PacingKind kind) {
         return switch (kind) {
             case NO_JOB, OTHER -> GREY;
             case FIXED_SLEEP -> "#2a4fc4";

@@ -20,9 +20,9 @@ final class TextChart {
     }
 
     static List<String> renderLines(List<ChartPoint> points) {
-        ChartAxis xAxis = ChartAxis.covering(
+        ChartAxis xAxis = ChartAxis.coveringRange(
                 points.stream().mapToDouble(ChartPoint::rows).max().orElseThrow(), 0, COLUMNS - 1);
-        ChartAxis yAxis = ChartAxis.covering(
+        ChartAxis yAxis = ChartAxis.coveringRange(
                 points.stream().mapToDouble(ChartPoint::latency).reduce(1.1, Math::max), 1, LINES - 1);
         char[][] cells = new char[LINES][COLUMNS];
         for (char[] line : cells) {

@@ -14,32 +14,36 @@ public final class TextReport {
         this.results = results;
     }
 
-    public List<String> lines() {
+    public List<String> formatReportLines() {
         List<String> lines = new ArrayList<>(List.of(
                 "",
                 String.format(
                         Locale.ROOT,
                         "Without a job, users waited %.1f ms (p50), %.1f ms (p95) and %.1f ms (p99). With it, so many times as long:",
-                        results.distribution(Pacing.NO_JOB, RunResult::p50).median(),
-                        results.distribution(Pacing.NO_JOB, RunResult::p95).median(),
-                        results.distribution(Pacing.NO_JOB, RunResult::p99).median()),
+                        results.percentilesOf(JobPacing.NO_JOB, LatencyRunResult::p50)
+                                .median(),
+                        results.percentilesOf(JobPacing.NO_JOB, LatencyRunResult::p95)
+                                .median(),
+                        results.percentilesOf(JobPacing.NO_JOB, LatencyRunResult::p99)
+                                .median()),
                 "",
                 "| | between chunks | rows/s | p50 | p95 | p99 | busy sessions | replica behind |",
                 "|---|---|---|---|---|---|---|---|"));
-        List<Pacing> jobs = results.pacingsWithJob();
+        List<JobPacing> jobs = results.pacingsExceptBaseline();
         for (int i = 0; i < jobs.size(); i++) {
-            Pacing pacing = jobs.get(i);
+            JobPacing pacing = jobs.get(i);
             lines.add(String.format(
                     Locale.ROOT,
                     "| %s | %s | %s | %s | %s | %s | %.1f | %.1f s |",
                     TextChart.markerLetter(i),
                     pacing.name(),
-                    formatQuartiles("%,.0f", results.distribution(pacing, RunResult::rowsPerSecond)),
-                    formatLatencyRatio(pacing, RunResult::p50),
-                    formatLatencyRatio(pacing, RunResult::p95),
-                    formatLatencyRatio(pacing, RunResult::p99),
-                    results.distribution(pacing, RunResult::busySessions).median(),
-                    results.distribution(pacing, RunResult::lag).median()));
+                    formatQuartiles("%,.0f", results.percentilesOf(pacing, LatencyRunResult::rowsPerSecond)),
+                    formatLatencyRatio(pacing, LatencyRunResult::p50),
+                    formatLatencyRatio(pacing, LatencyRunResult::p95),
+                    formatLatencyRatio(pacing, LatencyRunResult::p99),
+                    results.percentilesOf(pacing, LatencyRunResult::busySessions)
+                            .median(),
+                    results.percentilesOf(pacing, LatencyRunResult::lag).median()));
         }
         lines.add("");
         lines.add("Medians, and in parentheses the middle half of the rounds. Meanwhile, other programs used "
@@ -49,11 +53,11 @@ public final class TextReport {
         lines.addAll(TextChart.renderLines(results.chartPoints()));
         lines.add("");
         lines.add("Users' p95 as a ratio to that beside a fixed sleep with as many rows:");
-        new PacingComparison(results).lines().forEach(line -> lines.add("  " + line));
+        new PacingComparison(results).formatReportLines().forEach(line -> lines.add("  " + line));
         return lines;
     }
 
-    private String formatLatencyRatio(Pacing pacing, ToDoubleFunction<RunResult> latency) {
+    private String formatLatencyRatio(JobPacing pacing, ToDoubleFunction<LatencyRunResult> latency) {
         return formatQuartiles("%.2f", results.latencyRatios(pacing, latency));
     }
 

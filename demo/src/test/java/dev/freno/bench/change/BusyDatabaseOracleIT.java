@@ -18,17 +18,17 @@ class BusyDatabaseOracleIT {
 
     @ParameterizedTest
     @EnumSource(names = {"MARIADB", "POSTGRESQL"})
-    void jobs_withEventsBetweenTheirChunks_breakNoProperty(ServerKind kind) throws SQLException {
+    void jobs_withEventsBetweenTheirChunks_breakNoProperty(DatabaseProduct kind) throws SQLException {
         runJobs(kind, JOBS);
     }
 
-    static void runJobs(ServerKind kind, int jobs) throws SQLException {
+    static void runJobs(DatabaseProduct kind, int jobs) throws SQLException {
         try (ChangeOracle oracle = new ChangeOracle(kind, Path.of(System.getProperty("mysql.root", "/")))) {
             List<String> violations = new ArrayList<>();
             for (long seed = 1; seed <= jobs; seed++) {
                 ChangeOracle.Result result = oracle.run(seed);
                 if (result.isViolation()) {
-                    violations.add(result.formatCaseLog());
+                    violations.add(result.caseLog());
                 }
             }
             assertThat(violations).isEmpty();

@@ -11,6 +11,6 @@ class BusyDatabaseOracleMySqlIT {
 
     @Test
     void jobs_withEventsBetweenTheirChunks_breakNoProperty() throws SQLException {
-        BusyDatabaseOracleIT.runJobs(ServerKind.MYSQL, JOBS);
+        BusyDatabaseOracleIT.runJobs(DatabaseProduct.MYSQL, JOBS);
     }
 }

@@ -1,28 +1,28 @@
 package dev.freno.bench.faults;
 
-import dev.freno.bench.faults.RecordedRequest.Outcome;
+import dev.freno.bench.faults.RecordedRequest.RequestOutcome;
 
 /** Makes up calls about one app; times are whole numbers. */
 final class Calls {
     private Calls() {}
 
-    static RecordedRequest call(RequestKind action, long start, long end, Outcome outcome) {
+    static RecordedRequest call(RequestKind action, long start, long end, RequestOutcome outcome) {
         return new RecordedRequest(1, "app", action, start, end, outcome, "");
     }
 
     static RecordedRequest throttle(long start, long end) {
-        return call(RequestKind.DENY, start, end, Outcome.ACKNOWLEDGED);
+        return call(RequestKind.DENY, start, end, RequestOutcome.ACKNOWLEDGED);
     }
 
     static RecordedRequest unthrottle(long start, long end) {
-        return call(RequestKind.LIFT, start, end, Outcome.ACKNOWLEDGED);
+        return call(RequestKind.LIFT, start, end, RequestOutcome.ACKNOWLEDGED);
     }
 
     static RecordedRequest allowed(long start, long end) {
-        return call(RequestKind.CHECK_STEADY, start, end, Outcome.ALLOWED);
+        return call(RequestKind.CHECK_STEADY, start, end, RequestOutcome.ALLOWED);
     }
 
     static RecordedRequest denied(long start, long end) {
-        return call(RequestKind.CHECK_STEADY, start, end, Outcome.DENIED);
+        return call(RequestKind.CHECK_STEADY, start, end, RequestOutcome.DENIED);
     }
 }

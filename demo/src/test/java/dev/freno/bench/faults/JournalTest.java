@@ -12,10 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class JournalTest {
-    private static final RecordedRequest THROTTLE =
-            new RecordedRequest(1, "app", RequestKind.DENY, 0, 1, RecordedRequest.Outcome.ACKNOWLEDGED, "200 OK");
-    private static final RecordedRequest ALLOWED =
-            new RecordedRequest(2, "app", RequestKind.CHECK_STEADY, 2, 3, RecordedRequest.Outcome.ALLOWED, "200 OK");
+    private static final RecordedRequest THROTTLE = new RecordedRequest(
+            1, "app", RequestKind.DENY, 0, 1, RecordedRequest.RequestOutcome.ACKNOWLEDGED, "200 OK");
+    private static final RecordedRequest ALLOWED = new RecordedRequest(
+            2, "app", RequestKind.CHECK_STEADY, 2, 3, RecordedRequest.RequestOutcome.ALLOWED, "200 OK");
 
     @TempDir
     private Path directory;
@@ -40,8 +40,8 @@ class JournalTest {
         try (RequestJournal journal = new RequestJournal(directory.resolve("calls.log"))) {
             journal.verifyHistory("app", List.of(THROTTLE));
             journal.verifyHistory("gone", List.of());
-            assertThat(journal.possibleRules()).containsOnlyKeys("app");
-            assertThat(journal.possibleRules().get("app")).isEqualTo(Set.of(RequestKind.DENY));
+            assertThat(journal.possibleRuleStates()).containsOnlyKeys("app");
+            assertThat(journal.possibleRuleStates().get("app")).isEqualTo(Set.of(RequestKind.DENY));
         }
     }
 
@@ -54,12 +54,12 @@ class JournalTest {
                 journal.recordViolation("broken", List.of());
             }
             assertThat(journal.violations()).hasSize(RequestJournal.MAX_KEPT);
-            assertThat(journal.counts()).containsEntry("violations", 2_000L);
+            assertThat(journal.requestCounts()).containsEntry("violations", 2_000L);
 
             for (int i = 0; !journal.isFull(); i++) {
                 journal.verifyHistory("app-" + i, List.of(THROTTLE));
             }
-            assertThat(journal.possibleRules()).hasSize(RequestJournal.MAX_RULES + 1);
+            assertThat(journal.possibleRuleStates()).hasSize(RequestJournal.MAX_RULES + 1);
             journal.clearRulesAndRotateLog();
             assertThat(journal.isFull()).isFalse();
         }
@@ -77,7 +77,8 @@ class JournalTest {
                     throw new AssertionError("not within 10 s");
                 });
             }
-            assertThat(journal.counts()).containsEntry("troubles of the suite itself", 2L * RequestJournal.MAX_KEPT);
+            assertThat(journal.requestCounts())
+                    .containsEntry("troubles of the suite itself", 2L * RequestJournal.MAX_KEPT);
             assertThat(journal.suiteErrors())
                     .hasSize(RequestJournal.MAX_KEPT)
                     .allMatch(trouble -> trouble.contains("could not heal the store") && trouble.contains("10 s"));

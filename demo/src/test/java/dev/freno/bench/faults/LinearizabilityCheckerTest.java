@@ -7,7 +7,7 @@ import static dev.freno.bench.faults.Calls.throttle;
 import static dev.freno.bench.faults.Calls.unthrottle;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.bench.faults.RecordedRequest.Outcome;
+import dev.freno.bench.faults.RecordedRequest.RequestOutcome;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -29,7 +29,7 @@ class LinearizabilityCheckerTest {
         assertThat(ends(
                         throttle(0, 1),
                         denied(2, 3),
-                        call(RequestKind.ALLOW, 4, 5, Outcome.ACKNOWLEDGED),
+                        call(RequestKind.ALLOW, 4, 5, RequestOutcome.ACKNOWLEDGED),
                         allowed(6, 7)))
                 .containsExactly(RequestKind.ALLOW);
     }
@@ -38,7 +38,7 @@ class LinearizabilityCheckerTest {
     void acknowledgedRule_whenLaterNotSeen_isAViolation() {
         assertThat(ends(throttle(0, 1), allowed(2, 3))).isEmpty();
         assertThat(ends(throttle(0, 1), denied(2, 3), allowed(4, 5))).isEmpty();
-        assertThat(ends(throttle(0, 1), call(RequestKind.CHECK_STEADY, 2, 3, Outcome.HELD_BY_STORE)))
+        assertThat(ends(throttle(0, 1), call(RequestKind.CHECK_STEADY, 2, 3, RequestOutcome.HELD_BY_STORE)))
                 .isEmpty();
     }
 
@@ -52,7 +52,7 @@ class LinearizabilityCheckerTest {
     @Test
     void ruleNeverSent_whenSeen_isAViolation() {
         assertThat(ends(denied(0, 1))).isEmpty();
-        assertThat(ends(call(RequestKind.DENY, 0, 1, Outcome.NOTHING), denied(2, 3)))
+        assertThat(ends(call(RequestKind.DENY, 0, 1, RequestOutcome.NOTHING), denied(2, 3)))
                 .isEmpty();
     }
 
@@ -66,14 +66,14 @@ class LinearizabilityCheckerTest {
 
     @Test
     void unknownCommand_mayActLateOrNever_butOnce() {
-        RecordedRequest lost = call(RequestKind.LIFT, 2, 3, Outcome.UNKNOWN);
+        RecordedRequest lost = call(RequestKind.LIFT, 2, 3, RequestOutcome.UNKNOWN);
         assertThat(ends(throttle(0, 1), lost)).containsExactlyInAnyOrder(RequestKind.DENY, RequestKind.LIFT);
         assertThat(ends(throttle(0, 1), lost, denied(4, 5), allowed(6, 7))).containsExactly(RequestKind.LIFT);
         assertThat(ends(throttle(0, 1), lost, throttle(4, 5), denied(6, 7), allowed(8, 9)))
                 .containsExactly(RequestKind.LIFT);
         assertThat(ends(throttle(0, 1), lost, allowed(4, 5), throttle(6, 7), allowed(8, 9)))
                 .isEmpty();
-        assertThat(ends(throttle(0, 1), allowed(2, 3), call(RequestKind.LIFT, 4, 5, Outcome.UNKNOWN)))
+        assertThat(ends(throttle(0, 1), allowed(2, 3), call(RequestKind.LIFT, 4, 5, RequestOutcome.UNKNOWN)))
                 .isEmpty();
     }
 
@@ -81,8 +81,8 @@ class LinearizabilityCheckerTest {
     void uninformativeCalls_areLeftOut() {
         assertThat(ends(
                         throttle(0, 1),
-                        call(RequestKind.CHECK_STEADY, 2, 3, Outcome.NOTHING_LEARNED),
-                        call(RequestKind.LIFT, 4, 5, Outcome.NOTHING),
+                        call(RequestKind.CHECK_STEADY, 2, 3, RequestOutcome.NOTHING_LEARNED),
+                        call(RequestKind.LIFT, 4, 5, RequestOutcome.NOTHING),
                         denied(6, 7)))
                 .containsExactly(RequestKind.DENY);
     }

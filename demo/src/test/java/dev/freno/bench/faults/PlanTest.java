@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class PlanTest {
-    private static List<FaultPlan.Round> plans(long seed, int count) {
+    private static List<FaultPlan.FaultRound> plans(long seed, int count) {
         return Stream.generate(new FaultPlan(seed)::nextRound).limit(count).toList();
     }
 
@@ -18,13 +18,13 @@ class PlanTest {
 
     @Test
     void plans_ofAnySeed_haveEveryKindBeforeOneComesAgain() {
-        int kinds = FaultPlan.Kind.values().length;
-        List<FaultPlan.Kind> first = plans(7, kinds).stream()
+        int kinds = FaultPlan.FaultKind.values().length;
+        List<FaultPlan.FaultKind> first = plans(7, kinds).stream()
                 .flatMap(plan -> plan.faults().stream())
-                .map(FaultPlan.Fault::kind)
+                .map(FaultPlan.PlannedFault::kind)
                 .limit(kinds)
                 .toList();
-        assertThat(first).containsExactlyInAnyOrder(FaultPlan.Kind.values());
+        assertThat(first).containsExactlyInAnyOrder(FaultPlan.FaultKind.values());
     }
 
     @Test

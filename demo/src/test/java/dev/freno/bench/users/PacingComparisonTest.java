@@ -8,24 +8,24 @@ import org.junit.jupiter.api.Test;
 
 class PacingComparisonTest {
     private static final Offset<Double> TINY = Offset.offset(1e-9);
-    private static final Pacing NONE = Pacing.fixedSleep(0);
-    private static final Pacing SLEEP = Pacing.fixedSleep(20);
-    private static final Pacing BUSY = new Pacing("busy ≤ 1", Pacing.Kind.BUSY, _ -> {});
+    private static final JobPacing NONE = JobPacing.fixedSleep(0);
+    private static final JobPacing SLEEP = JobPacing.fixedSleep(20);
+    private static final JobPacing BUSY = new JobPacing("busy ≤ 1", JobPacing.PacingKind.BUSY, _ -> {});
 
     /** Users wait 10 ms without a job, 15 ms with one that sleeps, and 30 ms with one that does not. */
     private static ScenarioResults results(double rows, double... latencies) {
-        ScenarioResults results = new ScenarioResults(List.of(Pacing.NO_JOB, NONE, SLEEP, BUSY));
+        ScenarioResults results = new ScenarioResults(List.of(JobPacing.NO_JOB, NONE, SLEEP, BUSY));
         for (double latency : latencies) {
-            results.add(Pacing.NO_JOB, run(0, 10));
-            results.add(SLEEP, run(20_000, 15));
-            results.add(NONE, run(50_000, 30));
-            results.add(BUSY, run(rows, latency));
+            results.addRunResult(JobPacing.NO_JOB, run(0, 10));
+            results.addRunResult(SLEEP, run(20_000, 15));
+            results.addRunResult(NONE, run(50_000, 30));
+            results.addRunResult(BUSY, run(rows, latency));
         }
         return results;
     }
 
-    private static RunResult run(double rows, double p95) {
-        return new RunResult(rows, 1, p95, 99, 1, 0, 0);
+    private static LatencyRunResult run(double rows, double p95) {
+        return new LatencyRunResult(rows, 1, p95, 99, 1, 0, 0);
     }
 
     @Test
@@ -52,11 +52,11 @@ class PacingComparisonTest {
 
     @Test
     void lines_sayInWordsWhetherASleepIsBetter() {
-        assertThat(new PacingComparison(results(20_000, 12, 13, 14)).lines())
+        assertThat(new PacingComparison(results(20_000, 12, 13, 14)).formatReportLines())
                 .anyMatch(line -> line.contains("no fixed"));
-        assertThat(new PacingComparison(results(20_000, 16, 17, 18)).lines())
+        assertThat(new PacingComparison(results(20_000, 16, 17, 18)).formatReportLines())
                 .anyMatch(line -> line.contains("a fixed"));
-        assertThat(new PacingComparison(results(20_000, 12, 13, 18)).lines())
+        assertThat(new PacingComparison(results(20_000, 12, 13, 18)).formatReportLines())
                 .anyMatch(line -> line.contains("do not agree"));
     }
 }

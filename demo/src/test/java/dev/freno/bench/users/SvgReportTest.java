@@ -13,22 +13,22 @@ import org.w3c.dom.NodeList;
 import org.xml.sax.InputSource;
 
 class SvgReportTest {
-    private static ScenarioResults results(Pacing... pacings) {
+    private static ScenarioResults results(JobPacing... pacings) {
         ScenarioResults results = new ScenarioResults(List.of(pacings));
         for (int i = 0; i < pacings.length; i++) {
-            results.add(pacings[i], new RunResult(10_000 * i, 1, 1 + i, 9, 1, 0, 0));
+            results.addRunResult(pacings[i], new LatencyRunResult(10_000 * i, 1, 1 + i, 9, 1, 0, 0));
         }
         return results;
     }
 
     @Test
     void of_twoScenes_isAnSvgWithAllTheirWays() throws Exception {
-        Pacing busy = new Pacing("busy < 1 & more", Pacing.Kind.BUSY, _ -> {});
+        JobPacing busy = new JobPacing("busy < 1 & more", JobPacing.PacingKind.BUSY, _ -> {});
         String svg = SvgReport.render(
                 "MariaDB",
                 Map.of(
-                        LoadScenario.CALM, results(Pacing.NO_JOB, Pacing.fixedSleep(20), Pacing.fixedSleep(0)),
-                        LoadScenario.SURGE, results(Pacing.NO_JOB, busy)));
+                        LoadScenario.CALM, results(JobPacing.NO_JOB, JobPacing.fixedSleep(20), JobPacing.fixedSleep(0)),
+                        LoadScenario.SURGE, results(JobPacing.NO_JOB, busy)));
         Document document =
                 DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(new InputSource(new StringReader(svg)));
         assertThat(document.getDocumentElement().getTagName()).isEqualTo("svg");

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class TextChartTest {
     private static ChartPoint point(double rows, double latency) {
-        return new ChartPoint(Pacing.fixedSleep(1), rows, latency, latency, latency);
+        return new ChartPoint(JobPacing.fixedSleep(1), rows, latency, latency, latency);
     }
 
     @Test

@@ -28,7 +28,7 @@ public final class AccessControl implements AutoCloseable {
     private volatile ConfiguredLogins identities;
 
     public sealed interface LoginResult {
-        record Authenticated(Caller createCaller) implements LoginResult {}
+        record Authenticated(Caller caller) implements LoginResult {}
 
         record WrongCredentials() implements LoginResult {}
 
@@ -79,7 +79,7 @@ public final class AccessControl implements AutoCloseable {
     }
 
     /**
-     * Returns the token that commands on this machine read from the state directory (see {@link LocalAccess}). The
+     * Returns the token that commands on this machine read from the state directory (see {@link LocalAccessFile}). The
      * token grants at least the access level {@code observe}, until this node stops.
      */
     public String localToken() {
@@ -219,7 +219,7 @@ public final class AccessControl implements AutoCloseable {
                     .orElse(Credentials.COST));
             settings.tokens()
                     .forEach((name, token) ->
-                            tokens.put(token.sha256(), createCaller(name, token.readLevel(), token.apps())));
+                            tokens.put(token.sha256(), createCaller(name, token.level(), token.apps())));
             AccessLevel local =
                     createCaller(null, AccessLevel.OBSERVE, Set.of()).level();
             tokens.put(
@@ -232,7 +232,7 @@ public final class AccessControl implements AutoCloseable {
         }
 
         private Caller createCaller(String name, User user) {
-            return createCaller(name, user.readLevel(), Set.of());
+            return createCaller(name, user.level(), Set.of());
         }
 
         public Caller anonymousCaller() {

@@ -101,7 +101,7 @@ final class PasswordVerifier implements AutoCloseable {
         if (same != null) {
             return same;
         }
-        if (!attemptLimiter.tryAcquireAttempt(name, address)) {
+        if (!attemptLimiter.tryAcquireLoginAttempt(name, address)) {
             outcome.complete(VerificationResult.TOO_MANY_TRIES);
         } else {
             try {
@@ -115,7 +115,7 @@ final class PasswordVerifier implements AutoCloseable {
                 verifications.invalidate(cacheKey);
             }
             if (result == VerificationResult.RIGHT || result == VerificationResult.BUSY) {
-                attemptLimiter.refundAttempt(name, address);
+                attemptLimiter.refundLoginAttempt(name, address);
             }
         });
     }
@@ -177,7 +177,7 @@ final class PasswordVerifier implements AutoCloseable {
         /**
          * Counts a login attempt for a user name and an address. Returns false if the address has used up its quota.
          */
-        boolean tryAcquireAttempt(String name, String address) {
+        boolean tryAcquireLoginAttempt(String name, String address) {
             AtomicInteger ofAddress = counterFor(addresses, rateLimitKey(address));
             AtomicInteger ofName = counterFor(names, name);
             int maxAttempts = ofName.get() < PER_NAME ? PER_ADDRESS : PER_ADDRESS_FOR_ATTACKED_NAME;
@@ -192,7 +192,7 @@ final class PasswordVerifier implements AutoCloseable {
         /**
          * Takes a login attempt off the count of failed logins, because its password was correct or was never verified.
          */
-        void refundAttempt(String name, String address) {
+        void refundLoginAttempt(String name, String address) {
             for (AtomicInteger count : List.of(counterFor(addresses, rateLimitKey(address)), counterFor(names, name))) {
                 count.updateAndGet(before -> Math.max(0, before - 1));
             }

@@ -51,7 +51,7 @@ public record AccessSettings(
      *
      * @param hash the bcrypt hash of the password
      */
-    public record User(Secret hash, AccessLevel readLevel) {}
+    public record User(Secret hash, AccessLevel level) {}
 
     /**
      * A long random token with which a program logs in.
@@ -59,7 +59,7 @@ public record AccessSettings(
      * @param sha256 the SHA-256 hash of the token, in lower-case hex
      * @param apps the only app names that the program may use; empty to allow all
      */
-    public record Token(String sha256, AccessLevel readLevel, Set<String> apps) {
+    public record Token(String sha256, AccessLevel level, Set<String> apps) {
         public Token {
             apps = Set.copyOf(apps);
         }
@@ -107,7 +107,7 @@ public record AccessSettings(
             return token;
         });
         return new AccessSettings(
-                root.parseValue("Anonymous", DEFAULT.anonymous(), AccessLevel::parse),
+                root.parseStringValue("Anonymous", DEFAULT.anonymous(), AccessLevel::parse),
                 users,
                 tokens,
                 read(
@@ -154,6 +154,6 @@ public record AccessSettings(
     }
 
     private static AccessLevel readLevel(ConfigSection member, AccessLevel byDefault) {
-        return member.parseValue("level", byDefault, AccessLevel::parse);
+        return member.parseStringValue("level", byDefault, AccessLevel::parse);
     }
 }

@@ -217,7 +217,9 @@ public final class ConfigKeys {
             feature.keyDescriptions().forEach((name, lines) -> {
                 String[] own = name.split(" ", 2);
                 KeyTable known = all.get(own[0]);
-                all.put(own[0], (known == null ? new KeyTable(own[0], own[1], List.of()) : known).withKeys(lines));
+                all.put(
+                        own[0],
+                        (known == null ? new KeyTable(own[0], own[1], List.of()) : known).withAdditionalKeys(lines));
             });
         }
         tables = List.copyOf(all.values());
@@ -253,7 +255,7 @@ public final class ConfigKeys {
      * @param path the JSON path of the object that contains the keys; empty for the top level
      */
     public record KeyTable(String name, String path, List<KeyDescription> keys) {
-        private KeyTable withKeys(String lines) {
+        private KeyTable withAdditionalKeys(String lines) {
             return new KeyTable(
                     name,
                     path,
@@ -358,7 +360,7 @@ public final class ConfigKeys {
     }
 
     private static KeyTable parseTable(String name, String path, String text) {
-        return new KeyTable(name, path, List.of()).withKeys(text);
+        return new KeyTable(name, path, List.of()).withAdditionalKeys(text);
     }
 
     /**
@@ -410,7 +412,7 @@ public final class ConfigKeys {
             context.reportError(place, RISK + "correct or remove it");
         } else if (isCommentedOut) {
             context.reportWarning(place, UNKNOWN);
-        } else if (describesStore(member)) {
+        } else if (looksLikeStoreDefinition(member)) {
             context.reportIgnoredSetting(
                     place,
                     UNKNOWN + ", so the stores in it are ignored. A store belongs in Stores.MySQL.Clusters.NAME or"
@@ -422,9 +424,9 @@ public final class ConfigKeys {
                     "this TLS setting is ignored: its name or value is not known here, or another key overrides it."
                             + (isStoreSection
                                     ? " Write \"TLS\": {\"Mode\": \"verify-full\", \"CA\": FILE}"
-                                    : suggestKey(key, validKeys, " Did you mean ")));
+                                    : suggestSimilarKey(key, validKeys, " Did you mean ")));
         } else {
-            context.reportWarning(place, UNKNOWN + suggestKey(key, validKeys, ": did you mean "));
+            context.reportWarning(place, UNKNOWN + suggestSimilarKey(key, validKeys, ": did you mean "));
         }
     }
 
@@ -432,7 +434,7 @@ public final class ConfigKeys {
      * Returns whether an unknown configuration key looks like a misplaced or misspelled definition of stores, such as
      * {@code Stores.MySLQ}. Such stores would not be monitored.
      */
-    private static boolean describesStore(ConfigValue member) {
+    private static boolean looksLikeStoreDefinition(ConfigValue member) {
         String path = member.place().path();
         if (path.equals("Stores." + member.name())) {
             return (member.isObject() || member.isList()) && !member.isEmpty();
@@ -449,7 +451,7 @@ public final class ConfigKeys {
      * Returns a "did you mean" hint with the valid configuration key that is closest to a mistyped key, or "" if no key
      * is close enough.
      */
-    private String suggestKey(String key, Set<String> validKeys, String introduction) {
+    private String suggestSimilarKey(String key, Set<String> validKeys, String introduction) {
         return byName.keySet().stream()
                 .map(name -> name.substring(name.lastIndexOf('.') + 1))
                 .filter(name -> validKeys.contains(name.toLowerCase(Locale.ROOT)))

@@ -33,7 +33,7 @@ public final class ConfigLoader {
      * @param plugins the kinds of stores and the features, which add configuration keys
      */
     public static ConfigResult load(
-            ConfigSources from, FlagOverrides flags, Map<String, String> environment, Plugins plugins) {
+            ConfigSources from, FlagOverrides flags, Map<String, String> environment, ConfigPlugins plugins) {
         ConfigReadContext context =
                 new ConfigReadContext(environment, from.stateDirectory(), new ConfigKeys(plugins.features()));
         List<ConfigValue> sources = readConfigFiles(from, context);
@@ -43,8 +43,7 @@ public final class ConfigLoader {
         String name =
                 sources.isEmpty() ? "configuration" : sources.getFirst().place().source();
         if (sources.isEmpty()) {
-            String searchedPaths =
-                    from.readConfigFiles().stream().map(Path::toString).collect(Collectors.joining(", "));
+            String searchedPaths = from.files().stream().map(Path::toString).collect(Collectors.joining(", "));
             context.reportWarning(new ConfigLocation(name, 0, ""), "no file found, looked for " + searchedPaths);
         }
         addAccessFile(sources, context);
@@ -65,7 +64,7 @@ public final class ConfigLoader {
      * @param host the address for HTTP
      * @throws IllegalArgumentException naming the flag, if the port is not valid
      */
-    public static NodeConfig inMemoryConfig(String host, int port, Plugins plugins) {
+    public static NodeConfig inMemoryConfig(String host, int port, ConfigPlugins plugins) {
         ConfigReadContext context = new ConfigReadContext(Map.of(), null, new ConfigKeys(plugins.features()));
         List<ConfigValue> flags = List.of(
                 FlagOverrides.flagAsJson(context, "--http-host", "ListenHost", host),
@@ -85,7 +84,7 @@ public final class ConfigLoader {
      * @param variables the values for <code>${NAME}</code>, so that the text need not contain passwords
      * @throws IllegalArgumentException listing all errors in the text
      */
-    public static List<StoreConfig> parseStores(String text, Map<String, String> variables, Plugins plugins) {
+    public static List<StoreConfig> parseStores(String text, Map<String, String> variables, ConfigPlugins plugins) {
         ConfigReadContext context = new ConfigReadContext(variables, null, ConfigKeys.CORE);
         String name = "stores";
         try {
@@ -148,10 +147,10 @@ public final class ConfigLoader {
     }
 
     private static List<ConfigValue> readConfigFiles(ConfigSources from, ConfigReadContext context) {
-        return from.readConfigFiles().stream()
+        return from.files().stream()
                 .map(file -> JsonFile.read(file, from.mustExist(), context))
                 .filter(Objects::nonNull)
-                .map(TlsAliases::translate)
+                .map(TlsKeyTranslator::translate)
                 .collect(Collectors.toCollection(ArrayList::new));
     }
 
@@ -165,20 +164,18 @@ public final class ConfigLoader {
     /**
      * The configuration files to read, and the default state directory of this machine.
      *
-     * @param readConfigFiles a later file overrides the keys of an earlier file
+     * @param files a later file overrides the keys of an earlier file
      * @param mustExist true if a missing file is an error; false to skip it
      * @param stateDirectory the default for {@code RaftDataDir}; null if that key is required
      */
     public record ConfigSources(
-            List<Path> readConfigFiles,
-            boolean mustExist,
-            @Nullable Path stateDirectory) {
+            List<Path> files, boolean mustExist, @Nullable Path stateDirectory) {
         /** The configuration files that freno reads if the command line names none. */
         public static final ConfigSources DEFAULT =
                 new ConfigSources(List.of(Path.of("/etc/freno.conf.json"), Path.of("conf/freno.conf.json")), false);
 
         public ConfigSources {
-            readConfigFiles = List.copyOf(readConfigFiles);
+            files = List.copyOf(files);
         }
 
         public ConfigSources(List<Path> files, boolean mustExist) {
@@ -190,7 +187,7 @@ public final class ConfigLoader {
         }
 
         public ConfigSources withStateDirectory(@Nullable Path directory) {
-            return new ConfigSources(readConfigFiles, mustExist, directory);
+            return new ConfigSources(files, mustExist, directory);
         }
     }
 
@@ -312,20 +309,20 @@ public final class ConfigLoader {
     /**
      * Reports whether the running node's configuration matches its configuration files.
      *
-     * @param readConfigFiles the paths that the node reads, including missing files
+     * @param files the paths that the node reads, including missing files
      * @param readMillis the wall-clock time of the last reload; 0 if there was none since the start
      * @param sinceMillis the wall-clock time since which the node differs from the files; null while they match
      * @param errors the errors that made the node keep its previous configuration; empty if the files are valid
      * @param keysNeedingRestart the changed keys that take effect only after a restart
      */
     public record ConfigStatus(
-            List<Path> readConfigFiles,
+            List<Path> files,
             long readMillis,
             @Nullable Long sinceMillis,
             List<String> errors,
             List<String> keysNeedingRestart) {
         public ConfigStatus {
-            readConfigFiles = List.copyOf(readConfigFiles);
+            files = List.copyOf(files);
             errors = List.copyOf(errors);
             keysNeedingRestart = List.copyOf(keysNeedingRestart);
         }
@@ -339,7 +336,7 @@ public final class ConfigLoader {
             boolean matchesFiles = nowRefused.isEmpty() && nowAfterRestart.isEmpty();
             boolean isNewMismatch = sinceMillis == null || (errors.isEmpty() && !nowRefused.isEmpty());
             Long since = matchesFiles ? null : isNewMismatch ? Long.valueOf(atMillis) : sinceMillis;
-            return new ConfigStatus(readConfigFiles, atMillis, since, nowRefused, nowAfterRestart);
+            return new ConfigStatus(files, atMillis, since, nowRefused, nowAfterRestart);
         }
     }
 }

@@ -126,7 +126,7 @@ final class ConfigReadContext {
      */
     String expandVariables(String text, ConfigLocation place) {
         if (ACCOUNT.matcher(text).find()) {
-            warnOfSecretIn(place.source());
+            warnIfSecretIsWorldReadable(place.source());
         }
         for (MatchResult variable : VARIABLE.matcher(text).results().toList()) {
             String value = variableValue(variable);
@@ -170,7 +170,7 @@ final class ConfigReadContext {
     }
 
     /** Warns, once per file, if a configuration file that contains a secret is world-readable. */
-    void warnOfSecretIn(String file) {
+    void warnIfSecretIsWorldReadable(String file) {
         if (isWorldReadable(Path.of(file))) {
             reportWarning(
                     new ConfigLocation(file, 0, ""),

@@ -164,25 +164,25 @@ public final class ConfigSection {
     }
 
     public String readString(String key) {
-        return parseValue(key, context.keys().descriptionOf(object, key).defaultText(), text -> text);
+        return parseStringValue(key, context.keys().descriptionOf(object, key).defaultText(), text -> text);
     }
 
     /**
      * Reads a required string. If the string is missing or empty, reports {@code otherwise} as a problem and returns
      * "".
      */
-    public String readRequired(String key, String errorIfMissing) {
-        return readRequired(key, errorIfMissing, "", text -> text);
+    public String readRequiredString(String key, String errorIfMissing) {
+        return readRequiredString(key, errorIfMissing, "", text -> text);
     }
 
     /**
      * Parses a required string. If the string is missing, empty or invalid, reports a problem and returns {@code none}.
      */
-    public <T> T readRequired(String key, String errorIfMissing, T fallback, Function<String, T> parser) {
+    public <T> T readRequiredString(String key, String errorIfMissing, T fallback, Function<String, T> parser) {
         if (findValue(key) == null) {
             reportError(key, errorIfMissing);
         }
-        return parseValue(key, fallback, text -> {
+        return parseStringValue(key, fallback, text -> {
             if (text.isEmpty()) {
                 throw new IllegalArgumentException(errorIfMissing);
             }
@@ -240,16 +240,16 @@ public final class ConfigSection {
             }
             return Enum.valueOf(type, text.toUpperCase(Locale.ROOT).replace('-', '_'));
         };
-        return parseValue(key, parser.apply(description.defaultText()), parser);
+        return parseStringValue(key, parser.apply(description.defaultText()), parser);
     }
 
     /** Converts a key's string with the parser, which rejects a value by throwing {@link IllegalArgumentException}. */
-    public <T extends @Nullable Object> T parseValue(String key, T defaultValue, Function<String, T> parser) {
+    public <T extends @Nullable Object> T parseStringValue(String key, T defaultValue, Function<String, T> parser) {
         return readValue(key, value -> parser.apply(value.asString()), defaultValue);
     }
 
     /** Converts a key's string with the parser. Returns null if the key is absent or invalid. */
-    public <T> @Nullable T parseValue(String key, Function<String, T> parser) {
+    public <T> @Nullable T parseStringValue(String key, Function<String, T> parser) {
         return readValue(key, value -> parser.apply(value.asString()), null);
     }
 

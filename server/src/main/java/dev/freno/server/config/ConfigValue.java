@@ -151,7 +151,7 @@ record ConfigValue(
             context.reportWarning(place, "is used as it is written. To read it from a variable, write braces: ${NAME}");
         }
         if (!literal.isEmpty() && literal.equals(revealed)) {
-            context.warnOfSecretIn(place.source());
+            context.warnIfSecretIsWorldReadable(place.source());
         }
         return new Secret(revealed);
     }

@@ -22,7 +22,7 @@ public sealed interface GroupSettings {
      * Returns true for {@code localhost} and loopback addresses. Other host names are not resolved, because their
      * addresses may change.
      */
-    public static boolean isLoopback(String host) {
+    public static boolean isLoopbackAddress(String host) {
         try {
             return host.equalsIgnoreCase("localhost")
                     || InetAddress.ofLiteral(host).isLoopbackAddress();
@@ -134,7 +134,7 @@ public sealed interface GroupSettings {
                         : text;
             };
             String bind = root.hasOwnOrInheritedValue("RaftBind")
-                    ? root.parseValue("RaftBind", member)
+                    ? root.parseStringValue("RaftBind", member)
                     : root.readString("RaftBind");
             Set<String> seen = new HashSet<>();
             List<String> nodes = root.readList("RaftNodes", text -> {
@@ -154,7 +154,7 @@ public sealed interface GroupSettings {
                 root.reportError("RaftNodes", count + " nodes, at most " + MAX_NODES + " are possible");
             }
             if (usesRaft && dataDir == null) {
-                root.readRequired("RaftDataDir", "either RaftDataDir or BackendMySQLHost must be set");
+                root.readRequiredString("RaftDataDir", "either RaftDataDir or BackendMySQLHost must be set");
             }
             if (!usesRaft || bind == null || dataDir == null || nodes.size() < count) {
                 return new Raft("", List.of(), Path.of(""), false);
@@ -181,7 +181,7 @@ public sealed interface GroupSettings {
             if (insecure
                     || Stream.concat(Stream.of(bind), nodes.stream())
                             .allMatch(node ->
-                                    isLoopback(InstanceKey.parse(node, 1).host()))) {
+                                    isLoopbackAddress(InstanceKey.parse(node, 1).host()))) {
                 return;
             }
             String controls = "whoever reaches the raft port controls the group. ";
@@ -215,22 +215,22 @@ public sealed interface GroupSettings {
                 return null;
             }
             ConfigSection tls = root.subsection("RaftTLS");
-            Path certificate = readablePath(tls, "Certificate");
-            Path key = readablePath(tls, "Key");
-            Path ca = readablePath(tls, "CA");
+            Path certificate = readPathOfReadableFile(tls, "Certificate");
+            Path key = readPathOfReadableFile(tls, "Key");
+            Path ca = readPathOfReadableFile(tls, "CA");
             boolean mutual = tls.readBoolean("Mutual");
             if (certificate == null || key == null || ca == null) {
                 tls.reportError("TLS between nodes needs Certificate, Key and CA");
                 return null;
             }
             if (usesRaft && Stream.of(certificate, key, ca).allMatch(Files::isReadable)) {
-                PemFiles.reportIfUnusable(tls, "Certificate", () -> PemFiles.createKeyManager(certificate, key));
-                PemFiles.reportIfUnusable(tls, "CA", () -> PemFiles.createTrustManager(ca));
+                PemFiles.reportUnusableFiles(tls, "Certificate", () -> PemFiles.createKeyManager(certificate, key));
+                PemFiles.reportUnusableFiles(tls, "CA", () -> PemFiles.createTrustManager(ca));
             }
             return new RaftTls(certificate, key, ca, mutual);
         }
 
-        private static @Nullable Path readablePath(ConfigSection tls, String key) {
+        private static @Nullable Path readPathOfReadableFile(ConfigSection tls, String key) {
             Path path = tls.readPath(key);
             if (path != null && !Files.isReadable(path)) {
                 tls.reportError(key, "'" + path + "' is not a readable file");
@@ -267,12 +267,12 @@ public sealed interface GroupSettings {
             if (!host.isEmpty()) {
                 Path ca = tls.trustedCaFile();
                 if (ca != null && Files.isReadable(ca)) {
-                    PemFiles.reportIfUnusable(protection, "CA", () -> PemFiles.createTrustManager(ca));
+                    PemFiles.reportUnusableFiles(protection, "CA", () -> PemFiles.createTrustManager(ca));
                 }
                 checkDomainLength(root, "Domain", identity.domain());
                 checkDomainLength(root, "ShareDomain", identity.shareDomain());
-                root.readRequired("BackendMySQLSchema", "required where BackendMySQLHost is set");
-                address = root.parseValue("BackendMySQLHost", host, text -> {
+                root.readRequiredString("BackendMySQLSchema", "required where BackendMySQLHost is set");
+                address = root.parseStringValue("BackendMySQLHost", host, text -> {
                     if (Raft.HAS_PORT.matcher(text).matches()) {
                         throw new IllegalArgumentException(
                                 "'" + text + "' names a port, which belongs into BackendMySQLPort");

@@ -119,7 +119,7 @@ public sealed interface HostDiscoverySettings {
         }
 
         private static HaProxy read(ConfigSection settings, int port) {
-            String pool = settings.readRequired("PoolName", "required");
+            String pool = settings.readRequiredString("PoolName", "required");
             List<URI> pages =
                     settings.hasNonEmptyValue("Host") ? readSingleStatsUrl(settings) : readStatsUrls(settings);
             return new HaProxy(pages, pool, settings.readBoolean("UseServerAddress") ? null : (Integer) port);
@@ -133,18 +133,18 @@ public sealed interface HostDiscoverySettings {
             if (settings.hasNonEmptyValue("Addresses")) {
                 settings.reportWarning("Addresses", "not used, since Host and Port come first");
             }
-            return List.of(settings.parseValue("Host", Urls.PLACEHOLDER, text -> {
+            return List.of(settings.parseStringValue("Host", Urls.PLACEHOLDER, text -> {
                 String host = text.startsWith("[") && text.endsWith("]") ? text.substring(1, text.length() - 1) : text;
                 return URI.create("http://" + new InstanceKey(host, Math.max(1, port)));
             }));
         }
 
         private static List<URI> readStatsUrls(ConfigSection settings) {
-            String list = settings.readRequired("Addresses", "required, unless Host and Port are set");
+            String list = settings.readRequiredString("Addresses", "required, unless Host and Port are set");
             List<URI> pages = new ArrayList<>();
             for (String text : COMMA.split(list, -1)) {
                 if (!text.isBlank()) {
-                    pages.add(settings.parseValue(
+                    pages.add(settings.parseStringValue(
                             "Addresses", Urls.PLACEHOLDER, all -> Urls.parseUrlOrHost(text.strip(), 80)));
                 }
             }
@@ -179,7 +179,7 @@ public sealed interface HostDiscoverySettings {
             boolean hasAddresses = settings.findValue("Addresses") != null;
             ConfigSection from = hasAddresses ? settings : cluster;
             String addresses = hasAddresses ? "Addresses" : "ProxySQLAddresses";
-            String user = settings.parseValue("User", cluster.readString("ProxySQLUser"), text -> text);
+            String user = settings.parseStringValue("User", cluster.readString("ProxySQLUser"), text -> text);
             int hostgroup = settings.readInt("HostgroupID");
             int ttlSecs = settings.readInt("IgnoreServerTTLSecs");
             if (!from.hasNonEmptyValue(addresses)) {
@@ -230,11 +230,11 @@ public sealed interface HostDiscoverySettings {
                 if (settings.hasNonEmptyValue("API")) {
                     settings.reportWarning("API", "not used, since GRPCAddress comes first");
                 }
-                api = settings.parseValue("GRPCAddress", Urls.PLACEHOLDER, Vitess::parseGrpcAddress);
+                api = settings.parseStringValue("GRPCAddress", Urls.PLACEHOLDER, Vitess::parseGrpcAddress);
             } else {
                 String otherwise = "required, or GRPCAddress with \"GRPCInsecure\": true; from version 23.0.7 on vtctld"
                         + " only has the latter";
-                api = settings.readRequired(
+                api = settings.readRequiredString(
                         "API",
                         otherwise,
                         Urls.PLACEHOLDER,
@@ -246,7 +246,7 @@ public sealed interface HostDiscoverySettings {
             int timeoutSecs = settings.readInt("TimeoutSecs");
             return new Vitess(
                     api,
-                    settings.readRequired("Keyspace", "required"),
+                    settings.readRequiredString("Keyspace", "required"),
                     settings.readString("Shard"),
                     cells.stream().filter(cell -> !cell.isEmpty()).toList(),
                     Duration.ofSeconds(timeoutSecs == 0 ? 5 : timeoutSecs));
@@ -296,10 +296,10 @@ public sealed interface HostDiscoverySettings {
     /**
      * Discovers hosts by resolving a DNS name.
      *
-     * @param validateDnsName the name as configured; a trailing dot turns off the search domains
+     * @param name the name as configured; a trailing dot turns off the search domains
      * @param port the port for A and AAAA records, which contain none
      */
-    record Dns(String validateDnsName, RecordType records, int port) implements HostDiscoverySettings {
+    record Dns(String name, RecordType records, int port) implements HostDiscoverySettings {
         private static final int MAX_NAME = 253;
         private static final String LABEL = "[A-Za-z0-9_]([A-Za-z0-9_-]{0,61}[A-Za-z0-9_])?";
         private static final Pattern NAME = Pattern.compile(LABEL + "(\\." + LABEL + ")*\\.?");
@@ -319,7 +319,7 @@ public sealed interface HostDiscoverySettings {
                 settings.reportWarning("Port", "not used, since SRV records have ports of their own");
             }
             return new Dns(
-                    settings.readRequired("Name", "required", "", Dns::validateDnsName),
+                    settings.readRequiredString("Name", "required", "", Dns::validateDnsName),
                     records,
                     ownPort == 0 ? port : ownPort);
         }

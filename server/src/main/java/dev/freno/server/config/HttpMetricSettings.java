@@ -33,7 +33,7 @@ public record HttpMetricSettings(
         if (isPrometheus && !json.keyNames().isEmpty()) {
             json.reportError("a metric is asked of Prometheus or of another program, not of both");
         }
-        URI url = section.readRequired("URL", "required", Urls.PLACEHOLDER, Urls::parseHttpUrl);
+        URI url = section.readRequiredString("URL", "required", Urls.PLACEHOLDER, Urls::parseHttpUrl);
         Secret token = section.readSecret("Token");
         if (!token.isValidHeaderValue()) {
             section.reportError("Token", "has characters that no header can have");
@@ -42,11 +42,11 @@ public record HttpMetricSettings(
             return new HttpMetricSettings(
                     url,
                     token,
-                    section.readRequired("Value", "required", "", HttpMetricSettings::requireJsonPointer),
+                    section.readRequiredString("Value", "required", "", HttpMetricSettings::requireJsonPointer),
                     1);
         }
-        URI query =
-                buildPrometheusUrl(url, section.readRequired("Query", "required"), section.readInt("MaxAgeSeconds"));
+        URI query = buildPrometheusUrl(
+                url, section.readRequiredString("Query", "required"), section.readInt("MaxAgeSeconds"));
         return new HttpMetricSettings(query, token, null, section.readInt("MinSeries"));
     }
 

@@ -53,7 +53,7 @@ public record HttpServerTls(
         Path certificate = tls.readConfigRelativePath(CERTIFICATE);
         Path key = tls.readConfigRelativePath("key_file");
         Path clientCa = tls.readConfigRelativePath(CLIENT_CA);
-        ClientAuthMode clients = tls.parseValue(CLIENTS, ClientAuthMode.NO_CERTIFICATE, ClientAuthMode::parse);
+        ClientAuthMode clients = tls.parseStringValue(CLIENTS, ClientAuthMode.NO_CERTIFICATE, ClientAuthMode::parse);
         Version version = tls.readEnum("min_version", Version.class);
         if (certificate == null || key == null) {
             tls.reportError("TLS for clients needs cert_file and key_file");
@@ -65,9 +65,9 @@ public record HttpServerTls(
         if (clients == ClientAuthMode.NO_CERTIFICATE && clientCa != null) {
             tls.reportError(CLIENT_CA, "has no effect without client_auth_type, such as RequireAndVerifyClientCert");
         }
-        PemFiles.reportIfUnusable(tls, CERTIFICATE, () -> PemFiles.createKeyManager(certificate, key));
+        PemFiles.reportUnusableFiles(tls, CERTIFICATE, () -> PemFiles.createKeyManager(certificate, key));
         if (clientCa != null) {
-            PemFiles.reportIfUnusable(tls, CLIENT_CA, () -> PemFiles.createTrustManager(clientCa));
+            PemFiles.reportUnusableFiles(tls, CLIENT_CA, () -> PemFiles.createTrustManager(clientCa));
         }
         return new HttpServerTls(certificate, key, clientCa, clients, version);
     }

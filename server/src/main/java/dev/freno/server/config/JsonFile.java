@@ -28,7 +28,7 @@ public final class JsonFile {
     /** The maximum nesting depth of JSON objects and lists. */
     public static final int MAX_DEPTH = 64;
 
-    private static final JsonFactory FACTORY = factoryWithLimits()
+    private static final JsonFactory FACTORY = limitedParserFactory()
             .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS)
             .enable(JsonReadFeature.ALLOW_TRAILING_COMMA)
             .build();
@@ -37,7 +37,7 @@ public final class JsonFile {
      * Returns a builder of JSON parsers that reject strings longer than {@link #MAX_STRING_LENGTH} and nesting deeper than
      * {@link #MAX_DEPTH}.
      */
-    public static JsonFactoryBuilder factoryWithLimits() {
+    public static JsonFactoryBuilder limitedParserFactory() {
         return new JsonFactoryBuilder()
                 .streamReadConstraints(StreamReadConstraints.builder()
                         .maxNestingDepth(MAX_DEPTH)
@@ -87,7 +87,7 @@ public final class JsonFile {
             if (content != null && content.isObject() && reading.nextToken() == null) {
                 return content;
             }
-            context.reportError(placeAtLine(place, parser.currentTokenLocation()), "not one JSON object");
+            context.reportError(locationAtLine(place, parser.currentTokenLocation()), "not one JSON object");
         } catch (JacksonException broken) {
             JsonSyntaxError error = JsonSyntaxError.of(bytes, broken, FACTORY);
             String position = error.line() == 0 ? "" : " in line " + error.line() + ", column " + error.column();
@@ -98,7 +98,7 @@ public final class JsonFile {
         return null;
     }
 
-    private static ConfigLocation placeAtLine(ConfigLocation place, @Nullable JsonLocation where) {
+    private static ConfigLocation locationAtLine(ConfigLocation place, @Nullable JsonLocation where) {
         return where == null ? place : new ConfigLocation(place.source(), Math.max(0, where.getLineNr()), "");
     }
 

@@ -62,11 +62,11 @@ public final class MigrationNotes {
     /**
      * Returns one note for each difference from the original freno, ordered by file and line. The files must be valid.
      */
-    public static List<ConfigProblem> of(ConfigSources sources, Plugins plugins) {
+    public static List<ConfigProblem> of(ConfigSources sources, ConfigPlugins plugins) {
         ConfigKeys catalog = new ConfigKeys(plugins.features());
         ConfigReadContext notes = new ConfigReadContext(Map.of(), null, catalog);
         MigrationNotes reader = new MigrationNotes(catalog);
-        for (Path file : sources.readConfigFiles()) {
+        for (Path file : sources.files()) {
             ConfigValue source = JsonFile.read(file, false, notes);
             if (source != null) {
                 reader.addNotes(
@@ -84,9 +84,9 @@ public final class MigrationNotes {
         Collection<ConfigSection> clusters =
                 clusterDefaults.namedSubsections("Clusters", null, null).values();
         if ((root.hasNonEmptyValue("RaftDataDir") || root.hasNonEmptyValue("BackendMySQLHost"))
-                && usesOnlyOriginalKeys(root)
-                && usesOnlyOriginalKeys(clusterDefaults)
-                && clusters.stream().allMatch(cluster -> usesOnlyOriginalKeys(cluster))) {
+                && usesOnlyOriginalFrenoKeys(root)
+                && usesOnlyOriginalFrenoKeys(clusterDefaults)
+                && clusters.stream().allMatch(cluster -> usesOnlyOriginalFrenoKeys(cluster))) {
             addNodeNotes(root);
             warnOfEmbeddedVariables(root);
             warnOfEmbeddedVariables(clusterDefaults);
@@ -104,7 +104,7 @@ public final class MigrationNotes {
      * Returns true if the original freno supports all keys of a configuration section, including its
      * {@code MetricQuery}.
      */
-    private boolean usesOnlyOriginalKeys(ConfigSection section) {
+    private boolean usesOnlyOriginalFrenoKeys(ConfigSection section) {
         ConfigValue query = section.findValue("MetricQuery");
         return section.keyNames().stream().noneMatch(newKeys::contains)
                 && (query == null
@@ -133,15 +133,16 @@ public final class MigrationNotes {
                     "DefaultThrottleTTLMinutes",
                     "throttles without a time end after an hour; in the original they stay, as here with 0");
         }
-        warnIfSet(
+        warnIfKeyIsSet(
                 root,
                 "MemcacheServers",
                 "while both run, both write the same keys, unless one has another MemcachePath");
-        warnIfSet(root, "Dbyaml", "is not read: write the clusters that this file names into Stores.MySQL.Clusters");
-        warnIfSet(root, "EnableProfiling", "is not used: there are no profiling routes");
+        warnIfKeyIsSet(
+                root, "Dbyaml", "is not read: write the clusters that this file names into Stores.MySQL.Clusters");
+        warnIfKeyIsSet(root, "EnableProfiling", "is not used: there are no profiling routes");
     }
 
-    private static void warnIfSet(ConfigSection section, String key, String text) {
+    private static void warnIfKeyIsSet(ConfigSection section, String key, String text) {
         if (section.hasNonEmptyValue(key)) {
             section.reportWarning(key, text);
         }
@@ -158,7 +159,7 @@ public final class MigrationNotes {
             }
         }
         if (cluster.hasNonEmptyValue("StaticHostsSettings")) {
-            warnIfSet(
+            warnIfKeyIsSet(
                     cluster.hasNonEmptyValue("IgnoreHostsCount") ? cluster : clusterDefaults,
                     "IgnoreHostsCount",
                     "also counts for static hosts, where it has no effect in the original before 2026");
@@ -169,11 +170,11 @@ public final class MigrationNotes {
                     "is not set: the lag is told by the primary's position, and a host that has lost its replication has"
                             + " writes refused; in the original its lag is 0");
         }
-        warnIfSet(
+        warnIfKeyIsSet(
                 cluster,
                 "RecoveryDurationMillis",
                 "holds only a cluster that was seen to refuse; the original holds each one after a start, too");
-        warnIfSet(
+        warnIfKeyIsSet(
                 cluster,
                 "HAProxySettings",
                 "with all servers out of service, writes are refused; the original goes by the last ones known");

@@ -55,7 +55,9 @@ public record NodeConfig(
      * @param groupReader returns the settings of the node's group
      */
     static NodeConfig read(
-            ConfigSection root, Plugins plugins, BiFunction<ConfigSection, NodeIdentity, GroupSettings> groupReader) {
+            ConfigSection root,
+            ConfigPlugins plugins,
+            BiFunction<ConfigSection, NodeIdentity, GroupSettings> groupReader) {
         int port = root.readInt("ListenPort");
         NodeIdentity identity = NodeIdentity.read(root);
         // EnableProfiling is a key of the original freno. It has no effect here, but its type is checked.
@@ -105,7 +107,7 @@ public record NodeConfig(
 
     /** Returns the settings of the feature that uses this settings class. */
     public <T> T featureSettings(Class<T> type) {
-        return Plugins.findFeatureSettings(features, type);
+        return ConfigPlugins.findFeatureSettings(features, type);
     }
 
     /** Rejects a wildcard such as 0.0.0.0 as advertised address: a follower would forward requests to itself. */
@@ -153,7 +155,7 @@ public record NodeConfig(
      * otherwise null.
      */
     public @Nullable String openAccessWarning(AccessLevel anonymous) {
-        return anonymous.compareTo(AccessLevel.OPERATE) < 0 || GroupSettings.isLoopback(web.host())
+        return anonymous.compareTo(AccessLevel.OPERATE) < 0 || GroupSettings.isLoopbackAddress(web.host())
                 ? null
                 : "everybody who reaches this node may throttle apps and skip hosts: \"Anonymous\": \"ask\" in the"
                         + " configuration ends that";

@@ -45,13 +45,13 @@ public final class PemFiles {
 
     private PemFiles() {}
 
-    /** An action that reads PEM files, run by {@link #reportIfUnusable} to validate them. */
+    /** An action that reads PEM files, run by {@link #reportUnusableFiles} to validate them. */
     interface PemReadAction {
         Object read() throws PemException;
     }
 
     /** Reads the PEM files that a configuration key names, and reports a failure as a problem of that key. */
-    static void reportIfUnusable(ConfigSection section, String key, PemReadAction files) {
+    static void reportUnusableFiles(ConfigSection section, String key, PemReadAction files) {
         try {
             files.read();
         } catch (PemException e) {

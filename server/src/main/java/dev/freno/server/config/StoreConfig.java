@@ -52,7 +52,7 @@ public record StoreConfig(
 
     /** Returns this store's settings for the feature that uses this settings class. */
     public <T> T featureSettings(Class<T> type) {
-        return Plugins.findFeatureSettings(features, type);
+        return ConfigPlugins.findFeatureSettings(features, type);
     }
 
     /** Returns a copy of this store configuration with another host discovery. */

@@ -3,7 +3,7 @@ package dev.freno.server.config;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricSpec.ProbeTarget;
-import dev.freno.core.store.QuantityKind;
+import dev.freno.core.store.MetricUnitKind;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.server.config.StoreConfig.ProbeSettings;
@@ -38,7 +38,7 @@ final class StoreConfigReader {
 
     /** The defaults for metrics that are fetched over HTTP, from Prometheus or a JSON document. */
     private static final MetricDefaults HTTP_METRIC_DEFAULTS = new MetricDefaults(
-            QuantityKind.NUMBER,
+            MetricUnitKind.NUMBER,
             ProbeTarget.ELSEWHERE,
             Double.NaN,
             HttpMetricSettings.MIN_FETCH_INTERVAL,
@@ -66,12 +66,12 @@ final class StoreConfigReader {
             Pattern.compile("(?i)^show\\s+(global\\s+|session\\s+)?variables\\s+like\\s+'threads_");
 
     private final StoreKind kind;
-    private final Plugins plugins;
+    private final ConfigPlugins plugins;
     private final ConfigSection all;
     private final Map<String, ConfigSection> clusters;
     private final Map<String, List<String>> required = new HashMap<>();
 
-    private StoreConfigReader(StoreKind kind, ConfigSection all, Plugins plugins) {
+    private StoreConfigReader(StoreKind kind, ConfigSection all, ConfigPlugins plugins) {
         this.plugins = plugins;
         this.kind = kind;
         this.all = all;
@@ -79,7 +79,7 @@ final class StoreConfigReader {
     }
 
     /** Reads all stores, ordered by key. A store without a name or without metrics is reported and omitted. */
-    static List<StoreConfig> readAll(ConfigSection stores, Plugins plugins) {
+    static List<StoreConfig> readAll(ConfigSection stores, ConfigPlugins plugins) {
         return plugins.kinds().stream()
                 .flatMap(kind -> readStoresOfKind(kind, stores, plugins).stream())
                 .sorted(Comparator.comparing(store -> store.spec().key()))
@@ -91,7 +91,7 @@ final class StoreConfigReader {
      * {@code Stores.MariaDB}, each with its own defaults. Earlier versions ignored the alias section, so a mistake
      * there only drops that section's stores with a warning, and the node still starts.
      */
-    private static List<StoreConfig> readStoresOfKind(StoreKind kind, ConfigSection stores, Plugins plugins) {
+    private static List<StoreConfig> readStoresOfKind(StoreKind kind, ConfigSection stores, ConfigPlugins plugins) {
         StoreConfigReader main = new StoreConfigReader(kind, stores.subsection(kind.sectionName()), plugins);
         List<StoreConfig> all = new ArrayList<>(main.readStores());
         if (stores.hasOwnValue(kind.sectionAlias())) {
@@ -140,7 +140,7 @@ final class StoreConfigReader {
         }
         List<StoreConfig> stores = new ArrayList<>();
         clusters.forEach((name, cluster) -> {
-            checkName("cluster", name, cluster);
+            validateName("cluster", name, cluster);
             StoreConfig store = readStore(name, cluster, name.equals(fallback));
             if (store != null) {
                 stores.add(store);
@@ -181,7 +181,7 @@ final class StoreConfigReader {
     }
 
     /** Validates the name of a cluster or metric. These names appear in URL paths, so they must not contain a slash. */
-    private static void checkName(String what, String name, ConfigSection named) {
+    private static void validateName(String what, String name, ConfigSection named) {
         if (name.isEmpty()
                 || name.length() > MAX_NAME
                 || !name.equals(name.strip())
@@ -290,7 +290,7 @@ final class StoreConfigReader {
         }
         List<MetricSpec> specs = new ArrayList<>();
         metrics.forEach((name, metric) -> {
-            checkName("metric", name, metric);
+            validateName("metric", name, metric);
             MetricDefaults defaults = defaultsByIndex.apply(specs.size());
             ConfigValue threshold = metric.findValue("ThrottleThreshold");
             if (threshold == null && Double.isNaN(defaults.threshold()) && !isReplicaLag(defaults)) {
@@ -330,7 +330,7 @@ final class StoreConfigReader {
 
     private static MetricSpec readMetric(
             String name, ConfigSection metric, ProbeSettings probe, MetricDefaults defaults, boolean isFirst) {
-        boolean isAge = defaults.measure() == QuantityKind.AGE;
+        boolean isAge = defaults.measure() == MetricUnitKind.AGE;
         boolean foresight = metric.readBoolean("Foresight");
         if (foresight && !isAge && metric.hasOwnValue("Foresight")) {
             metric.reportWarning(
@@ -362,7 +362,7 @@ final class StoreConfigReader {
             metric.reportWarning("Ask", "has no effect on " + name + ", which only some servers can tell");
             return defaults.ask();
         }
-        boolean isLag = defaults.measure() == QuantityKind.AGE || defaults.measure() == QuantityKind.SECONDS;
+        boolean isLag = defaults.measure() == MetricUnitKind.AGE || defaults.measure() == MetricUnitKind.SECONDS;
         if (ask == ProbeTarget.PRIMARY && isLag && !metric.hasOwnValue("Ask")) {
             metric.reportWarning(
                     "Ask",
@@ -389,7 +389,7 @@ final class StoreConfigReader {
 
     /** Whether a metric is the lag that freno measures by comparing the replicas with the primary. */
     private static boolean isReplicaLag(MetricDefaults metric) {
-        return metric.measure() == QuantityKind.AGE && metric.ask() == ProbeTarget.REPLICAS;
+        return metric.measure() == MetricUnitKind.AGE && metric.ask() == ProbeTarget.REPLICAS;
     }
 
     /**
@@ -441,14 +441,14 @@ final class StoreConfigReader {
                     "RecoveryDurationMillis", "has no effect: it goes by the first metric, which is only watched");
         } else if (duration.isZero() && isGiven) {
             store.reportWarning("RecoveryThreshold", "has no effect without RecoveryDurationMillis");
-        } else if (isGiven && metrics.size() > 1 && !metrics.getFirst().isAgeOfLastWrite()) {
+        } else if (isGiven && metrics.size() > 1 && !metrics.getFirst().measuresAgeOfLastWrite()) {
             store.reportWarning(
                     "RecoveryThreshold",
                     "is compared only with " + metrics.getFirst().name()
                             + ", the first metric: if it is meant for the lag, put that first");
         } else if (isGiven
                 && !metrics.isEmpty()
-                && metrics.getFirst().isAgeOfLastWrite()
+                && metrics.getFirst().measuresAgeOfLastWrite()
                 && threshold < MIN_REACHABLE_RECOVERY_SECONDS) {
             store.reportWarning(
                     "RecoveryThreshold",

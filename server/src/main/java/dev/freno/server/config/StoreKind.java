@@ -2,7 +2,7 @@ package dev.freno.server.config;
 
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricSpec.ProbeTarget;
-import dev.freno.core.store.QuantityKind;
+import dev.freno.core.store.MetricUnitKind;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -62,7 +62,7 @@ public interface StoreKind {
 
         /** Returns the defaults for the metric at this index in the store's list of metrics. */
         default MetricDefaults metricDefaults(int index) {
-            return MetricDefaults.of(QuantityKind.NUMBER, ProbeTarget.ALL);
+            return MetricDefaults.of(MetricUnitKind.NUMBER, ProbeTarget.ALL);
         }
     }
 
@@ -75,7 +75,7 @@ public interface StoreKind {
      * @param warning a warning for the operator about the threshold; null for none
      */
     record MetricDefaults(
-            QuantityKind measure,
+            MetricUnitKind measure,
             ProbeTarget ask,
             double threshold,
             Duration minProbeInterval,
@@ -90,7 +90,7 @@ public interface StoreKind {
         }
 
         /** Returns the defaults for a metric that has no default threshold of its own. */
-        public static MetricDefaults of(QuantityKind measure, ProbeTarget ask) {
+        public static MetricDefaults of(MetricUnitKind measure, ProbeTarget ask) {
             return new MetricDefaults(measure, ask, Double.NaN, Duration.ZERO, RefusalPolicy.ALWAYS, null);
         }
     }

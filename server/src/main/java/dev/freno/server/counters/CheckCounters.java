@@ -2,7 +2,7 @@ package dev.freno.server.counters;
 
 import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.CheckRequest;
-import dev.freno.core.check.Verdict;
+import dev.freno.core.check.CheckVerdict;
 import dev.freno.core.store.StoreKey;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.check.StoreRegistry;
@@ -120,8 +120,8 @@ public final class CheckCounters {
         private final LongAdder allowedUnknownStore = new LongAdder();
 
         /** Counts one answered check. */
-        public void add(Verdict verdict) {
-            if (verdict.reason() == CheckReason.NO_SUCH_STORE && verdict.allows()) {
+        public void add(CheckVerdict verdict) {
+            if (verdict.reason() == CheckReason.NO_SUCH_STORE && verdict.isAllowed()) {
                 allowedUnknownStore.increment();
             } else {
                 counts.add(verdict.reason(), 1);
@@ -169,23 +169,23 @@ public final class CheckCounters {
     }
 
     /** Counts one answered check. */
-    public void count(CheckRequest request, Verdict verdict) {
+    public void count(CheckRequest request, CheckVerdict verdict) {
         countersFor(request).add(verdict);
     }
 
     /** Returns the counters for this check's app and store. Callers may cache the result for at most a second. */
     public CountsByReason countersFor(CheckRequest request) {
-        LiveStore store = stores.find(request.storeType(), request.storeName());
+        LiveStore store = stores.findStore(request.storeType(), request.storeName());
         StoreKey key = store == null ? null : store.key();
         CountsByReason existing = tallies.get(new AppAndStore(request.app(), key));
-        if (existing == null && !hasRoomForCounters(request.app(), key)) {
+        if (existing == null && !isBelowCounterLimit(request.app(), key)) {
             existing = tallies.get(new AppAndStore(OTHER, key));
         }
         return existing == null ? createCounters(request.app(), key) : existing;
     }
 
     /** Returns true if the limits allow separate counters for this app and store. */
-    private boolean hasRoomForCounters(String app, @Nullable StoreKey store) {
+    private boolean isBelowCounterLimit(String app, @Nullable StoreKey store) {
         return !app.isEmpty()
                 && !app.equals(OTHER)
                 && (store == null || pairs < MAX_PAIRS)
@@ -193,7 +193,7 @@ public final class CheckCounters {
     }
 
     private synchronized CountsByReason createCounters(String app, @Nullable StoreKey store) {
-        boolean hasOwnCounters = hasRoomForCounters(app, store);
+        boolean hasOwnCounters = isBelowCounterLimit(app, store);
         // Start the app's check count at -1, which differs from every real count, so that the next search for idle apps
         // records this app as active.
         if (hasOwnCounters && apps.putIfAbsent(app, new AppActivity(-1, 0)) == null) {
@@ -209,8 +209,8 @@ public final class CheckCounters {
 
     /** Removes the check counters of stores that a reload has removed. Their counts stay in the totals. */
     public synchronized void onStoresChanged() {
-        retireCounters(
-                pair -> pair.store != null && stores.find(pair.store) == null,
+        mergeIntoRetiredTotals(
+                pair -> pair.store != null && stores.findStore(pair.store) == null,
                 pair -> new AppAndStore(pair.app, REMOVED));
     }
 
@@ -227,7 +227,7 @@ public final class CheckCounters {
         });
         if (apps.size() >= MAX_APPS || pairs >= MAX_PAIRS) {
             apps.values().removeIf(last -> nowNanos - last.atNanos >= MIN_IDLE_TIME.toNanos());
-            retireCounters(
+            mergeIntoRetiredTotals(
                     pair -> !apps.containsKey(pair.app)
                             && !Set.of(OTHER, EVICTED_APPS).contains(pair.app),
                     pair -> new AppAndStore(EVICTED_APPS, pair.store));
@@ -238,7 +238,7 @@ public final class CheckCounters {
      * Deletes the check counters of idle apps or removed stores, and carries their counts over so that no total
      * decreases.
      */
-    private void retireCounters(Predicate<AppAndStore> isGone, UnaryOperator<AppAndStore> retiredKey) {
+    private void mergeIntoRetiredTotals(Predicate<AppAndStore> isGone, UnaryOperator<AppAndStore> retiredKey) {
         for (Map<AppAndStore, CountsByReason> all : List.of(tallies, retired)) {
             for (Map.Entry<AppAndStore, CountsByReason> each : List.copyOf(all.entrySet())) {
                 if (isGone.test(each.getKey())) {
@@ -262,7 +262,7 @@ public final class CheckCounters {
      * Creates a reader that, at each call, reports the checks counted since its previous call or its creation. Readers
      * add no cost to counting, and a call takes at most a millisecond. Each reader is confined to one thread.
      */
-    public Consumer<CheckCountConsumer> newDeltaReader() {
+    public Consumer<CheckCountConsumer> newCountDeltaReader() {
         Map<CountsByReason, long[]> read = new HashMap<>();
         Consumer<CheckCountConsumer> reader = consumer -> {
             Map<AppAndStore, CountsByReason> present = countersByAppAndStore();

@@ -2,7 +2,7 @@ package dev.freno.server.counters;
 
 import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.CheckRequest;
-import dev.freno.core.check.Verdict;
+import dev.freno.core.check.CheckVerdict;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.Moment;
 import dev.freno.core.time.TimeSource;
@@ -46,13 +46,15 @@ public final class HealthMonitor {
     /** Adds and removes health records after a reload. A reconfigured store keeps the record under its name. */
     public void onStoresChanged() {
         Moment now = moments.now();
-        lastHealthy.keySet().retainAll(stores.all().stream().map(LiveStore::key).collect(Collectors.toSet()));
-        stores.all().forEach(store -> lastHealthy.putIfAbsent(store.key(), now));
+        lastHealthy
+                .keySet()
+                .retainAll(stores.allStores().stream().map(LiveStore::key).collect(Collectors.toSet()));
+        stores.allStores().forEach(store -> lastHealthy.putIfAbsent(store.key(), now));
     }
 
     /** Runs one internal health check of every store. */
     public void checkAllStores(Moment now) {
-        for (LiveStore store : stores.all()) {
+        for (LiveStore store : stores.allStores()) {
             if (isHealthy(store, now)) {
                 lastHealthy.replace(store.key(), now);
             }
@@ -61,14 +63,14 @@ public final class HealthMonitor {
 
     private boolean isHealthy(LiveStore store, Moment now) {
         CheckRequest check = Checker.internalCheckRequest(store.key());
-        Verdict verdict = checker.check(check);
-        if (verdict instanceof Verdict.NoLeader) {
-            return checker.isHealthy(store, now);
+        CheckVerdict verdict = checker.check(check);
+        if (verdict instanceof CheckVerdict.NoLeader) {
+            return checker.isStoreHealthy(store, now);
         }
         if (!(verdict.reason() == CheckReason.STALE && store.isDormant())) {
             counters.count(check, verdict);
         }
-        return verdict.allows();
+        return verdict.isAllowed();
     }
 
     /**

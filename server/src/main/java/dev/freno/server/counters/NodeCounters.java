@@ -31,7 +31,7 @@ public final class NodeCounters implements AutoCloseable {
     private final ProbeMeters probes = new ProbeMeters();
     private final HostCheckMeters hostChecks = new HostCheckMeters();
     private final HttpMeters http = new HttpMeters();
-    private final ForwardMeters forwards = new ForwardMeters();
+    private final ForwardedRequestMeters forwards = new ForwardedRequestMeters();
     private final RecentApps recentApps;
     private final LatencyRecorder checkLatency = new LatencyRecorder();
     private final LatencyRecorder commitLatency = new LatencyRecorder();
@@ -106,7 +106,7 @@ public final class NodeCounters implements AutoCloseable {
         return http;
     }
 
-    public ForwardMeters forwardMeters() {
+    public ForwardedRequestMeters forwardMeters() {
         return forwards;
     }
 

@@ -1,12 +1,12 @@
 package dev.freno.server.counters;
 
-import dev.freno.core.reading.FailureKind;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.server.stores.probe.ProbeObserver;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counts the successful and failed probes of database servers since the node's start. Thread-safe. */
 public final class ProbeMeters implements ProbeObserver {
-    private final EnumCounter<FailureKind> failures = new EnumCounter<>(FailureKind.class);
+    private final EnumCounter<ProbeFailureKind> failures = new EnumCounter<>(ProbeFailureKind.class);
     private final LongAdder successes = new LongAdder();
     private final LatencyRecorder latency = new LatencyRecorder();
 
@@ -17,7 +17,7 @@ public final class ProbeMeters implements ProbeObserver {
     }
 
     @Override
-    public void countFailure(FailureKind kind) {
+    public void countFailure(ProbeFailureKind kind) {
         failures.add(kind, 1);
     }
 

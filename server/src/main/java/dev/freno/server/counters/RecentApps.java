@@ -5,7 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.freno.core.rules.AppName;
 import dev.freno.core.time.Moment;
 import dev.freno.core.time.TimeSource;
-import dev.freno.server.responses.LastCheck;
+import dev.freno.server.responses.LastAppCheck;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -45,7 +45,7 @@ public final class RecentApps {
     private volatile long admissionSecond;
     private volatile @Nullable LastChecksByApp byName;
 
-    private record AppAndAddress(String app, String sanitizeAddress) {}
+    private record AppAndAddress(String app, String address) {}
 
     private record LastChecksByApp(long madeSeconds, Map<String, Long> lastCheckSecondsByApp) {}
 
@@ -101,14 +101,14 @@ public final class RecentApps {
      *
      * @param lastMinutes include only clients with a check within this many minutes; 0 for all
      */
-    public SortedMap<String, LastCheck> lastChecksByClient(long lastMinutes) {
+    public SortedMap<String, LastAppCheck> lastChecksByClient(long lastMinutes) {
         Moment now = moments.now();
-        SortedMap<String, LastCheck> report = new TreeMap<>();
+        SortedMap<String, LastAppCheck> report = new TreeMap<>();
         lastChecks.cleanUp();
         lastChecks.asMap().forEach((client, seconds) -> {
             long minutes = Math.max(0, now.epochMillis() / 1000 - seconds) / 60;
             if (lastMinutes <= 0 || minutes <= lastMinutes) {
-                report.put(client.app() + "/" + client.sanitizeAddress(), new LastCheck(seconds, minutes));
+                report.put(client.app() + "/" + client.address(), new LastAppCheck(seconds, minutes));
             }
         });
         return report;

@@ -1,8 +1,8 @@
 package dev.freno.server.events;
 
-import dev.freno.core.check.MetricFinding;
-import dev.freno.core.reading.FailureKind;
+import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.reading.KnownProblem;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.rules.Rule;
 import dev.freno.core.rules.RuleCommand;
@@ -156,7 +156,9 @@ public sealed interface Event {
      * @param unit the unit of the finding's value; null for a plain number
      */
     record StoreRefusesWrites(
-            StoreKey store, MetricFinding cause, @Nullable String unit) implements StoreEvent {
+            StoreKey store,
+            MetricCheckResult cause,
+            @Nullable String unit) implements StoreEvent {
         @Override
         public String text() {
             return store + " refuses writes: " + EventText.describeRefusalCause(cause, unit);
@@ -217,10 +219,10 @@ public sealed interface Event {
      *
      * @param why the reason for operators, whose text may name database accounts
      */
-    record HostFails(StoreKey store, InstanceKey host, String metric, FailureKind failure, ReadingExplanation why)
+    record HostFails(StoreKey store, InstanceKey host, String metric, ProbeFailureKind failure, ReadingExplanation why)
             implements HostEvent {
         /** Creates a host failure event whose reason is free text, without a known {@link KnownProblem}. */
-        public HostFails(StoreKey store, InstanceKey host, String metric, FailureKind failure, String detail) {
+        public HostFails(StoreKey store, InstanceKey host, String metric, ProbeFailureKind failure, String detail) {
             this(store, host, metric, failure, ReadingExplanation.of(detail));
         }
 

@@ -38,11 +38,11 @@ public final class EventBus implements EventPublisher {
     public interface Listener {
         void onEvent(Event event, EventEntry entry);
 
-        /** Receives a command before it is carried out, and can veto it by throwing. See {@link EventPublisher#recordBeforeExecution}. */
+        /** Receives a command before it is carried out, and can veto it by throwing. See {@link EventPublisher#recordCommandBeforeExecution}. */
         void onCommand(RuleCommand command, RequestSender sender) throws IOException;
 
         /** Returns true if the listener also needs events for commands that change nothing. */
-        boolean wantsAllCommands();
+        boolean wantsNoOpCommands();
     }
 
     private record EarlyEvent(Event event, EventEntry entry) {}
@@ -87,7 +87,7 @@ public final class EventBus implements EventPublisher {
     }
 
     @Override
-    public void recordBeforeExecution(RuleCommand command, RequestSender sender) throws IOException {
+    public void recordCommandBeforeExecution(RuleCommand command, RequestSender sender) throws IOException {
         Listener current = listener;
         if (current != null) {
             current.onCommand(command, sender);
@@ -95,9 +95,9 @@ public final class EventBus implements EventPublisher {
     }
 
     @Override
-    public boolean wantsAllCommands() {
+    public boolean wantsNoOpCommands() {
         Listener current = listener;
-        return current != null && current.wantsAllCommands();
+        return current != null && current.wantsNoOpCommands();
     }
 
     /** Adds entries, for example from before a restart, to the events in memory, and keeps only the latest. */

@@ -126,7 +126,7 @@ public record EventEntry(
      * Converts a JSON object into an entry. Returns null if a required field is missing, or unknown to this version.
      */
     public static @Nullable EventEntry of(JsonFields json) {
-        EventLine line = EventLine.read(json);
+        EventLine line = EventLine.fromJson(json);
         if (line.text() == null || line.node() == null) {
             return null;
         }

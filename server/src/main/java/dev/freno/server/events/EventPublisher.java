@@ -15,10 +15,10 @@ public interface EventPublisher {
      *
      * @throws IOException if the command cannot be recorded, and therefore must not be carried out
      */
-    default void recordBeforeExecution(RuleCommand command, RequestSender sender) throws IOException {}
+    default void recordCommandBeforeExecution(RuleCommand command, RequestSender sender) throws IOException {}
 
     /** Returns true if every command's outcome must be published, even if the command changes nothing. */
-    default boolean wantsAllCommands() {
+    default boolean wantsNoOpCommands() {
         return false;
     }
 }

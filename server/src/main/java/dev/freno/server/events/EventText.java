@@ -1,8 +1,8 @@
 package dev.freno.server.events;
 
 import dev.freno.core.check.CheckReason;
-import dev.freno.core.check.MetricFinding;
-import dev.freno.core.reading.FailureKind;
+import dev.freno.core.check.MetricCheckResult;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.rules.Exemption;
 import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.Rule;
@@ -89,7 +89,7 @@ public final class EventText {
      * Lists the apps to which a new throttle does not apply, because their own, milder throttles take precedence; "" if
      * there are none.
      */
-    public static String describeMilderThrottles(List<String> rules) {
+    public static String describeLooserThrottles(List<String> rules) {
         String by = formatList(" These have rules of their own, which refuse less: ", rules);
         return by.isEmpty() ? "" : by + ".";
     }
@@ -104,7 +104,7 @@ public final class EventText {
     }
 
     /** Lists the stores from which {@code skip-host} excludes a host; "" if there are none. */
-    public static String describeWhereSkipped(List<String> stores) {
+    public static String describeStoresSkippingHost(List<String> stores) {
         return stores.isEmpty() ? "" : formatList(" It is left out of ", stores) + ".";
     }
 
@@ -182,10 +182,10 @@ public final class EventText {
         };
     }
 
-    static String describeRefusalCause(MetricFinding cause, @Nullable String unit) {
+    static String describeRefusalCause(MetricCheckResult cause, @Nullable String unit) {
         InstanceKey host = cause.host();
         String where = host == null ? "" : host + " ";
-        FailureKind failure = cause.failure();
+        ProbeFailureKind failure = cause.failure();
         if (cause.reason().hasValue()) {
             String of = isDefaultMetric(cause.metric()) ? "" : " of " + cause.metric();
             String growing = cause.reason() == CheckReason.THRESHOLD_AHEAD ? " and growing" : "";

@@ -13,5 +13,5 @@ public interface FeatureFactory extends FeatureConfigReader {
     }
 
     /** Creates the feature for a node that has not been started yet. */
-    Feature createFeature(FeatureContext node);
+    NodeFeature createFeature(FeatureContext node);
 }

@@ -11,7 +11,7 @@ import dev.freno.server.events.EventEntry;
 import dev.freno.server.http.routes.RouteTable;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.report.StoreListener;
-import dev.freno.server.stores.report.StoreNote;
+import dev.freno.server.stores.report.StoreReportNote;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -26,15 +26,15 @@ import org.slf4j.LoggerFactory;
 public final class RunningFeatures implements EventBus.Listener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RunningFeatures.class);
 
-    private volatile List<Feature> all = List.of();
+    private volatile List<NodeFeature> all = List.of();
 
     /** Sets the features that this node runs. Called once, at startup. */
-    public void setFeatures(List<Feature> features) {
+    public void setFeatures(List<NodeFeature> features) {
         all = List.copyOf(features);
     }
 
-    private void forEachFeature(Consumer<Feature> call) {
-        for (Feature feature : all) {
+    private void forEachFeature(Consumer<NodeFeature> call) {
+        for (NodeFeature feature : all) {
             try {
                 call.accept(feature);
             } catch (RuntimeException bug) {
@@ -44,7 +44,7 @@ public final class RunningFeatures implements EventBus.Listener, AutoCloseable {
     }
 
     public void start() {
-        all.forEach(Feature::start);
+        all.forEach(NodeFeature::start);
     }
 
     @Override
@@ -54,14 +54,14 @@ public final class RunningFeatures implements EventBus.Listener, AutoCloseable {
 
     @Override
     public void onCommand(RuleCommand command, RequestSender sender) throws IOException {
-        for (Feature feature : all) {
+        for (NodeFeature feature : all) {
             feature.beforeCommand(command, sender);
         }
     }
 
     @Override
-    public boolean wantsAllCommands() {
-        return all.stream().anyMatch(Feature::wantsAllCommands);
+    public boolean wantsNoOpCommands() {
+        return all.stream().anyMatch(NodeFeature::needsEventForEveryCommand);
     }
 
     public void onReload(NodeConfig latest) {
@@ -77,9 +77,9 @@ public final class RunningFeatures implements EventBus.Listener, AutoCloseable {
     }
 
     /** Collects the extra information that the features show in a store's status report. */
-    public List<StoreNote> storeNotes(StoreKey store) {
+    public List<StoreReportNote> notesForStoreReport(StoreKey store) {
         return all.stream()
-                .map(feature -> feature.storeNote(store))
+                .map(feature -> feature.noteForStoreReport(store))
                 .filter(Objects::nonNull)
                 .toList();
     }
@@ -93,13 +93,13 @@ public final class RunningFeatures implements EventBus.Listener, AutoCloseable {
     }
 
     public void stop() {
-        forEachFeature(Feature::stop);
+        forEachFeature(NodeFeature::stop);
     }
 
     /** Closes the features in the reverse order of their start. */
     @Override
     public void close() {
-        for (Feature feature : all.reversed()) {
+        for (NodeFeature feature : all.reversed()) {
             try {
                 feature.close();
             } catch (RuntimeException e) {

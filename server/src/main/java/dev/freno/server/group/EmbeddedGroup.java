@@ -14,7 +14,7 @@ public final class EmbeddedGroup implements Group {
     private static final String NAME = "private";
 
     @Override
-    public boolean isLeading() {
+    public boolean isLeader() {
         return true;
     }
 

@@ -10,14 +10,14 @@ import org.jspecify.annotations.Nullable;
  * The freno nodes that share one leader and one set of rules (throttles, skipped hosts and exemptions). A single node
  * is a group of one.
  *
- * <p>Thread-safe. {@link #isLeading}, {@link #rules} and {@link #status} never block and may be called for every check.
+ * <p>Thread-safe. {@link #isLeader}, {@link #rules} and {@link #status} never block and may be called for every check.
  */
 public interface Group extends AutoCloseable {
     /**
      * Returns whether this node may answer checks as the leader right now. The result is false as soon as the leader
      * lease could have expired, even if this node has not yet learned of a new leader.
      */
-    boolean isLeading();
+    boolean isLeader();
 
     /** Returns this node's latest copy of the rules. On the leader, the copy includes every acknowledged command. */
     Rules rules();
@@ -38,7 +38,7 @@ public interface Group extends AutoCloseable {
      * Queries every freno node of the group for its raft state, and blocks for at most three seconds. Returns null if
      * the group does not use raft.
      */
-    default @Nullable GroupReport queryNodeStates() {
+    default @Nullable RaftGroupReport queryNodeStates() {
         return null;
     }
 
@@ -53,7 +53,7 @@ public interface Group extends AutoCloseable {
     }
 
     /**
-     * Hands over leadership gracefully before this node stops. From this call on, {@link #isLeading} is false and this
+     * Hands over leadership gracefully before this node stops. From this call on, {@link #isLeader} is false and this
      * node never claims leadership again; it remains a follower until {@link #close}.
      *
      * <p>Blocks until another node is the leader or no successor is available, for at most two seconds. Transfers

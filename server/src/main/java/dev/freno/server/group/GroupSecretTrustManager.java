@@ -53,8 +53,8 @@ public final class GroupSecretTrustManager extends SslEngineTrustManager {
     private String verifyMemberCertificate(X509Certificate[] chain) throws CertificateException {
         X509Certificate presented = chain[0];
         for (GroupSecret secret : secrets) {
-            if (NodeCertificate.isTaggedWithSecret(
-                    presented, new GroupSigningKey(secret, GroupSigningKey.Purpose.RAFT_CERTIFICATE))) {
+            if (NodeCertificate.wasCreatedWithSecret(
+                    presented, new GroupSigningKey(secret, GroupSigningKey.KeyPurpose.RAFT_CERTIFICATE))) {
                 return NodeCertificate.subjectName(presented);
             }
         }

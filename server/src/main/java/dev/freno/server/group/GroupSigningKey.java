@@ -27,14 +27,14 @@ public final class GroupSigningKey {
      * The kinds of data that nodes sign. Each kind has its own key, so that the signature of a request, for example, is
      * never valid for a response.
      */
-    public enum Purpose {
+    public enum KeyPurpose {
         RAFT_CERTIFICATE,
         /** An HTTP request that one node forwards to another. */
         HTTP_REQUEST,
         HTTP_ANSWER
     }
 
-    public GroupSigningKey(GroupSecret secret, Purpose purpose) {
+    public GroupSigningKey(GroupSecret secret, KeyPurpose purpose) {
         try {
             SecretKey key = KDF.getInstance("HKDF-SHA256")
                     .deriveKey(

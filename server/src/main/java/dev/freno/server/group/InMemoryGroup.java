@@ -41,7 +41,7 @@ public final class InMemoryGroup implements Group {
     }
 
     @Override
-    public boolean isLeading() {
+    public boolean isLeader() {
         return isLeading;
     }
 
@@ -52,20 +52,20 @@ public final class InMemoryGroup implements Group {
 
     @Override
     public synchronized CompletionStage<CommandResult> submit(RuleCommand command) {
-        Rules.ApplyResult change = rules.apply(command);
+        Rules.ApplyResult change = rules.applyCommand(command);
         String refusal = change.refusal();
         if (refusal != null) {
             return CompletableFuture.completedStage(new CommandResult.Refused(refusal));
         }
-        publishRules(change.rules());
+        updateRulesAndNotify(change.rules());
         return CompletableFuture.completedStage(new CommandResult.Committed());
     }
 
     private synchronized void dropExpiredRules() {
-        publishRules(rules.withoutExpiredRules(moments.now().epochMillis()));
+        updateRulesAndNotify(rules.withoutExpiredRules(moments.now().epochMillis()));
     }
 
-    private void publishRules(Rules latest) {
+    private void updateRulesAndNotify(Rules latest) {
         if (!latest.equals(rules)) {
             rules = latest;
             listener.rulesChanged(latest);

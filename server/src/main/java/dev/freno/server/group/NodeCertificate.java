@@ -58,19 +58,19 @@ public final class NodeCertificate {
             generator.initialize(new ECGenParameterSpec("secp256r1"));
             KeyPair pair = generator.generateKeyPair();
             byte[] publicKey = pair.getPublic().getEncoded();
-            byte[] content = encodeElement(
+            byte[] content = encodeDerElement(
                     SEQUENCE,
-                    encodeElement(INTEGER, SERIAL),
+                    encodeDerElement(INTEGER, SERIAL),
                     ECDSA_WITH_SHA256,
-                    encodeDistinguishedName(computeSecretTags(name, publicKey, secrets)),
-                    encodeElement(SEQUENCE, encodeTime("20000101000000Z"), encodeTime("99991231235959Z")),
+                    encodeDistinguishedName(computeGroupSecretHmacs(name, publicKey, secrets)),
+                    encodeDerElement(SEQUENCE, encodeTime("20000101000000Z"), encodeTime("99991231235959Z")),
                     encodeDistinguishedName(List.of(name)),
                     publicKey);
             Signature signature = Signature.getInstance("SHA256withECDSA");
             signature.initSign(pair.getPrivate());
             signature.update(content);
-            byte[] signed = encodeElement(BIT_STRING, WHOLE_BYTES, signature.sign());
-            byte[] certificate = encodeElement(SEQUENCE, content, ECDSA_WITH_SHA256, signed);
+            byte[] signed = encodeDerElement(BIT_STRING, WHOLE_BYTES, signature.sign());
+            byte[] certificate = encodeDerElement(SEQUENCE, content, ECDSA_WITH_SHA256, signed);
             return PemFiles.createKeyManager(
                     pair.getPrivate(),
                     CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(certificate)));
@@ -79,26 +79,26 @@ public final class NodeCertificate {
         }
     }
 
-    private static List<String> computeSecretTags(String name, byte[] publicKey, List<GroupSecret> secrets) {
+    private static List<String> computeGroupSecretHmacs(String name, byte[] publicKey, List<GroupSecret> secrets) {
         return secrets.stream()
-                .map(secret -> new GroupSigningKey(secret, GroupSigningKey.Purpose.RAFT_CERTIFICATE))
+                .map(secret -> new GroupSigningKey(secret, GroupSigningKey.KeyPurpose.RAFT_CERTIFICATE))
                 .map(key -> key.sign(name.getBytes(UTF_8), publicKey))
                 .toList();
     }
 
     private static byte[] encodeDistinguishedName(List<String> names) {
         byte[][] all = names.stream()
-                .map(name -> encodeElement(UTF8_STRING, name.getBytes(UTF_8)))
-                .map(text -> encodeElement(SET, encodeElement(SEQUENCE, COMMON_NAME, text)))
+                .map(name -> encodeDerElement(UTF8_STRING, name.getBytes(UTF_8)))
+                .map(text -> encodeDerElement(SET, encodeDerElement(SEQUENCE, COMMON_NAME, text)))
                 .toArray(byte[][]::new);
-        return encodeElement(SEQUENCE, all);
+        return encodeDerElement(SEQUENCE, all);
     }
 
     private static byte[] encodeTime(String text) {
-        return encodeElement(GENERALIZED_TIME, text.getBytes(US_ASCII));
+        return encodeDerElement(GENERALIZED_TIME, text.getBytes(US_ASCII));
     }
     /** Encodes one DER element: the tag, the length, and the concatenated contents. */
-    private static byte[] encodeElement(int tag, byte[]... contents) {
+    private static byte[] encodeDerElement(int tag, byte[]... contents) {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         for (byte[] content : contents) {
             all.writeBytes(content);
@@ -127,7 +127,7 @@ public final class NodeCertificate {
     }
 
     /** Returns whether the certificate was created by a holder of the group secret from which the key is derived. */
-    static boolean isTaggedWithSecret(X509Certificate certificate, GroupSigningKey key) {
+    static boolean wasCreatedWithSecret(X509Certificate certificate, GroupSigningKey key) {
         byte[] name = subjectName(certificate).getBytes(UTF_8);
         byte[] publicKey = certificate.getPublicKey().getEncoded();
         return parseCommonNames(certificate.getIssuerX500Principal().getName()).stream()

@@ -1,7 +1,7 @@
 package dev.freno.server.group;
 
 import dev.freno.server.config.GroupSecret;
-import dev.freno.server.group.GroupSigningKey.Purpose;
+import dev.freno.server.group.GroupSigningKey.KeyPurpose;
 import io.vertx.core.buffer.Buffer;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * two secrets: messages are signed with both, and either signature is accepted.
  *
  * <p>The value of the signature header is called a proof, and is printable ASCII. A request's proof is its
- * {@link RequestStamp} followed by one signature per secret; a response's proof is only the signatures. An attacker who lacks
+ * {@link TimestampAndNonce} followed by one signature per secret; a response's proof is only the signatures. An attacker who lacks
  * the secret cannot predict a request's proof, and so cannot record a matching response in advance.
  *
  * <p>Thread-safe.
@@ -84,16 +84,16 @@ public final class NodeMessageSigner {
      * @param epochMillis the signing time on the sender's clock
      * @param nonce the nonce, without spaces
      */
-    public record RequestStamp(long epochMillis, String nonce) {
+    public record TimestampAndNonce(long epochMillis, String nonce) {
         private static final char COLON = ':';
 
         /**
          * Parses the signing time and nonce of a forwarded request. Call this only after verifying the signature,
          * because the format is not validated.
          */
-        static RequestStamp parse(String text) {
+        static TimestampAndNonce parse(String text) {
             int end = text.indexOf(COLON);
-            return new RequestStamp(Long.parseLong(text, 0, end, 10), text.substring(end + 1));
+            return new TimestampAndNonce(Long.parseLong(text, 0, end, 10), text.substring(end + 1));
         }
 
         @Override
@@ -104,14 +104,14 @@ public final class NodeMessageSigner {
 
     /** Creates a signer and verifier for the given group secrets. The list must not be empty. */
     public NodeMessageSigner(List<GroupSecret> secrets) {
-        requestKeys = deriveKeys(secrets, Purpose.HTTP_REQUEST);
-        responseKeys = deriveKeys(secrets, Purpose.HTTP_ANSWER);
+        requestKeys = deriveKeys(secrets, KeyPurpose.HTTP_REQUEST);
+        responseKeys = deriveKeys(secrets, KeyPurpose.HTTP_ANSWER);
         byte[] random = new byte[NONCE_PREFIX_BYTES];
         new SecureRandom().nextBytes(random);
         noncePrefix = Base64.getUrlEncoder().withoutPadding().encodeToString(random);
     }
 
-    private static List<GroupSigningKey> deriveKeys(List<GroupSecret> secrets, Purpose purpose) {
+    private static List<GroupSigningKey> deriveKeys(List<GroupSecret> secrets, KeyPurpose purpose) {
         return secrets.stream()
                 .map(secret -> new GroupSigningKey(secret, purpose))
                 .toList();
@@ -122,7 +122,7 @@ public final class NodeMessageSigner {
      * value, because the value contains a new nonce.
      */
     public synchronized String signRequest(RequestFields request, long epochMillis) {
-        String stamp = new RequestStamp(epochMillis, noncePrefix + '.' + count++).toString();
+        String stamp = new TimestampAndNonce(epochMillis, noncePrefix + '.' + count++).toString();
         return stamp + SEPARATOR + sign(requestKeys, request.signedFields(stamp));
     }
 
@@ -130,14 +130,14 @@ public final class NodeMessageSigner {
      * Verifies the signature header of a forwarded request. Returns the request's signing time and nonce, or null if
      * the signature is invalid.
      */
-    public synchronized @Nullable RequestStamp verifyRequest(RequestFields request, String proof) {
+    public synchronized @Nullable TimestampAndNonce verifyRequest(RequestFields request, String proof) {
         int end = proof.indexOf(SEPARATOR);
         if (end < 0) {
             return null;
         }
         String stamp = proof.substring(0, end);
         return hasValidSignature(requestKeys, proof.substring(end + 1), request.signedFields(stamp))
-                ? RequestStamp.parse(stamp)
+                ? TimestampAndNonce.parse(stamp)
                 : null;
     }
 

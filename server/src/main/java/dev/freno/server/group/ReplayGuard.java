@@ -43,8 +43,8 @@ public final class ReplayGuard {
         USED
     }
 
-    public synchronized ReplayCheckResult acceptOnce(NodeMessageSigner.RequestStamp stamp, Moment now) {
-        evictOldStamps(now.nanos());
+    public synchronized ReplayCheckResult acceptOnce(NodeMessageSigner.TimestampAndNonce stamp, Moment now) {
+        evictExpiredNonces(now.nanos());
         boolean isRecent = Math.abs(now.epochMillis() - stamp.epochMillis()) <= MAX_AGE.toMillis();
         // Compute this node's start time from the monotonic clock, because the wall clock may have been adjusted since
         // the start.
@@ -56,7 +56,7 @@ public final class ReplayGuard {
                 : ReplayCheckResult.USED;
     }
 
-    private void evictOldStamps(long nowNanos) {
+    private void evictExpiredNonces(long nowNanos) {
         Iterator<Long> oldest = used.values().iterator();
         while (oldest.hasNext() && nowNanos - oldest.next() > RETENTION.toNanos()) {
             oldest.remove();

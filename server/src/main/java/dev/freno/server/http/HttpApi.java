@@ -5,8 +5,8 @@ import dev.freno.server.config.NodeConfig;
 import dev.freno.server.config.NodeConfig.WebSettings;
 import dev.freno.server.config.PemFiles.PemException;
 import dev.freno.server.group.Group;
+import dev.freno.server.http.nodes.ForwardingProtocol;
 import dev.freno.server.http.nodes.LeaderForwarder;
-import dev.freno.server.http.nodes.NodeProtocol;
 import dev.freno.server.http.nodes.PeerQueryClient;
 import dev.freno.server.http.routes.RouteTable;
 import dev.freno.server.http.wire.NodeComponents;
@@ -52,11 +52,11 @@ public final class HttpApi {
 
     final NodeComponents parts;
     final HttpLimits limits;
-    final FailureLog failureLog;
+    final HttpFailureLog failureLog;
     final ResponseMemoryBudget responseBudget = new ResponseMemoryBudget();
     final ByteBudget largeBodies = new ByteBudget(MAX_LARGE_BODIES);
     final WaitingChecks waitingChecks;
-    final NodeProtocol nodeProtocol;
+    final ForwardingProtocol nodeProtocol;
     final LeaderForwarder forwarder;
     final RouteTable routes;
     private final PeerQueryClient otherNodes;
@@ -70,10 +70,10 @@ public final class HttpApi {
         NodeConfig config = parts.config();
         Group group = parts.group();
         TimeSource moments = parts.moments();
-        this.failureLog = new FailureLog(moments);
+        this.failureLog = new HttpFailureLog(moments);
         this.waitingChecks = new WaitingChecks(parts.checker());
-        this.nodeProtocol =
-                new NodeProtocol(group, config.group().secrets(), config.web().tls(), moments);
+        this.nodeProtocol = new ForwardingProtocol(
+                group, config.group().secrets(), config.web().tls(), moments);
         this.forwarder = new LeaderForwarder(
                 vertx,
                 group,
@@ -81,8 +81,8 @@ public final class HttpApi {
                 nodeProtocol,
                 moments,
                 parts.counters().forwardMeters(),
-                LeaderForwarder.Limits.DEFAULT);
-        this.otherNodes = new PeerQueryClient(vertx, group, nodeProtocol, PeerQueryClient.Limits.DEFAULT);
+                LeaderForwarder.ForwardingLimits.DEFAULT);
+        this.otherNodes = new PeerQueryClient(vertx, group, nodeProtocol, PeerQueryClient.PeerQueryLimits.DEFAULT);
         this.routes = new RouteTable(vertx, parts, forwarder, otherNodes);
     }
 
@@ -125,7 +125,7 @@ public final class HttpApi {
                 return Future.failedFuture(e);
             }
         }
-        vertx.setPeriodic(FailureLog.WINDOW.toMillis(), timer -> failureLog.logBrokenConnections());
+        vertx.setPeriodic(HttpFailureLog.WINDOW.toMillis(), timer -> failureLog.logBrokenConnections());
         return vertx.deployVerticle(
                         () -> {
                             HttpEventLoop loop = new HttpEventLoop(this, options, eventLoops);
@@ -161,7 +161,7 @@ public final class HttpApi {
     }
 
     /** Returns the client that sends requests to the other nodes of the group. */
-    public PeerQueryClient otherNodes() {
+    public PeerQueryClient peerQueryClient() {
         return otherNodes;
     }
 

@@ -10,7 +10,7 @@ import dev.freno.server.http.check.CheckResponseCache;
 import dev.freno.server.http.check.CheckUrlParser;
 import dev.freno.server.http.check.FastCheckHandler;
 import dev.freno.server.http.check.FastCheckTransport;
-import dev.freno.server.http.nodes.NodeProtocol;
+import dev.freno.server.http.nodes.ForwardingProtocol;
 import dev.freno.server.http.nodes.RequestContext;
 import dev.freno.server.http.wire.ClientConnections;
 import dev.freno.server.http.wire.ClientConnections.ClientConnection;
@@ -256,8 +256,8 @@ final class HttpEventLoop extends VerticleBase {
 
     private void sendError(HttpServerRequest request, Throwable failure) {
         if (failure instanceof RequestRejectedException rejected) {
-            NodeProtocol.putLeadershipHeader(request, api.parts.group().isLeading(), api.parts.group());
-            sendWithinBudget(request, rejected.answer());
+            ForwardingProtocol.putLeadershipHeader(request, api.parts.group().isLeader(), api.parts.group());
+            sendWithinBudget(request, rejected.errorResponse());
             return;
         }
         meters.countHandlerFailure();

@@ -57,10 +57,10 @@ public record HttpLimits(
     }
 
     /** Returns one event loop's share of the connection limits, if the given number of loops share the port. */
-    ClientConnections.Limits limitsPerEventLoop(int loops) {
+    ClientConnections.ConnectionLimits limitsPerEventLoop(int loops) {
         int share = Math.max(1, maxConnections / loops);
         int sweepsForNext = Math.toIntExact(nextRequest.dividedBy(sweepInterval()));
-        return new ClientConnections.Limits(
+        return new ClientConnections.ConnectionLimits(
                 SWEEPS_PER_FIRST_REQUEST,
                 sweepsForNext,
                 share,

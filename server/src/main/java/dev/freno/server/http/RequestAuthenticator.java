@@ -9,7 +9,7 @@ import dev.freno.server.config.AccessLevel;
 import dev.freno.server.config.TextSanitizer;
 import dev.freno.server.events.Event;
 import dev.freno.server.events.EventPublisher;
-import dev.freno.server.http.nodes.NodeProtocol;
+import dev.freno.server.http.nodes.ForwardingProtocol;
 import dev.freno.server.http.nodes.RequestContext;
 import dev.freno.server.http.wire.RequestRejectedException;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -28,10 +28,10 @@ final class RequestAuthenticator {
     private static final int MAX_TEXT = 500;
 
     private final AccessControl access;
-    private final NodeProtocol nodes;
+    private final ForwardingProtocol nodes;
     private final EventPublisher events;
 
-    RequestAuthenticator(AccessControl access, NodeProtocol nodes, EventPublisher events) {
+    RequestAuthenticator(AccessControl access, ForwardingProtocol nodes, EventPublisher events) {
         this.access = access;
         this.nodes = nodes;
         this.events = events;
@@ -50,7 +50,7 @@ final class RequestAuthenticator {
         try {
             verifiedCaller = requiredLevel == AccessLevel.OPEN
                     ? identities.anonymousCaller()
-                    : nodes.readCaller(request, requiredLevel);
+                    : nodes.readOriginalCaller(request, requiredLevel);
         } catch (RequestRejectedException clocksDiffer) {
             if (!identities.anonymousCaller().hasAccessLevel(requiredLevel)) {
                 return Future.failedFuture(clocksDiffer);
@@ -68,7 +68,7 @@ final class RequestAuthenticator {
         return Future.fromCompletionStage(
                         access.authenticate(login, address), ((HttpServerRequestInternal) request).context())
                 .compose(result -> switch (result) {
-                    case LoginResult.Authenticated known -> Future.succeededFuture(known.createCaller());
+                    case LoginResult.Authenticated known -> Future.succeededFuture(known.caller());
                     case LoginResult.WrongCredentials wrong ->
                         failAuthentication(HttpResponseStatus.UNAUTHORIZED, "wrong name, password or token");
                     case LoginResult.RateLimited limited ->
@@ -94,7 +94,7 @@ final class RequestAuthenticator {
                             HttpResponseStatus.UNAUTHORIZED, "log in as somebody who may " + requiredLevel.text())
                     : RequestRejectedException.withStatus(
                             HttpResponseStatus.FORBIDDEN,
-                            RequestRejectedException.quote(name) + " may not " + requiredLevel.text());
+                            RequestRejectedException.quoteAndTruncate(name) + " may not " + requiredLevel.text());
         }
     }
 

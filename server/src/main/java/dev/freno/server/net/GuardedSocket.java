@@ -61,11 +61,11 @@ final class GuardedSocket extends LimitedDatabaseSocket {
     @Override
     public InputStream getInputStream() throws IOException {
         InputStream server = super.getInputStream();
-        return greetingForDriver == null ? server : greetingForDriver.prependTo(server);
+        return greetingForDriver == null ? server : greetingForDriver.prependToStream(server);
     }
 
     @Override
-    protected boolean isTooLarge(byte[] bytes, int offset, int count) throws IOException {
+    protected boolean isPacketTooLarge(byte[] bytes, int offset, int count) throws IOException {
         boolean isTooLarge = false;
         for (int i = offset; i < offset + count && !(isEncrypted && isGreeted); i++) {
             isTooLarge |= isTooLarge(bytes[i]);

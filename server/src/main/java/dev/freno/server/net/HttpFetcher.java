@@ -44,7 +44,7 @@ public final class HttpFetcher implements AutoCloseable {
     private final HttpClient client;
     private final ByteBudget budget = new ByteBudget(MAX_BYTES_UNDER_WAY);
 
-    public record FetchedResponse(int fetchStatus, Buffer body) {}
+    public record FetchedResponse(int status, Buffer body) {}
 
     public HttpFetcher(Vertx vertx) {
         this(vertx, new HttpClientOptions());
@@ -82,7 +82,7 @@ public final class HttpFetcher implements AutoCloseable {
      * @throws FetchException if there is no response
      */
     public FetchedResponse fetch(URI url, Duration deadline, int maxBytes) throws FetchException {
-        return await(get(url, deadline, maxBytes).toCompletionStage().toCompletableFuture());
+        return awaitResponse(get(url, deadline, maxBytes).toCompletionStage().toCompletableFuture());
     }
 
     /**
@@ -90,7 +90,7 @@ public final class HttpFetcher implements AutoCloseable {
      *
      * @throws FetchException if the request fails, or the thread is interrupted
      */
-    public static <T> T await(CompletableFuture<T> fetch) throws FetchException {
+    public static <T> T awaitResponse(CompletableFuture<T> fetch) throws FetchException {
         try {
             return fetch.get();
         } catch (InterruptedException stopped) {
@@ -126,7 +126,7 @@ public final class HttpFetcher implements AutoCloseable {
                 .putHeader("Host", formatHostHeader(host) + ":" + port)
                 .setURI(target)
                 .setConnectTimeout(Math.max(1, deadline.toMillis()));
-        return sendRequest(options, null, deadline, HttpExchange.STATUS_ONLY).map(FetchedResponse::fetchStatus);
+        return sendRequest(options, null, deadline, HttpExchange.STATUS_ONLY).map(FetchedResponse::status);
     }
 
     /**
@@ -139,7 +139,7 @@ public final class HttpFetcher implements AutoCloseable {
                 .setMethod(HttpMethod.POST)
                 .putHeader("Content-Type", "application/json");
         headers.forEach(options::putHeader);
-        return sendRequest(options, json, deadline, HttpExchange.STATUS_ONLY).map(FetchedResponse::fetchStatus);
+        return sendRequest(options, json, deadline, HttpExchange.STATUS_ONLY).map(FetchedResponse::status);
     }
 
     private Future<FetchedResponse> sendRequest(

@@ -201,7 +201,7 @@ public final class JsonFields extends LinkedHashMap<String, @Nullable Object> {
      * @throws FetchException if the field has another type
      */
     @SuppressWarnings("unchecked") // The unchecked cast is safe, because the value's class is compared first.
-    public <T> T getTypeChecked(String name, T otherwise) throws FetchException {
+    public <T> T getOrFailOnWrongType(String name, T otherwise) throws FetchException {
         Object value = get(name);
         if (value != null && value.getClass() != otherwise.getClass()) {
             throw new FetchException("the answer has a '" + name + "' of a wrong type");

@@ -169,7 +169,7 @@ public class LimitedDatabaseSocket extends DatabaseSocket {
             public int read(byte[] bytes, int offset, int length) throws IOException {
                 int count = readBeforeDeadline(bytes, offset, length);
                 answerBytes += Math.max(0, count);
-                if (answerBytes > maxBytes || isTooLarge(bytes, offset, count)) {
+                if (answerBytes > maxBytes || isPacketTooLarge(bytes, offset, count)) {
                     throw new IOException("the answer is larger than " + maxBytes + " bytes");
                 }
                 return count;
@@ -183,7 +183,7 @@ public class LimitedDatabaseSocket extends DatabaseSocket {
      *
      * @param count negative at the end of the stream
      */
-    protected boolean isTooLarge(byte[] bytes, int offset, int count) throws IOException {
+    protected boolean isPacketTooLarge(byte[] bytes, int offset, int count) throws IOException {
         return false;
     }
 }

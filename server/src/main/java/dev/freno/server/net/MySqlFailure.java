@@ -1,7 +1,7 @@
 package dev.freno.server.net;
 
-import dev.freno.core.reading.FailureKind;
 import dev.freno.core.reading.KnownProblem;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.reading.ReadingExplanation;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param why the reason, of bounded length
  * @param retry how soon to reconnect, if the login has failed
  */
-public record MySqlFailure(FailureKind classifyError, ReadingExplanation why, ReconnectPolicy retry) {
+public record MySqlFailure(ProbeFailureKind kind, ReadingExplanation why, ReconnectPolicy retry) {
     /** The MySQL error codes that identify a cause by themselves, such as 1045 for a wrong password. */
     private static final Map<Integer, KnownProblem> CAUSES = Map.ofEntries(
             Map.entry(1040, KnownProblem.NO_CONNECTION_LEFT),
@@ -106,10 +106,10 @@ public record MySqlFailure(FailureKind classifyError, ReadingExplanation why, Re
         ReadingExplanation why = unreachable instanceof UnknownHostException
                 ? new ReadingExplanation("unknown name " + text, KnownProblem.UNKNOWN_NAME)
                 : ReadingExplanation.of(text);
-        return new MySqlFailure(FailureKind.CONNECT, why, ReconnectPolicy.SOON);
+        return new MySqlFailure(ProbeFailureKind.CONNECT, why, ReconnectPolicy.SOON);
     }
 
-    private MySqlFailure(FailureKind kind, String detail, @Nullable KnownProblem cause, ReconnectPolicy retry) {
+    private MySqlFailure(ProbeFailureKind kind, String detail, @Nullable KnownProblem cause, ReconnectPolicy retry) {
         this(kind, new ReadingExplanation(truncate(detail), cause), retry);
     }
 
@@ -126,14 +126,15 @@ public record MySqlFailure(FailureKind classifyError, ReadingExplanation why, Re
         if (badTls != null || tlsMessage.find()) {
             String why = badTls == null ? tlsMessage.group(1) : sanitizedMessage(badTls);
             return new MySqlFailure(
-                    FailureKind.AUTH, "TLS failed: " + why, KnownProblem.BAD_CERTIFICATE, ReconnectPolicy.RARELY);
+                    ProbeFailureKind.AUTH, "TLS failed: " + why, KnownProblem.BAD_CERTIFICATE, ReconnectPolicy.RARELY);
         }
         IOException broken = SqlConnection.findCause(error, IOException.class);
         if (broken instanceof ConnectException) {
-            return new MySqlFailure(FailureKind.CONNECT, sanitizedMessage(broken), null, ReconnectPolicy.SLOWLY);
+            return new MySqlFailure(ProbeFailureKind.CONNECT, sanitizedMessage(broken), null, ReconnectPolicy.SLOWLY);
         }
         if (broken != null) {
-            FailureKind kind = broken instanceof SocketTimeoutException ? FailureKind.TIMEOUT : FailureKind.QUERY;
+            ProbeFailureKind kind =
+                    broken instanceof SocketTimeoutException ? ProbeFailureKind.TIMEOUT : ProbeFailureKind.QUERY;
             // A ProtocolException means that freno aborted the login, because the server requested a clear-text
             // password.
             ReconnectPolicy retry = broken instanceof ProtocolException ? ReconnectPolicy.RARELY : ReconnectPolicy.SOON;
@@ -142,12 +143,15 @@ public record MySqlFailure(FailureKind classifyError, ReadingExplanation why, Re
         KnownProblem cause = CAUSES.get(error.getErrorCode());
         if (FULL_ERRORS.contains(error.getErrorCode())) {
             return new MySqlFailure(
-                    FailureKind.AUTH, "it has no connection left for freno: " + text, cause, ReconnectPolicy.SLOWLY);
+                    ProbeFailureKind.AUTH,
+                    "it has no connection left for freno: " + text,
+                    cause,
+                    ReconnectPolicy.SLOWLY);
         }
         if (LIMIT_ERRORS.contains(error.getErrorCode())) {
-            return new MySqlFailure(FailureKind.TIMEOUT, STOPPED, null, ReconnectPolicy.SOON);
+            return new MySqlFailure(ProbeFailureKind.TIMEOUT, STOPPED, null, ReconnectPolicy.SOON);
         }
-        FailureKind kind = classifyError(error);
+        ProbeFailureKind kind = classifyError(error);
         return switch (kind) {
             case LOGIN_METHOD -> new MySqlFailure(kind, describeAuthPluginError(text), null, ReconnectPolicy.RARELY);
             case AUTH, BARRED ->
@@ -173,18 +177,18 @@ public record MySqlFailure(FailureKind classifyError, ReadingExplanation why, Re
         return error.getErrorCode() == UNKNOWN_COLUMN || error.getErrorCode() == COLUMN_DENIED;
     }
 
-    private static FailureKind classifyError(SQLException error) {
+    private static ProbeFailureKind classifyError(SQLException error) {
         int code = error.getErrorCode();
         String state = error.getSQLState();
         if (code == HOST_IS_BLOCKED) {
-            return FailureKind.BARRED;
+            return ProbeFailureKind.BARRED;
         }
         if (METHOD_ERRORS.contains(code)
                 || (code == 0 && METHOD.matcher(sanitizedMessage(error)).find())) {
-            return FailureKind.LOGIN_METHOD;
+            return ProbeFailureKind.LOGIN_METHOD;
         }
         boolean isDenied = ACCESS_ERRORS.contains(code) || (state != null && state.startsWith(ACCESS_STATES));
-        return isDenied ? FailureKind.AUTH : FailureKind.QUERY;
+        return isDenied ? ProbeFailureKind.AUTH : ProbeFailureKind.QUERY;
     }
 
     private static String describeAuthPluginError(String text) {

@@ -65,7 +65,7 @@ public final class MySqlGreeting {
     /**
      * Returns the input stream for the driver: the unread part of the server's greeting, followed by the socket's data.
      */
-    public InputStream prependTo(InputStream rest) {
+    public InputStream prependToStream(InputStream rest) {
         return unread.available() == 0 ? rest : new SequenceInputStream(unread, rest);
     }
 }

@@ -18,7 +18,7 @@ public class SqlConnection implements AutoCloseable {
     private final Statement statement;
     private final LimitedDatabaseSocket socket;
     private final InetAddress address;
-    private final StatementBackoff backoff = new StatementBackoff();
+    private final FailedStatementBackoff backoff = new FailedStatementBackoff();
 
     /**
      * Wraps a JDBC connection that is already logged in.
@@ -65,7 +65,7 @@ public class SqlConnection implements AutoCloseable {
     }
 
     /** Lets statements that the server recently rejected be sent again at once, instead of after their retry delay. */
-    public void clearBackoff() {
+    public void clearStatementBackoff() {
         backoff.clear();
     }
 

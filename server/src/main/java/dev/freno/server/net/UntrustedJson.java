@@ -12,7 +12,7 @@ import java.io.IOException;
  * depth and the lengths of keys, strings and numbers are limited; exceeding a limit throws a {@link JacksonException}.
  */
 public final class UntrustedJson {
-    private static final JsonFactory FACTORY = JsonFile.factoryWithLimits()
+    private static final JsonFactory FACTORY = JsonFile.limitedParserFactory()
             .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
             .build();
 

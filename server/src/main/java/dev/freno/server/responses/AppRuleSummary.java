@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record AppRuleSummary(
         String expireAt, @Nullable Double ratio, @Nullable String reason) implements JsonRecord {
-    public static AppRuleSummary read(JsonFields json) {
+    public static AppRuleSummary fromJson(JsonFields json) {
         return new AppRuleSummary(json.getString("ExpireAt"), json.getNumber("Ratio"), json.getStringOrNull("Reason"));
     }
 

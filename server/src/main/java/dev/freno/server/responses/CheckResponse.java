@@ -27,7 +27,7 @@ public record CheckResponse(
         String host,
         String rule,
         @Nullable String ruleReason) {
-    public static CheckResponse read(JsonFields json) {
+    public static CheckResponse fromJson(JsonFields json) {
         return new CheckResponse(
                 (int) json.getLong("StatusCode", 0),
                 json.getNumber("Value"),

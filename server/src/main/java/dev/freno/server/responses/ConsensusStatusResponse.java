@@ -36,7 +36,7 @@ public record ConsensusStatusResponse(
         return isForced == null;
     }
 
-    public static ConsensusStatusResponse read(JsonFields json) {
+    public static ConsensusStatusResponse fromJson(JsonFields json) {
         return new ConsensusStatusResponse(
                 json.getString("ServiceID"),
                 json.isTrue("Healthy"),
@@ -45,13 +45,13 @@ public record ConsensusStatusResponse(
                 json.getString("State"),
                 json.getString("Domain"),
                 json.getString("ShareDomain"),
-                json.get("ShareDomainServices") instanceof JsonFields leaders ? toTextMap(leaders) : null,
-                readTextsIfPresent(json, "ShareDomainServicesList"),
-                readTextsIfPresent(json, "HealthyDomainServicesList"),
+                json.get("ShareDomainServices") instanceof JsonFields leaders ? toStringMap(leaders) : null,
+                readStringsIfPresent(json, "ShareDomainServicesList"),
+                readStringsIfPresent(json, "HealthyDomainServicesList"),
                 json.getBooleanOrNull("Forced"));
     }
 
-    private static Map<String, String> toTextMap(JsonFields json) {
+    private static Map<String, String> toStringMap(JsonFields json) {
         Map<String, String> texts = new LinkedHashMap<>();
         for (String key : json.keySet()) {
             texts.put(key, json.getString(key));
@@ -59,7 +59,7 @@ public record ConsensusStatusResponse(
         return texts;
     }
 
-    private static @Nullable List<String> readTextsIfPresent(JsonFields json, String key) {
+    private static @Nullable List<String> readStringsIfPresent(JsonFields json, String key) {
         return json.hasField(key) ? json.getStrings(key) : null;
     }
 

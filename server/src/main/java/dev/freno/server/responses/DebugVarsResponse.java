@@ -10,7 +10,7 @@ import dev.freno.server.net.JsonFields;
 public record DebugVarsResponse(long processId) {
     public static final String PROCESS_ID = "process.id";
 
-    public static DebugVarsResponse read(JsonFields json) {
+    public static DebugVarsResponse fromJson(JsonFields json) {
         return new DebugVarsResponse(json.getLong(PROCESS_ID, -1));
     }
 }

@@ -28,7 +28,7 @@ public record EventLine(
         @Nullable String by,
         @Nullable String from,
         @Nullable String reason) {
-    public static EventLine read(JsonFields json) {
+    public static EventLine fromJson(JsonFields json) {
         return new EventLine(
                 json.getString("Id"),
                 json.getString("At"),

@@ -12,11 +12,13 @@ import java.util.List;
  * @param hasMore whether the request's limit cut off older matching events
  * @param missing the nodes whose events could not be fetched
  */
-public record EventsResponse(List<EventLine> events, boolean hasMore, List<MissingRange> missing)
+public record EventsResponse(List<EventLine> events, boolean hasMore, List<MissingTimeRange> missing)
         implements JsonRecord {
-    public static EventsResponse read(JsonFields json) {
+    public static EventsResponse fromJson(JsonFields json) {
         return new EventsResponse(
-                json.getRecords("Events", EventLine::read), json.isTrue("More"), MissingRange.readAll(json));
+                json.getRecords("Events", EventLine::fromJson),
+                json.isTrue("More"),
+                MissingTimeRange.listFromJson(json));
     }
 
     @Override
@@ -24,6 +26,6 @@ public record EventsResponse(List<EventLine> events, boolean hasMore, List<Missi
         json.openArray("Events");
         events.forEach(event -> json.addRaw(event.toJson()));
         json.closeArray().put("More", hasMore);
-        MissingRange.writeAll(json, missing);
+        MissingTimeRange.writeJsonArray(json, missing);
     }
 }

@@ -19,11 +19,11 @@ public record ExplainResponse(
         String reason,
         String text,
         @Nullable String advice,
-        List<Step> steps) implements JsonRecord {
+        List<DecisionStep> steps) implements JsonRecord {
     /** One step in the decision of a check, with a one-word name such as "rules" and an explanation in sentences. */
-    public record Step(String name, String text) implements JsonRecord {
-        static Step read(JsonFields json) {
-            return new Step(json.getString("Step"), json.getString("Text"));
+    public record DecisionStep(String name, String text) implements JsonRecord {
+        static DecisionStep fromJson(JsonFields json) {
+            return new DecisionStep(json.getString("Step"), json.getString("Text"));
         }
 
         @Override
@@ -32,13 +32,13 @@ public record ExplainResponse(
         }
     }
 
-    public static ExplainResponse read(JsonFields json) {
+    public static ExplainResponse fromJson(JsonFields json) {
         return new ExplainResponse(
                 (int) json.getLong("StatusCode", 0),
                 json.getString("Reason"),
                 json.getString("Text"),
                 json.getStringOrNull("Advice"),
-                json.getRecords("Steps", Step::read));
+                json.getRecords("Steps", DecisionStep::fromJson));
     }
 
     @Override

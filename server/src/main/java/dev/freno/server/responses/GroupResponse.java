@@ -20,7 +20,7 @@ public record GroupResponse(
         List<String> warnings,
         @Nullable String leaderHttp,
         @Nullable List<RaftPeerEntry> raftPeers,
-        ReloadStatus configuration)
+        ConfigReloadStatus configuration)
         implements JsonRecord {
     /**
      * One member of the group, as the responding node last observed it. Unknown values are null.
@@ -40,7 +40,7 @@ public record GroupResponse(
             @Nullable String version,
             @Nullable Long clockAheadMillis)
             implements JsonRecord {
-        static MemberEntry read(JsonFields json) {
+        static MemberEntry fromJson(JsonFields json) {
             return new MemberEntry(
                     json.getString("Name"),
                     json.getStringOrNull("Http"),
@@ -84,12 +84,12 @@ public record GroupResponse(
             @Nullable String version,
             @Nullable Long clockAheadMillis)
             implements JsonRecord {
-        static RaftPeerEntry read(JsonFields json) {
+        static RaftPeerEntry fromJson(JsonFields json) {
             return new RaftPeerEntry(
                     json.getString("Name"),
                     json.getStringOrNull("Why"),
                     json.getBooleanOrNull("Ready"),
-                    RaftState.readIfPresent(json),
+                    RaftState.fromJsonIfPresent(json),
                     json.getStringOrNull("Version"),
                     json.getLong("ClockAheadMillis"));
         }
@@ -114,7 +114,7 @@ public record GroupResponse(
      */
     public record RaftState(
             String role, long term, long committed, long applied, List<String> members, boolean isForced) {
-        static @Nullable RaftState readIfPresent(JsonFields json) {
+        static @Nullable RaftState fromJsonIfPresent(JsonFields json) {
             String role = json.getStringOrNull("Role");
             return role == null
                     ? null
@@ -137,14 +137,14 @@ public record GroupResponse(
         }
     }
 
-    public static GroupResponse read(JsonFields json) {
+    public static GroupResponse fromJson(JsonFields json) {
         return new GroupResponse(
                 json.getStringOrNull("Leader"),
-                json.getRecords("Members", MemberEntry::read),
+                json.getRecords("Members", MemberEntry::fromJson),
                 json.getStrings("Warnings"),
                 json.getStringOrNull("LeaderHttp"),
-                json.hasField("Nodes") ? json.getRecords("Nodes", RaftPeerEntry::read) : null,
-                ReloadStatus.readFrom(json));
+                json.hasField("Nodes") ? json.getRecords("Nodes", RaftPeerEntry::fromJson) : null,
+                ConfigReloadStatus.readFromJson(json));
     }
 
     @Override
@@ -156,6 +156,6 @@ public record GroupResponse(
         if (raftPeers != null) {
             json.putRecords("Nodes", raftPeers);
         }
-        configuration.writeInto(json);
+        configuration.writeIntoJson(json);
     }
 }

@@ -23,9 +23,9 @@ public record LiveUpdate(
         long nowMillis,
         boolean isFullSnapshot,
         @Nullable NodeSummary node,
-        @Nullable List<LiveRule> throttles,
-        @Nullable List<LiveRule> exemptions,
-        @Nullable List<LiveRule> skippedHosts,
+        @Nullable List<ActiveRuleEntry> throttles,
+        @Nullable List<ActiveRuleEntry> exemptions,
+        @Nullable List<ActiveRuleEntry> skippedHosts,
         List<StoreStatus> stores,
         List<String> removedStores,
         List<EventLine> events) {
@@ -38,20 +38,20 @@ public record LiveUpdate(
     public static final String REMOVED = "Gone";
     public static final String EVENTS = "Events";
 
-    public static LiveUpdate read(JsonFields json) {
+    public static LiveUpdate fromJson(JsonFields json) {
         return new LiveUpdate(
                 json.getLong(NOW, 0),
                 json.hasField(CALLER),
-                NodeSummary.readIfPresent(json),
+                NodeSummary.fromJsonIfPresent(json),
                 readRulesIfPresent(json, THROTTLES),
                 readRulesIfPresent(json, EXEMPTIONS),
                 readRulesIfPresent(json, SKIPPED_HOSTS),
-                json.getRecords(STORES, StoreStatus::read),
+                json.getRecords(STORES, StoreStatus::fromJson),
                 json.getObject(REMOVED).getStrings(STORES),
-                json.getRecords(EVENTS, EventLine::read));
+                json.getRecords(EVENTS, EventLine::fromJson));
     }
 
-    private static @Nullable List<LiveRule> readRulesIfPresent(JsonFields json, String key) {
-        return json.hasField(key) ? json.getRecords(key, LiveRule::read) : null;
+    private static @Nullable List<ActiveRuleEntry> readRulesIfPresent(JsonFields json, String key) {
+        return json.hasField(key) ? json.getRecords(key, ActiveRuleEntry::fromJson) : null;
     }
 }

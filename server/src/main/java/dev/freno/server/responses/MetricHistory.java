@@ -24,27 +24,27 @@ public record MetricHistory(
         List<@Nullable String> reasons)
         implements JsonRecord {
     /** Reads the array {@code Metrics} of a response. */
-    public static List<MetricHistory> readAll(JsonFields response) {
-        return response.getRecords("Metrics", MetricHistory::read);
+    public static List<MetricHistory> listFromJson(JsonFields response) {
+        return response.getRecords("Metrics", MetricHistory::fromJson);
     }
 
     /** Writes the array {@code Metrics} into the open JSON object of a response. */
-    public static void writeAll(JsonWriter response, List<MetricHistory> metrics) {
+    public static void writeJsonArray(JsonWriter response, List<MetricHistory> metrics) {
         response.putRecords("Metrics", metrics);
     }
 
-    private static MetricHistory read(JsonFields json) {
+    private static MetricHistory fromJson(JsonFields json) {
         return new MetricHistory(
                 json.getString("Name"),
                 json.getStringOrNull("Unit"),
                 json.getNumbers("Values"),
                 json.getNumbers("Thresholds"),
                 json.getNumbers("Loads"),
-                readTextsKeepingNulls(json, "Hosts"),
-                readTextsKeepingNulls(json, "Reasons"));
+                readStringsKeepingNulls(json, "Hosts"),
+                readStringsKeepingNulls(json, "Reasons"));
     }
 
-    private static List<@Nullable String> readTextsKeepingNulls(JsonFields json, String key) {
+    private static List<@Nullable String> readStringsKeepingNulls(JsonFields json, String key) {
         List<@Nullable String> texts = new ArrayList<>();
         for (Object item : json.getList(key)) {
             texts.add(item instanceof String text ? text : null);

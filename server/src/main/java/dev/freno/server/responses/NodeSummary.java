@@ -23,17 +23,17 @@ public record NodeSummary(
         @Nullable String openAccessWarning,
         boolean isForced,
         List<String> warnings,
-        ReloadStatus configuration)
+        ConfigReloadStatus configuration)
         implements JsonRecord {
     /** The summary of a node that has reported nothing yet: no name, no leader and no warnings. */
-    public static final NodeSummary UNKNOWN = read(new JsonFields());
+    public static final NodeSummary UNKNOWN = fromJson(new JsonFields());
 
     /** Reads the node's summary from a response of {@code /now}, or returns null for an update that omits it. */
-    public static @Nullable NodeSummary readIfPresent(JsonFields json) {
-        return json.containsKey("Node") || json.containsKey("Leader") ? read(json) : null;
+    public static @Nullable NodeSummary fromJsonIfPresent(JsonFields json) {
+        return json.containsKey("Node") || json.containsKey("Leader") ? fromJson(json) : null;
     }
 
-    private static NodeSummary read(JsonFields json) {
+    private static NodeSummary fromJson(JsonFields json) {
         return new NodeSummary(
                 json.getString("Node"),
                 json.getStringOrNull("Leader"),
@@ -42,7 +42,7 @@ public record NodeSummary(
                 json.getStringOrNull("Open"),
                 json.isTrue("Forced"),
                 json.getStrings("Warnings"),
-                ReloadStatus.readFrom(json));
+                ConfigReloadStatus.readFromJson(json));
     }
 
     @Override
@@ -54,6 +54,6 @@ public record NodeSummary(
                 .put("Open", openAccessWarning)
                 .put("Forced", isForced)
                 .put("Warnings", warnings);
-        configuration.writeInto(json);
+        configuration.writeIntoJson(json);
     }
 }

@@ -35,7 +35,7 @@ public record RulesResponse(List<RuleEntry> throttles, List<RuleEntry> skippedHo
             @Nullable String from,
             @Nullable String reason)
             implements JsonRecord {
-        static RuleEntry read(JsonFields json, boolean isHost) {
+        static RuleEntry fromJson(JsonFields json, boolean isHost) {
             return new RuleEntry(
                     isHost,
                     json.getString(isHost ? "Host" : "App"),
@@ -63,11 +63,11 @@ public record RulesResponse(List<RuleEntry> throttles, List<RuleEntry> skippedHo
         }
     }
 
-    public static RulesResponse read(JsonFields json) {
+    public static RulesResponse fromJson(JsonFields json) {
         return new RulesResponse(
-                json.getRecords("Throttles", rule -> RuleEntry.read(rule, false)),
-                json.getRecords("SkippedHosts", rule -> RuleEntry.read(rule, true)),
-                json.getRecords("Exemptions", rule -> RuleEntry.read(rule, false)));
+                json.getRecords("Throttles", rule -> RuleEntry.fromJson(rule, false)),
+                json.getRecords("SkippedHosts", rule -> RuleEntry.fromJson(rule, true)),
+                json.getRecords("Exemptions", rule -> RuleEntry.fromJson(rule, false)));
     }
 
     @Override

@@ -18,7 +18,7 @@ public record StatusResponse(
         String message,
         @Nullable String done,
         @Nullable String warning) implements JsonRecord {
-    public static StatusResponse read(JsonFields json) {
+    public static StatusResponse fromJson(JsonFields json) {
         Long statusCode = json.getLong("StatusCode");
         return new StatusResponse(
                 statusCode == null ? null : Integer.valueOf(statusCode.intValue()),

@@ -40,7 +40,7 @@ public record StoreStatus(
         @Nullable String hint,
         List<String> waitingApps,
         List<String> throttledApps,
-        RecentLoads recentLoads,
+        LoadHistory recentLoads,
         List<HostRow> hosts,
         @Nullable List<OtherHostRow> otherHosts) {
     /**
@@ -49,10 +49,10 @@ public record StoreStatus(
      * @param loads the loads, oldest first; null for a step in which the store lacked a value
      * @param endMillis the end of the last step in epoch milliseconds; null if the node reports no loads
      */
-    public record RecentLoads(
+    public record LoadHistory(
             List<@Nullable Double> loads, @Nullable Long endMillis) implements JsonRecord {
-        static RecentLoads read(JsonFields json) {
-            return new RecentLoads(json.getNumbers("Past"), json.getLong("PastTo"));
+        static LoadHistory fromJson(JsonFields json) {
+            return new LoadHistory(json.getNumbers("Past"), json.getLong("PastTo"));
         }
 
         @Override
@@ -77,7 +77,7 @@ public record StoreStatus(
             @Nullable String detail,
             @Nullable String exclusion)
             implements JsonRecord {
-        static HostRow read(JsonFields json) {
+        static HostRow fromJson(JsonFields json) {
             return new HostRow(
                     json.getString("Name"),
                     json.getNumber("Value"),
@@ -104,8 +104,9 @@ public record StoreStatus(
      */
     public record OtherHostRow(
             HostRow host, double threshold, @Nullable String unit) implements JsonRecord {
-        static OtherHostRow read(JsonFields json) {
-            return new OtherHostRow(HostRow.read(json), json.getNumber("Threshold", 0), json.getStringOrNull("Unit"));
+        static OtherHostRow fromJson(JsonFields json) {
+            return new OtherHostRow(
+                    HostRow.fromJson(json), json.getNumber("Threshold", 0), json.getStringOrNull("Unit"));
         }
 
         @Override
@@ -115,7 +116,7 @@ public record StoreStatus(
         }
     }
 
-    static StoreStatus read(JsonFields json) {
+    static StoreStatus fromJson(JsonFields json) {
         return new StoreStatus(
                 json.getString("Name"),
                 json.getString("Short"),
@@ -132,9 +133,9 @@ public record StoreStatus(
                 json.getStringOrNull("Hint"),
                 json.getStrings("Waiting"),
                 json.getStrings("Held"),
-                RecentLoads.read(json),
-                json.getRecords("Hosts", HostRow::read),
-                json.hasField("Followers") ? json.getRecords("Followers", OtherHostRow::read) : null);
+                LoadHistory.fromJson(json),
+                json.getRecords("Hosts", HostRow::fromJson),
+                json.hasField("Followers") ? json.getRecords("Followers", OtherHostRow::fromJson) : null);
     }
 
     /**
@@ -175,7 +176,7 @@ public record StoreStatus(
             String message,
             @Nullable Long refusingSinceMillis,
             String hint,
-            RecentLoads recentLoads) {
+            LoadHistory recentLoads) {
         json.put("Name", name)
                 .put("Short", shortName)
                 .put("Threshold", 0)

@@ -10,12 +10,12 @@ import java.util.List;
  *
  * @param apps one item for each pair of app and store, the longest total wait first
  */
-public record WaitingAppsResponse(String from, String to, List<WaitingApp> apps, List<MissingRange> missing)
+public record WaitingAppsResponse(String from, String to, List<WaitingApp> apps, List<MissingTimeRange> missing)
         implements JsonRecord {
     /** How long one app was refused permission to write to one store. The store is named as {@code type/name}. */
     public record WaitingApp(String app, String store, WaitingTime time) implements JsonRecord {
-        static WaitingApp read(JsonFields json) {
-            return new WaitingApp(json.getString("App"), json.getString("Store"), WaitingTime.read(json));
+        static WaitingApp fromJson(JsonFields json) {
+            return new WaitingApp(json.getString("App"), json.getString("Store"), WaitingTime.fromJson(json));
         }
 
         @Override
@@ -24,17 +24,17 @@ public record WaitingAppsResponse(String from, String to, List<WaitingApp> apps,
         }
     }
 
-    public static WaitingAppsResponse read(JsonFields json) {
+    public static WaitingAppsResponse fromJson(JsonFields json) {
         return new WaitingAppsResponse(
                 json.getString("From"),
                 json.getString("To"),
-                json.getRecords("Held", WaitingApp::read),
-                MissingRange.readAll(json));
+                json.getRecords("Held", WaitingApp::fromJson),
+                MissingTimeRange.listFromJson(json));
     }
 
     @Override
     public void write(JsonWriter json) {
         json.put("From", from).put("To", to).putRecords("Held", apps);
-        MissingRange.writeAll(json, missing);
+        MissingTimeRange.writeJsonArray(json, missing);
     }
 }

@@ -15,7 +15,7 @@ import java.util.List;
  */
 public record WaitingTime(long totalMillis, long longestMillis, List<String> hosts, String cause)
         implements JsonRecord {
-    static WaitingTime read(JsonFields json) {
+    static WaitingTime fromJson(JsonFields json) {
         return new WaitingTime(
                 json.getLong("HeldMillis", 0),
                 json.getLong("LongestMillis", 0),

@@ -31,17 +31,17 @@ public record WhatIfResponse(
         String bound,
         String boundText,
         List<SimulatedApp> apps,
-        List<MissingRange> missing)
+        List<MissingTimeRange> missing)
         implements JsonRecord {
     /** How long an app really waited and how long it would have waited, with a sentence that compares the two. */
     public record SimulatedApp(String app, String text, WaitingTime recorded, WaitingTime simulated)
             implements JsonRecord {
-        static SimulatedApp read(JsonFields json) {
+        static SimulatedApp fromJson(JsonFields json) {
             return new SimulatedApp(
                     json.getString("App"),
                     json.getString("Text"),
-                    WaitingTime.read(json.getObject("Was")),
-                    WaitingTime.read(json.getObject("WouldBe")));
+                    WaitingTime.fromJson(json.getObject("Was")),
+                    WaitingTime.fromJson(json.getObject("WouldBe")));
         }
 
         @Override
@@ -50,7 +50,7 @@ public record WhatIfResponse(
         }
     }
 
-    public static WhatIfResponse read(JsonFields json) {
+    public static WhatIfResponse fromJson(JsonFields json) {
         return new WhatIfResponse(
                 json.getString("Store"),
                 json.getString("From"),
@@ -63,8 +63,8 @@ public record WhatIfResponse(
                 json.getString("Text"),
                 json.getString("Bound"),
                 json.getString("BoundText"),
-                json.getRecords("Apps", SimulatedApp::read),
-                MissingRange.readAll(json));
+                json.getRecords("Apps", SimulatedApp::fromJson),
+                MissingTimeRange.listFromJson(json));
     }
 
     @Override
@@ -81,6 +81,6 @@ public record WhatIfResponse(
                 .put("Bound", bound)
                 .put("BoundText", boundText)
                 .putRecords("Apps", apps);
-        MissingRange.writeAll(json, missing);
+        MissingTimeRange.writeJsonArray(json, missing);
     }
 }

@@ -47,7 +47,7 @@ record DnsDiscovery(HostDiscoverySettings.Dns settings, Callable<ResolverConfig>
         } catch (Exception bug) {
             throw new IllegalStateException(bug);
         }
-        return DiscoveredHosts.of(recordsToHosts(lookup.resolve(settings.validateDnsName(), types), settings.port()));
+        return DiscoveredHosts.of(recordsToHosts(lookup.resolve(settings.name(), types), settings.port()));
     }
 
     /**
@@ -88,6 +88,6 @@ record DnsDiscovery(HostDiscoverySettings.Dns settings, Callable<ResolverConfig>
         String records = settings.records() == HostDiscoverySettings.Dns.RecordType.ADDRESSES
                 ? "A and AAAA"
                 : settings.records().name();
-        return "DNS name " + settings.validateDnsName() + " (" + records + ")";
+        return "DNS name " + settings.name() + " (" + records + ")";
     }
 }

@@ -119,10 +119,10 @@ final class HaProxyDiscovery implements HostDiscoverySource {
 
         private HaProxyStatsPage downloadPage(Duration limit) throws FetchException {
             HttpFetcher.FetchedResponse page = fetcher.fetch(csvUrl(address), limit, MAX_BYTES);
-            return switch (page.fetchStatus()) {
+            return switch (page.status()) {
                 case 200 -> HaProxyStatsPage.parse(page.body().getBytes());
                 case 401 -> throw new FetchException("HTTP status 401: the address lacks the right user:password@");
-                default -> throw new FetchException("HTTP status " + page.fetchStatus());
+                default -> throw new FetchException("HTTP status " + page.status());
             };
         }
 

@@ -42,7 +42,7 @@ public final class HostInventory implements AutoCloseable {
     /** The inventories of all watched stores. Accessed only on the inventory thread. */
     private final Set<StoreHostInventory> stores = new LinkedHashSet<>();
 
-    private final StoreHostInventory.InventoryContext context;
+    private final StoreHostInventory.HostInventoryDependencies context;
     private final TimeSource moments;
 
     /** Creates an inventory without stores. No hosts are fetched before {@link #start}. */
@@ -65,7 +65,8 @@ public final class HostInventory implements AutoCloseable {
         this.moments = moments;
         this.thread = thread;
         this.fetching = fetching;
-        this.context = new StoreHostInventory.InventoryContext(events, random, this::runOnInventoryThread, fetching);
+        this.context =
+                new StoreHostInventory.HostInventoryDependencies(events, random, this::runOnInventoryThread, fetching);
     }
 
     /**
@@ -87,7 +88,7 @@ public final class HostInventory implements AutoCloseable {
      *
      * @param before the store's inventory from before a reload changed its host discovery, or null
      */
-    public StoreHostInventory watchStore(
+    public StoreHostInventory startDiscoveryForStore(
             StoreKey store,
             HostDiscoverySource source,
             HostProbeStatus probeStatus,
@@ -98,7 +99,7 @@ public final class HostInventory implements AutoCloseable {
         runOnInventoryThread(() -> {
             stores.add(watched);
             if (before != null) {
-                watched.inheritFrom(before);
+                watched.inheritHostsFrom(before);
             }
         });
         return watched;
@@ -131,7 +132,7 @@ public final class HostInventory implements AutoCloseable {
     }
 
     /** Schedules an immediate fetch of all stores' host lists, for example when this node becomes the leader. */
-    public void refreshNow() {
+    public void refreshHostsNow() {
         runOnInventoryThread(() -> {
             stores.forEach(StoreHostInventory::refreshSoon);
             refreshDueStores();

@@ -76,7 +76,7 @@ final class PatroniDiscovery implements HostDiscoverySource {
      * @param names the names of all listed members
      * @param leader the URL of the leader's Patroni API, which lists the leader's standbys, or empty if unknown
      */
-    record Cluster(
+    record PatroniCluster(
             DiscoveredHosts hosts,
             Map<String, InstanceKey> counting,
             Set<String> names,
@@ -105,8 +105,8 @@ final class PatroniDiscovery implements HostDiscoverySource {
         return apis.fetchFromFirstAvailable(
                 (api, limit) -> {
                     HttpFetcher.FetchedResponse page = fetcher.fetch(api.parseCluster, limit, MAX_BODY_BYTES);
-                    if (page.fetchStatus() != OK) {
-                        throw new FetchException("HTTP status " + page.fetchStatus());
+                    if (page.status() != OK) {
+                        throw new FetchException("HTTP status " + page.status());
                     }
                     return addUnlistedMembers(parseCluster(page.body().getBytes(), settings.port()));
                 },
@@ -117,7 +117,7 @@ final class PatroniDiscovery implements HostDiscoverySource {
      * Adds the members that Patroni no longer lists although their servers are running. If Patroni is stopped on a
      * standby for maintenance, applications still read from that standby, so its lag must still be measured.
      */
-    private synchronized DiscoveredHosts addUnlistedMembers(Cluster cluster) {
+    private synchronized DiscoveredHosts addUnlistedMembers(PatroniCluster cluster) {
         long now = moments.now().nanos();
         rememberedMembers.keySet().removeAll(cluster.names);
         excludedNames.addAll(cluster.names);
@@ -134,7 +134,7 @@ final class PatroniDiscovery implements HostDiscoverySource {
         }
         Set<InstanceKey> members = new HashSet<>();
         Set<InstanceKey> running = new HashSet<>();
-        Set<InstanceKey> reachable = findReachable(rememberedMembers.entrySet().stream()
+        Set<InstanceKey> reachable = findReachableHosts(rememberedMembers.entrySet().stream()
                 .filter(each -> !cluster.names.contains(each.getKey()))
                 .map(each -> each.getValue().host)
                 .toList());
@@ -193,7 +193,7 @@ final class PatroniDiscovery implements HostDiscoverySource {
      * Returns the hosts that accept a TCP connection. All hosts are tried at the same time, because the connection to
      * each dead host can run into its timeout.
      */
-    private static Set<InstanceKey> findReachable(List<InstanceKey> hosts) {
+    private static Set<InstanceKey> findReachableHosts(List<InstanceKey> hosts) {
         Set<InstanceKey> reachable = ConcurrentHashMap.newKeySet();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (InstanceKey host : hosts) {
@@ -217,14 +217,14 @@ final class PatroniDiscovery implements HostDiscoverySource {
     }
 
     /** Parses the response of Patroni's {@code GET /cluster}, using {@code port} for members that report no port. */
-    static Cluster parseCluster(byte[] answer, int port) throws FetchException {
+    static PatroniCluster parseCluster(byte[] answer, int port) throws FetchException {
         JsonFields cluster;
         try {
             cluster = JsonFields.parse(answer);
         } catch (IOException broken) {
             throw UntrustedJson.toFetchException(broken);
         }
-        List<?> members = cluster.getTypeChecked("members", new ArrayList<>());
+        List<?> members = cluster.getOrFailOnWrongType("members", new ArrayList<>());
         Set<String> names = new HashSet<>();
         Map<String, InstanceKey> counting = new HashMap<>();
         Set<InstanceKey> hosts = new HashSet<>();
@@ -236,8 +236,8 @@ final class PatroniDiscovery implements HostDiscoverySource {
             if (!(each instanceof JsonFields member)) {
                 throw new FetchException("the answer has something else where a member belongs");
             }
-            String name = member.getTypeChecked("name", "");
-            String address = member.getTypeChecked("host", "");
+            String name = member.getOrFailOnWrongType("name", "");
+            String address = member.getOrFailOnWrongType("host", "");
             names.add(name);
             if (!REPLICAS.contains(member.getString("role"))
                     && !member.getString("api_url").isEmpty()) {
@@ -249,17 +249,17 @@ final class PatroniDiscovery implements HostDiscoverySource {
             }
             InstanceKey host;
             try {
-                host = new InstanceKey(address, member.getTypeChecked("port", port));
+                host = new InstanceKey(address, member.getOrFailOnWrongType("port", port));
             } catch (IllegalArgumentException noHost) {
                 throw new FetchException("member " + name + " is at no host: " + noHost.getMessage());
             }
             // Patroni omits tags that are false, so the presence of the key is enough.
-            if (REPLICAS.contains(member.getTypeChecked("role", ""))
+            if (REPLICAS.contains(member.getOrFailOnWrongType("role", ""))
                     && member.getObject("tags").containsKey("noloadbalance")) {
                 removed.add(host);
                 continue;
                 // A standby that Patroni is still creating can take hours to copy its base backup.
-            } else if (member.getTypeChecked("state", "").equals("creating replica")) {
+            } else if (member.getOrFailOnWrongType("state", "").equals("creating replica")) {
                 unsure.put(host, "creating replica");
             } else {
                 hosts.add(host);
@@ -279,7 +279,7 @@ final class PatroniDiscovery implements HostDiscoverySource {
                 namesWithoutHost.isEmpty()
                         ? null
                         : "members that do not tell their host yet: " + String.join(", ", namesWithoutHost));
-        return new Cluster(list, counting, names, leader, cluster.isTrue("pause"));
+        return new PatroniCluster(list, counting, names, leader, cluster.isTrue("pause"));
     }
 
     @Override

@@ -132,7 +132,7 @@ final class ProxySqlAdmin {
         /**
          * Returns the servers of a hostgroup with their statuses. ProxySQL temporarily shows a server that it has moved
          * to another hostgroup as OFFLINE_HARD, like a server that an operator has removed. Such a server gets the
-         * status from {@link #movedStatus} instead.
+         * status from {@link #statusOfMovedServer} instead.
          */
         Map<InstanceKey, String> serversOfHostgroup(int hostgroup) throws FetchException {
             String why = errorsByHostgroup.get(hostgroup);
@@ -140,13 +140,14 @@ final class ProxySqlAdmin {
                 throw new FetchException(why);
             }
             Map<InstanceKey, String> servers = new HashMap<>(statuses.getOrDefault(hostgroup, Map.of()));
-            servers.replaceAll((host, status) ->
-                    status.equals(OFFLINE_HARD) && movedStatus(host) != null ? movedStatus(host) : status);
+            servers.replaceAll((host, status) -> status.equals(OFFLINE_HARD) && statusOfMovedServer(host) != null
+                    ? statusOfMovedServer(host)
+                    : status);
             return servers;
         }
 
         /** Returns the status "moved to hostgroup N" for a server that is in use in some hostgroup, otherwise null. */
-        @Nullable String movedStatus(InstanceKey host) {
+        @Nullable String statusOfMovedServer(InstanceKey host) {
             Integer hostgroup = activeHostgroups.get(host);
             return hostgroup == null ? null : "moved to hostgroup " + hostgroup;
         }

@@ -63,7 +63,7 @@ record ResolverConfig(List<InetSocketAddress> addresses, List<String> searchDoma
         for (String line : text.lines().toList()) {
             String[] words = line.strip().split("\\s+");
             switch (words[0]) {
-                case "nameserver" -> argumentsOf(words).limit(1).forEach(word -> addAddress(addresses, word));
+                case "nameserver" -> directiveArguments(words).limit(1).forEach(word -> addAddress(addresses, word));
                 case "search", "domain" -> search = parseSearchDomains(words);
                 case "options" -> ndots = parseNdots(words, ndots);
                 default -> {}
@@ -75,7 +75,7 @@ record ResolverConfig(List<InetSocketAddress> addresses, List<String> searchDoma
         return new ResolverConfig(addresses.subList(0, Math.min(MAX_SERVERS, addresses.size())), search, ndots);
     }
 
-    private static Stream<String> argumentsOf(String... words) {
+    private static Stream<String> directiveArguments(String... words) {
         return Stream.of(words).skip(1);
     }
 
@@ -88,7 +88,7 @@ record ResolverConfig(List<InetSocketAddress> addresses, List<String> searchDoma
     }
 
     private static List<String> parseSearchDomains(String... words) {
-        return argumentsOf(words)
+        return directiveArguments(words)
                 .map(word -> word.replaceFirst("\\.$", ""))
                 .filter(word -> NAME.matcher(word).matches())
                 .limit(MAX_SEARCH_DOMAINS)
@@ -96,7 +96,7 @@ record ResolverConfig(List<InetSocketAddress> addresses, List<String> searchDoma
     }
 
     private static int parseNdots(String[] words, int before) {
-        return argumentsOf(words)
+        return directiveArguments(words)
                 .map(NDOTS::matcher)
                 .filter(option -> option.matches())
                 .map(option -> Math.min(MAX_NDOTS, Integer.parseInt(option.group(1))))

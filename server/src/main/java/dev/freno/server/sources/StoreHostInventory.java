@@ -50,7 +50,7 @@ public final class StoreHostInventory {
     private static final double JITTER = 0.1;
 
     private final HostDiscoverySource source;
-    private final InventoryContext context;
+    private final HostInventoryDependencies context;
     private final boolean isStatic;
 
     /** The store name used in events. A configuration reload may rename the store. */
@@ -65,7 +65,7 @@ public final class StoreHostInventory {
 
     private final HostProbeStatus probeStatus = new CombinedProbeStatus();
 
-    private @Nullable StoreMembers members;
+    private @Nullable StoreHostMembership members;
     private @Nullable Long confirmedNanos;
     private @Nullable String warning;
     private @Nullable String failure;
@@ -98,11 +98,11 @@ public final class StoreHostInventory {
      * @param inventoryThread runs tasks on the inventory thread
      * @param fetching runs fetches, which may block, and rejects a task when all threads are busy
      */
-    record InventoryContext(
+    record HostInventoryDependencies(
             EventPublisher events, RandomGenerator random, Executor inventoryThread, Executor fetching) {}
 
     /** Creates the inventory of a store, without any listeners yet. */
-    StoreHostInventory(StoreKey store, HostDiscoverySource source, InventoryContext context) {
+    StoreHostInventory(StoreKey store, HostDiscoverySource source, HostInventoryDependencies context) {
         this.store = store;
         this.source = source;
         this.context = context;
@@ -139,10 +139,10 @@ public final class StoreHostInventory {
 
     /**
      * Takes over the store's previous hosts after a reload has changed its host discovery settings. A reachable host
-     * that the new discovery does not list is kept for up to {@link StoreMembers#MAX_MISSING}; a static list drops such
+     * that the new discovery does not list is kept for up to {@link StoreHostMembership#MAX_MISSING}; a static list drops such
      * a host at once. Must be called before the first {@link #refreshIfDue}.
      */
-    void inheritFrom(StoreHostInventory before) {
+    void inheritHostsFrom(StoreHostInventory before) {
         reportedHosts = before.reportedHosts;
         reportedKeptHosts = before.reportedKeptHosts;
         if (!isStatic) {
@@ -160,7 +160,7 @@ public final class StoreHostInventory {
     /** Starts a fetch if one is due, and drops unlisted hosts that have become unreachable. */
     void refreshIfDue(long now) {
         if (members != null && now - nowNanos > REACHABILITY_INTERVAL.toNanos()) {
-            members = members.compensateForPause(now - nowNanos);
+            members = members.adjustForProcessPause(now - nowNanos);
         }
         nowNanos = now;
         if (isFetching
@@ -175,10 +175,10 @@ public final class StoreHostInventory {
         if (members != null && !isStatic) {
             if (nowNanos - reachabilityCheckedNanos >= REACHABILITY_INTERVAL.toNanos()) {
                 reachabilityCheckedNanos = nowNanos;
-                members = members.dropUnreachable(probeStatus, nowNanos);
+                members = members.dropUnreachableHosts(probeStatus, nowNanos);
             }
             isEarlyRefreshDue = nowNanos - lastFetchStartedNanos >= FAILOVER_REFRESH.toNanos()
-                    && members.isAnyRecentlyUnreachable(nowNanos);
+                    && members.hasRecentlyUnreachableHost(nowNanos);
         }
         if (!isFetching && (nowNanos >= nextFetchNanos || isEarlyRefreshDue)) {
             startFetch(nowNanos);
@@ -240,7 +240,7 @@ public final class StoreHostInventory {
             // After a reload, the new host discovery lists none of the store's previous hosts, so drop all of them.
             members = null;
         }
-        members = StoreMembers.afterDiscovery(members, answer, nowNanos);
+        members = StoreHostMembership.fromDiscoveredHosts(members, answer, nowNanos);
         // Date the host list from the start of the fetch, because later changes may be missing from the response.
         confirmedNanos = startedNanos - answer.age().toNanos();
         warning = answer.warning();
@@ -275,7 +275,7 @@ public final class StoreHostInventory {
             state = new DiscoveryStatus(source.describe(), 0, null, null, failure);
             return;
         }
-        members = members.dropUnreachable(probeStatus, nowNanos);
+        members = members.dropUnreachableHosts(probeStatus, nowNanos);
         boolean isExpired = failure != null && nowNanos - confirmed >= MAX_AGE.toNanos();
         String why = isExpired ? failure + "; for an hour, so that its hosts prove nothing any more" : failure;
         String warnings = Stream.of(warning, members.describeKeptHosts())
@@ -284,17 +284,17 @@ public final class StoreHostInventory {
         List<InstanceKey> hosts = List.copyOf(members.hosts());
         state = new DiscoveryStatus(
                 source.describe(), hosts.size(), confirmed, warnings.isEmpty() ? null : warnings, why);
-        publishHosts(isExpired ? List.of() : hosts, isExpired ? Set.of() : members.unconfirmedHosts());
+        notifyHostListeners(isExpired ? List.of() : hosts, isExpired ? Set.of() : members.unconfirmedHosts());
     }
 
-    private void publishHosts(List<InstanceKey> hosts, Set<InstanceKey> kept) {
+    private void notifyHostListeners(List<InstanceKey> hosts, Set<InstanceKey> kept) {
         boolean shouldReport = !hosts.equals(reportedHosts);
         if (shouldReport || !reportedKeptHosts.containsAll(kept)) {
             List<InstanceKey> before = reportedHosts == null ? List.of() : reportedHosts;
             String why = members == null || kept.isEmpty() ? "" : String.valueOf(members.describeKeptHosts());
             context.events()
                     .publish(new Event.HostsChanged(
-                            store, hosts.size(), subtract(hosts, before), subtract(before, hosts), why));
+                            store, hosts.size(), subtractHosts(hosts, before), subtractHosts(before, hosts), why));
         }
         reportedKeptHosts = Set.copyOf(kept);
         reportedHosts = hosts;
@@ -304,26 +304,26 @@ public final class StoreHostInventory {
         }
     }
 
-    private static List<InstanceKey> subtract(List<InstanceKey> hosts, List<InstanceKey> others) {
+    private static List<InstanceKey> subtractHosts(List<InstanceKey> hosts, List<InstanceKey> others) {
         Set<InstanceKey> excluded = Set.copyOf(others);
         return hosts.stream().filter(host -> !excluded.contains(host)).toList();
     }
 
     /** Combines the probe results of all stores that use this host list, including the stores from before a reload. */
     private final class CombinedProbeStatus implements HostProbeStatus {
-        private boolean anyStoreMatches(Predicate<HostProbeStatus> condition) {
+        private boolean anySubscriberMatches(Predicate<HostProbeStatus> condition) {
             return Stream.concat(subscribers.keySet().stream(), formerSubscribers.stream())
                     .anyMatch(condition);
         }
 
         @Override
         public boolean isReachable(InstanceKey host) {
-            return anyStoreMatches(user -> user.isReachable(host));
+            return anySubscriberMatches(user -> user.isReachable(host));
         }
 
         @Override
         public boolean replicatesFromPrimary(InstanceKey host) {
-            return anyStoreMatches(user -> user.replicatesFromPrimary(host));
+            return anySubscriberMatches(user -> user.replicatesFromPrimary(host));
         }
     }
 

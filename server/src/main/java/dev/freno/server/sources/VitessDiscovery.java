@@ -53,9 +53,9 @@ record VitessDiscovery(HostDiscoverySettings.Vitess settings, HttpFetcher fetche
             return tablets.toDiscoveredHosts();
         }
         HttpFetcher.FetchedResponse page = fetcher.fetch(tabletsUrl(), deadline, MAX_BODY_BYTES);
-        if (page.fetchStatus() != OK) {
+        if (page.status() != OK) {
             int length = Math.min(MAX_QUOTED, page.body().length());
-            throw new FetchException("vtctld answered with status " + page.fetchStatus() + ": "
+            throw new FetchException("vtctld answered with status " + page.status() + ": "
                     + page.body().getString(0, length).strip());
         }
         return parseTabletList(page.body().getBytes(), settings.cells());
@@ -95,18 +95,18 @@ record VitessDiscovery(HostDiscoverySettings.Vitess settings, HttpFetcher fetche
         if (type != null && !(type instanceof String) && !(type instanceof Integer)) {
             throw new FetchException("a tablet has a type that is neither name nor number");
         }
-        JsonFields stats = tablet.getTypeChecked("stats", new JsonFields());
-        String error = stats.getTypeChecked("last_error", "");
+        JsonFields stats = tablet.getOrFailOnWrongType("stats", new JsonFields());
+        String error = stats.getOrFailOnWrongType("last_error", "");
         // A tablet with "stats" but without "realtime" has not reported its health to vtctld.
-        stats.getTypeChecked("realtime", new JsonFields());
+        stats.getOrFailOnWrongType("realtime", new JsonFields());
         boolean lacksHealthStats = tablet.hasField("stats") && !stats.hasField("realtime") && error.isEmpty();
-        String host = tablet.getTypeChecked("hostname", "");
-        String mySqlHost = tablet.getTypeChecked("mysql_hostname", "");
-        int port = tablet.getTypeChecked("mysql_port", 0);
+        String host = tablet.getOrFailOnWrongType("hostname", "");
+        String mySqlHost = tablet.getOrFailOnWrongType("mysql_hostname", "");
+        int port = tablet.getOrFailOnWrongType("mysql_port", 0);
         // Older tablets report the MySQL port in port_map.
-        int mapped = tablet.getTypeChecked("port_map", new JsonFields()).getTypeChecked("mysql", 0);
+        int mapped = tablet.getOrFailOnWrongType("port_map", new JsonFields()).getOrFailOnWrongType("mysql", 0);
         tablets.addTablet(
-                tablet.getTypeChecked("alias", new JsonFields()).getTypeChecked("cell", ""),
+                tablet.getOrFailOnWrongType("alias", new JsonFields()).getOrFailOnWrongType("cell", ""),
                 "",
                 type == null ? "" : type.toString(),
                 mySqlHost.isEmpty() ? host : mySqlHost,

@@ -1,10 +1,10 @@
 package dev.freno.server.stores;
 
 import com.fasterxml.jackson.core.JsonPointer;
-import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Reading;
-import dev.freno.core.reading.Reading.Failure;
-import dev.freno.core.reading.Reading.Value;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.MetricReading.Failure;
+import dev.freno.core.reading.MetricReading.Value;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.time.TimeSource;
@@ -44,7 +44,7 @@ final class ExternalMetricPoller implements Runnable {
     private final HttpMetricSettings settings;
     private final HttpFetcher fetcher;
     private final TimeSource moments;
-    private final Consumer<Map<InstanceKey, Reading>> listener;
+    private final Consumer<Map<InstanceKey, MetricReading>> listener;
     private volatile boolean isOpen = true;
 
     /** @param listener receives the reading of each series, by the name of the series */
@@ -52,7 +52,7 @@ final class ExternalMetricPoller implements Runnable {
             HttpMetricSettings settings,
             HttpFetcher fetcher,
             TimeSource moments,
-            Consumer<Map<InstanceKey, Reading>> listener) {
+            Consumer<Map<InstanceKey, MetricReading>> listener) {
         this.settings = settings;
         this.fetcher = fetcher;
         this.moments = moments;
@@ -65,7 +65,7 @@ final class ExternalMetricPoller implements Runnable {
     static List<ExternalMetricPoller> startAll(
             StoreConfig store,
             RunningStore.Services services,
-            BiConsumer<Integer, Map<InstanceKey, Reading>> readings) {
+            BiConsumer<Integer, Map<InstanceKey, MetricReading>> readings) {
         List<ExternalMetricPoller> started = new ArrayList<>();
         List<MetricSpec> metrics = store.spec().metrics();
         for (int i = store.databaseMetrics().size(); i < metrics.size(); i++) {
@@ -88,7 +88,7 @@ final class ExternalMetricPoller implements Runnable {
                 listener.accept(fetchReadings(askedNanos));
             } catch (RuntimeException | Error bug) {
                 LOG.error("asking {} failed", settings, bug);
-                listener.accept(failedReadings(FailureKind.QUERY, "unexpected: " + bug, askedNanos));
+                listener.accept(failedReadings(ProbeFailureKind.QUERY, "unexpected: " + bug, askedNanos));
             }
             LockSupport.parkNanos(
                     this,
@@ -102,21 +102,21 @@ final class ExternalMetricPoller implements Runnable {
         isOpen = false;
     }
 
-    private Map<InstanceKey, Reading> fetchReadings(long askedNanos) {
+    private Map<InstanceKey, MetricReading> fetchReadings(long askedNanos) {
         try {
             FetchedResponse page =
-                    HttpFetcher.await(fetcher.get(settings.url(), requestHeaders(), DEADLINE, MAX_BODY_BYTES)
+                    HttpFetcher.awaitResponse(fetcher.get(settings.url(), requestHeaders(), DEADLINE, MAX_BODY_BYTES)
                             .toCompletionStage()
                             .toCompletableFuture());
-            boolean isSuccess = page.fetchStatus() / 100 == 2;
+            boolean isSuccess = page.status() / 100 == 2;
             if (!isSuccess) {
                 String text = page.body()
                         .getString(0, Math.min(MAX_QUOTED_LENGTH, page.body().length()));
-                return failedReadings(FailureKind.QUERY, "status " + page.fetchStatus() + ": " + text, askedNanos);
+                return failedReadings(ProbeFailureKind.QUERY, "status " + page.status() + ": " + text, askedNanos);
             }
             Object answer = JsonFields.parseValue(page.body().getBytes());
             if (answer == null) {
-                return failedReadings(FailureKind.NO_DATA, "an empty answer", askedNanos);
+                return failedReadings(ProbeFailureKind.NO_DATA, "an empty answer", askedNanos);
             }
             return settings.value() == null
                     ? readSeries(
@@ -126,10 +126,10 @@ final class ExternalMetricPoller implements Runnable {
                             settings.serverAddress(),
                             toReading(valueAtJsonPointer(answer, settings.value()), askedNanos));
         } catch (FetchException failed) {
-            return failedReadings(FailureKind.CONNECT, String.valueOf(failed.getMessage()), askedNanos);
+            return failedReadings(ProbeFailureKind.CONNECT, String.valueOf(failed.getMessage()), askedNanos);
         } catch (IOException broken) {
             return failedReadings(
-                    FailureKind.PARSE,
+                    ProbeFailureKind.PARSE,
                     String.valueOf(UntrustedJson.toFetchException(broken).getMessage()),
                     askedNanos);
         }
@@ -140,12 +140,12 @@ final class ExternalMetricPoller implements Runnable {
         return token.isEmpty() ? Map.of() : Map.of("Authorization", "Bearer " + token);
     }
 
-    private Map<InstanceKey, Reading> failedReadings(FailureKind kind, String detail, long askedNanos) {
+    private Map<InstanceKey, MetricReading> failedReadings(ProbeFailureKind kind, String detail, long askedNanos) {
         return Map.of(settings.serverAddress(), new Failure(kind, detail, askedNanos));
     }
 
     /** Converts a Prometheus query result into readings. If several series have the same name, the worst one counts. */
-    private Map<InstanceKey, Reading> readSeries(JsonFields data, long askedNanos) {
+    private Map<InstanceKey, MetricReading> readSeries(JsonFields data, long askedNanos) {
         List<?> result = data.getList("result");
         String type = data.getString("resultType");
         if (type.equals("scalar")) {
@@ -153,26 +153,30 @@ final class ExternalMetricPoller implements Runnable {
         }
         if (!type.equals("vector")) {
             return failedReadings(
-                    FailureKind.PARSE, "the query gives neither a vector nor a scalar, but '" + type + "'", askedNanos);
+                    ProbeFailureKind.PARSE,
+                    "the query gives neither a vector nor a scalar, but '" + type + "'",
+                    askedNanos);
         }
         if (result.size() < settings.minSeries()) {
             return failedReadings(
-                    FailureKind.NO_DATA,
+                    ProbeFailureKind.NO_DATA,
                     result.size() + " series, where there have to be " + settings.minSeries() + " at least",
                     askedNanos);
         }
-        Map<InstanceKey, Reading> readings = new HashMap<>();
+        Map<InstanceKey, MetricReading> readings = new HashMap<>();
         for (Object series : result) {
             InstanceKey name = valueAtJsonPointer(series, "/metric") instanceof JsonFields labels
                     ? seriesName(labels)
                     : settings.serverAddress();
             readings.merge(
-                    name, toReading(valueAtJsonPointer(series, "/value/1"), askedNanos), ExternalMetricPoller::worseOf);
+                    name,
+                    toReading(valueAtJsonPointer(series, "/value/1"), askedNanos),
+                    ExternalMetricPoller::worseReadingOf);
         }
         return readings;
     }
 
-    private static Reading worseOf(Reading one, Reading other) {
+    private static MetricReading worseReadingOf(MetricReading one, MetricReading other) {
         return one instanceof Value value && other instanceof Value second
                 ? value.value() >= second.value() ? one : other
                 : one instanceof Failure ? one : other;
@@ -206,7 +210,7 @@ final class ExternalMetricPoller implements Runnable {
         return found;
     }
 
-    private static Reading toReading(@Nullable Object found, long askedNanos) {
+    private static MetricReading toReading(@Nullable Object found, long askedNanos) {
         double value = Double.NaN;
         try {
             value = found instanceof Number number
@@ -216,8 +220,8 @@ final class ExternalMetricPoller implements Runnable {
             // The text is not a number. The value stays NaN, and is reported below as missing data.
         }
         return Double.isFinite(value)
-                ? Reading.ofMeasurement(value, askedNanos)
-                : new Failure(FailureKind.NO_DATA, "no number: " + toTruncatedJson(found), askedNanos);
+                ? MetricReading.ofMeasurement(value, askedNanos)
+                : new Failure(ProbeFailureKind.NO_DATA, "no number: " + toTruncatedJson(found), askedNanos);
     }
 
     private static String toTruncatedJson(@Nullable Object found) {

@@ -70,7 +70,7 @@ public final class GroupChangeDispatcher implements GroupListener {
      */
     synchronized void addStores(Collection<RunningStore> added) {
         stores.addAll(added);
-        passRulesTo(added);
+        sendRulesToStores(added);
         added.forEach(store -> store.leadershipChanged(leading));
     }
 
@@ -92,14 +92,14 @@ public final class GroupChangeDispatcher implements GroupListener {
 
     @Override
     public synchronized void rulesChanged(Rules latest) {
-        boolean concernsStores = !rules.skipsSameHosts(latest);
+        boolean concernsStores = !rules.hasSameSkippedHosts(latest);
         if (leading) {
             rules.findExpiredAndRemoved(latest, moments.now().epochMillis())
                     .forEach(expiredRule -> events.publish(new Event.RuleExpired(expiredRule)));
         }
         rules = latest;
         if (concernsStores) {
-            passRulesTo(stores);
+            sendRulesToStores(stores);
         }
         changeCallback.run();
     }
@@ -124,7 +124,7 @@ public final class GroupChangeDispatcher implements GroupListener {
                 .toList();
     }
 
-    private void passRulesTo(Collection<RunningStore> targets) {
+    private void sendRulesToStores(Collection<RunningStore> targets) {
         targets.forEach(store -> store.rulesChanged(rules));
     }
 }

@@ -1,18 +1,18 @@
 package dev.freno.server.stores;
 
-import dev.freno.core.position.Position;
-import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Reading.Failure;
+import dev.freno.core.position.ReplicationPosition;
+import dev.freno.core.reading.MetricReading.Failure;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.stores.probe.ProbeIntervals;
 import dev.freno.server.stores.probe.ProbeLoop;
 import dev.freno.server.stores.probe.ProbeRequest;
-import dev.freno.server.stores.probe.ProbeRequest.Subject;
+import dev.freno.server.stores.probe.ProbeRequest.ProbeSubject;
 import dev.freno.server.stores.probe.ProbeSchedule;
-import dev.freno.server.stores.topology.ChannelHistory;
 import dev.freno.server.stores.topology.LocalWrites.ProbeContext;
-import dev.freno.server.stores.topology.ServerFacts;
+import dev.freno.server.stores.topology.ObservedServer;
+import dev.freno.server.stores.topology.ReplicationChannelHistory;
 import dev.freno.server.stores.topology.ServerStatus;
 import dev.freno.server.stores.topology.ServerStatus.ServerId;
 import dev.freno.server.stores.topology.Topology.LagBaseline;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * One server that a store probes: the results of its probes, and when its next probe is due. Guarded by the store's
  * lock.
  */
-final class ProbedServer implements ServerFacts {
+final class ProbedServer implements ObservedServer {
     /**
      * How often freno reconnects after a virtual IP address has moved, while freno's connection to that address reaches
      * a different server than the replicas' connections do.
@@ -63,10 +63,10 @@ final class ProbedServer implements ServerFacts {
     private @Nullable Boolean isReadOnly;
     private @Nullable Boolean wasReadOnlyBeforeReload;
     private WriteHistory history = WriteHistory.UNKNOWN;
-    private ChannelHistory channelHistory = ChannelHistory.NONE;
+    private ReplicationChannelHistory channelHistory = ReplicationChannelHistory.NONE;
 
     /** The server's GTID set, binlog coordinates or LSN in its last position probe; null if none was returned yet. */
-    private @Nullable Position lastWritePosition;
+    private @Nullable ReplicationPosition lastWritePosition;
 
     /** Why the last position probe returned no position, such as "has no binary log"; null if it returned one. */
     private @Nullable ReadingExplanation missingPositionReason;
@@ -122,7 +122,7 @@ final class ProbedServer implements ServerFacts {
             @Nullable Boolean isReadOnly,
             boolean isUnrelatedDatabase,
             WriteHistory history,
-            ChannelHistory channelHistory) {}
+            ReplicationChannelHistory channelHistory) {}
 
     /**
      * The role of the server at the time of a probe, which decides whether a write on it is an errant transaction.
@@ -145,7 +145,7 @@ final class ProbedServer implements ServerFacts {
     }
 
     @Override
-    public @Nullable ServerStatus status() {
+    public @Nullable ServerStatus replicationStatus() {
         return state;
     }
 
@@ -160,7 +160,7 @@ final class ProbedServer implements ServerFacts {
     }
 
     @Override
-    public ChannelHistory channelHistory() {
+    public ReplicationChannelHistory channelHistory() {
         return channelHistory;
     }
 
@@ -176,7 +176,7 @@ final class ProbedServer implements ServerFacts {
 
     @Override
     public boolean logsWithoutGtids() {
-        Position applied = state == null ? null : state.applied();
+        ReplicationPosition applied = state == null ? null : state.applied();
         return lastWritePosition != null && applied != null && lastWritePosition.getClass() != applied.getClass();
     }
 
@@ -196,10 +196,10 @@ final class ProbedServer implements ServerFacts {
     boolean isActiveSourceOf(ServerStatus replica) {
         return hasUniqueServerId()
                 && replica.sources().stream()
-                        .anyMatch(source -> source.isReceiving() && source.id().equals(id()));
+                        .anyMatch(source -> source.isReceiving() && source.id().equals(serverId()));
     }
 
-    RetainedState retainedState() {
+    RetainedState stateToKeepOnReload() {
         return state == null
                 ? new RetainedState(
                         stateBeforeReload, wasReadOnlyBeforeReload, isUnrelatedDatabase, history, channelHistory)
@@ -213,7 +213,7 @@ final class ProbedServer implements ServerFacts {
         stateBeforeReload = before.state;
         wasReadOnlyBeforeReload = before.isReadOnly;
         isUnrelatedDatabase = isDiscoveryDown && before.isUnrelatedDatabase;
-        history = before.history.recordReload();
+        history = before.history.recordConfigReload();
         channelHistory = before.channelHistory;
     }
 
@@ -248,7 +248,7 @@ final class ProbedServer implements ServerFacts {
     void recordConnectionFailure(Failure why, boolean refusesConnections) {
         isReadOnly = state == null ? wasReadOnlyBeforeReload : isReadOnly;
         ServerStatus last = state == null ? stateBeforeReload : state;
-        state = last == null ? null : last.retainedWhileUnreachable();
+        state = last == null ? null : last.copyForUnreachableServer();
         history = failure == null ? history.recordOutage(why.atNanos()) : history;
         failure = why;
         isStopped = refusesConnections;
@@ -267,7 +267,7 @@ final class ProbedServer implements ServerFacts {
         nextStatusNanos = nowNanos + pauseNanos;
         if (state != null
                 && state.view() == null
-                && latest.refusal() == FailureKind.QUERY
+                && latest.refusal() == ProbeFailureKind.QUERY
                 && hasSameOrUnknownId(latest)) {
             // Keep the previous replication status. A server that is shutting down answers with errors, but its
             // replication channels have not changed.
@@ -285,12 +285,12 @@ final class ProbedServer implements ServerFacts {
     }
 
     private boolean hasSameOrUnknownId(ServerStatus latest) {
-        return latest.id().isEmpty() || latest.id().equals(id());
+        return latest.id().isEmpty() || latest.id().equals(serverId());
     }
 
     private void forgetHistory() {
         history = WriteHistory.UNKNOWN;
-        channelHistory = ChannelHistory.NONE;
+        channelHistory = ReplicationChannelHistory.NONE;
         isReadOnly = null;
         lastWritePosition = null;
         missingPositionReason = null;
@@ -315,7 +315,7 @@ final class ProbedServer implements ServerFacts {
      * Records the applied position, such as the executed GTID set, that a replica has reported in its replication
      * status.
      */
-    void recordAppliedPosition(Position applied, Role role, long probedNanos) {
+    void recordAppliedPosition(ReplicationPosition applied, Role role, long probedNanos) {
         recordPosition(applied, role, null, probedNanos, nextStatusNanos);
         if (history.localWrites().needsReadOnlyCheck()) {
             nextPositionNanos = Math.min(nextPositionNanos, probedNanos);
@@ -332,7 +332,7 @@ final class ProbedServer implements ServerFacts {
             missingPositionReason = written.error().withPrefixAndSuffix("cannot be asked: ", "");
             return;
         }
-        Position position = written.position();
+        ReplicationPosition position = written.position();
         missingPositionReason = position == null ? ReadingExplanation.of("has no binary log") : null;
         if (position != null) {
             if (lastWritePosition != null
@@ -351,14 +351,18 @@ final class ProbedServer implements ServerFacts {
     }
 
     private void recordPosition(
-            Position position, Role role, @Nullable Boolean isReadOnlyNow, long probedNanos, long nextNanos) {
+            ReplicationPosition position,
+            Role role,
+            @Nullable Boolean isReadOnlyNow,
+            long probedNanos,
+            long nextNanos) {
         ProbeContext probe = new ProbeContext(
                 role.isReplica() && role.hasWritablePrimary() && hasConnectedChannel(),
                 role.hasWritablePrimary(),
                 isReadOnly,
                 isReadOnlyNow,
                 probedNanos > positionDeadlineNanos);
-        history = history.recordPosition(position, id(), probe, probedNanos);
+        history = history.recordPosition(position, serverId(), probe, probedNanos);
         positionDeadlineNanos = Math.max(nextNanos, nextStatusNanos) + LATE_PROBE_TOLERANCE.toNanos();
     }
 
@@ -366,7 +370,7 @@ final class ProbedServer implements ServerFacts {
      * Marks {@code read_only} as unknown on a writable server when freno stops reading that variable. Otherwise the
      * server would count as writable forever.
      */
-    void forgetWritability() {
+    void forgetThatServerIsWritable() {
         if (acceptsWrites()) {
             isReadOnly = null;
         }
@@ -377,26 +381,26 @@ final class ProbedServer implements ServerFacts {
      * transactions of its own.
      */
     void inferPositionFrom(ServerStatus replica) {
-        Position knownPosition = history.position();
-        Position position = Objects.requireNonNull(replica.applied());
+        ReplicationPosition knownPosition = history.position();
+        ReplicationPosition position = Objects.requireNonNull(replica.applied());
         if (!position.hasTransactionsOf(replica.id()) && (knownPosition == null || position.contains(knownPosition))) {
             history = history.recordInferredPosition(position);
         }
     }
 
-    void recordPrimariesAtProbe(LagBaseline baseline) {
+    void recordLagBaselineAtProbe(LagBaseline baseline) {
         primariesAtProbe = baseline;
     }
 
-    boolean wasProbedAgainst(LagBaseline baseline) {
+    boolean wasProbedWithLagBaseline(LagBaseline baseline) {
         return primariesAtProbe.equals(baseline);
     }
 
-    void recordPrimariesOfLag(LagBaseline baseline) {
+    void recordLagBaseline(LagBaseline baseline) {
         primariesOfLag = baseline;
     }
 
-    LagBaseline primariesOfLag() {
+    LagBaseline lagBaseline() {
         return primariesOfLag;
     }
 
@@ -412,7 +416,7 @@ final class ProbedServer implements ServerFacts {
      * Resumes measuring a server that looked like an unrelated database while host discovery was down. Host discovery
      * works again, so its list of addresses can be trusted.
      */
-    void confirmMembership() {
+    void acceptAsStoreMember() {
         if (isUnrelatedDatabase) {
             isUnrelatedDatabase = false;
             loop.retryNow();
@@ -425,7 +429,7 @@ final class ProbedServer implements ServerFacts {
      * Schedules all probes of the server for the given instant. A probe that is running now is run again, because the
      * caller needs a more recent result.
      */
-    void probeAt(long atNanos) {
+    void scheduleProbeAt(long atNanos) {
         probeAllNanos = Math.min(probeAllNanos, atNanos);
         loop.wakeAt(atNanos);
     }
@@ -434,8 +438,8 @@ final class ProbedServer implements ServerFacts {
      * Schedules all probes of the server within the given time. Each server has its own offset within that time, so
      * that the servers are not all probed at once.
      */
-    void probeWithin(Duration time, long nowNanos) {
-        probeAt(nowNanos + (long) (phase * time.toNanos()));
+    void scheduleProbeWithin(Duration time, long nowNanos) {
+        scheduleProbeAt(nowNanos + (long) (phase * time.toNanos()));
     }
 
     void queueImmediateProbe(ProbeRequest request) {
@@ -462,10 +466,11 @@ final class ProbedServer implements ServerFacts {
         if (!immediateProbes.isEmpty()) {
             return immediateProbes.element();
         }
-        ProbeRequest next = needsStatus ? new ProbeRequest(Subject.REPLICATION, nextStatusNanos) : ProbeRequest.NONE;
+        ProbeRequest next =
+                needsStatus ? new ProbeRequest(ProbeSubject.REPLICATION, nextStatusNanos) : ProbeRequest.NONE;
         if (needsPosition) {
-            next = next.earlierOf(new ProbeRequest(Subject.PRIMARY_POSITION, nextPositionNanos));
+            next = next.earlierOf(new ProbeRequest(ProbeSubject.PRIMARY_POSITION, nextPositionNanos));
         }
-        return isMovedAddress ? next.earlierOf(new ProbeRequest(Subject.CONNECT_AGAIN, nextReconnectNanos)) : next;
+        return isMovedAddress ? next.earlierOf(new ProbeRequest(ProbeSubject.CONNECT_AGAIN, nextReconnectNanos)) : next;
     }
 }

@@ -1,24 +1,24 @@
 package dev.freno.server.stores;
 
-import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Reading.Failure;
+import dev.freno.core.reading.MetricReading.Failure;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricSpec.ProbeTarget;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.StoreConfig;
-import dev.freno.server.stores.lag.LagByPosition;
+import dev.freno.server.stores.lag.ReplicaLagCalculator;
 import dev.freno.server.stores.probe.ProbeLoop;
 import dev.freno.server.stores.probe.ProbeRequest;
-import dev.freno.server.stores.probe.ProbeRequest.Subject;
+import dev.freno.server.stores.probe.ProbeRequest.ProbeSubject;
 import dev.freno.server.stores.probe.ProbeSchedule;
 import dev.freno.server.stores.probe.ProbeSchedule.ClientDemand;
 import dev.freno.server.stores.probe.ServerSettings;
+import dev.freno.server.stores.topology.ClusterServers;
 import dev.freno.server.stores.topology.ReplicationRoles;
 import dev.freno.server.stores.topology.ServerStatus;
 import dev.freno.server.stores.topology.ServerStatus.ServerId;
 import dev.freno.server.stores.topology.ServerStatus.SourceChannel;
-import dev.freno.server.stores.topology.StoreFacts;
 import dev.freno.server.stores.topology.Topology;
 import dev.freno.server.stores.topology.TopologyDiagnosis;
 import dev.freno.server.stores.topology.WriteHistory;
@@ -70,7 +70,7 @@ final class ProbedServers {
     private final boolean needsTopology;
 
     private final Map<InstanceKey, ProbedServer> probedServers = new HashMap<>();
-    private final LagByPosition positions = new LagByPosition();
+    private final ReplicaLagCalculator positions = new ReplicaLagCalculator();
 
     private Set<InstanceKey> hosts = Set.of();
     /** The store's hosts, except those that match {@code IgnoreHosts}. */
@@ -125,7 +125,7 @@ final class ProbedServers {
         List<MetricSpec> metrics = config.databaseMetrics();
         this.needsTopology = IntStream.range(0, metrics.size())
                 .anyMatch(metric -> metrics.get(metric).probeTarget() != ProbeTarget.ALL
-                        || ServerSettings.isLagByPosition(config, metric));
+                        || ServerSettings.measuresLagByPosition(config, metric));
     }
 
     // The methods below are accessors.
@@ -134,13 +134,13 @@ final class ProbedServers {
         return topology;
     }
 
-    StoreFacts storeFacts() {
-        return new StoreFacts(probedServers, hosts, listed, skipped, settings.primary());
+    ClusterServers clusterServers() {
+        return new ClusterServers(probedServers, hosts, listed, skipped, settings.primary());
     }
 
     /** Returns the replication situation, such as a failover; null if no metric depends on the servers' roles. */
     @Nullable TopologyDiagnosis diagnoseTopology() {
-        return needsTopology && !probedServers.isEmpty() ? topology.diagnose(storeFacts()) : null;
+        return needsTopology && !probedServers.isEmpty() ? topology.diagnose(clusterServers()) : null;
     }
 
     ReplicationRoles roles() {
@@ -160,7 +160,7 @@ final class ProbedServers {
         return probedServers;
     }
 
-    LagByPosition primaryPositions() {
+    ReplicaLagCalculator primaryPositions() {
         return positions;
     }
 
@@ -169,7 +169,7 @@ final class ProbedServers {
     }
 
     /** Returns the server that a probe loop belongs to; null if the server has left the store. */
-    @Nullable ProbedServer findByLoop(ProbeLoop loop) {
+    @Nullable ProbedServer findByProbeLoop(ProbeLoop loop) {
         ProbedServer existing = probedServers.get(loop.server());
         return existing != null && existing.loop == loop ? existing : null;
     }
@@ -195,7 +195,7 @@ final class ProbedServers {
     }
 
     /** Returns whether freno has a connection to a server. */
-    boolean isConnected(InstanceKey server) {
+    boolean isConnectedToServer(InstanceKey server) {
         ProbedServer probed = probedServers.get(server);
         return probed != null && probed.connectionFailure() == null;
     }
@@ -231,10 +231,12 @@ final class ProbedServers {
     boolean isPrimaryWithAllReplicasSkipped(InstanceKey server, int metric) {
         ProbedServer primary = skipped.isEmpty() ? null : probedServers.get(server);
         return primary != null
-                && primary.isNonClusterMySql()
-                && ServerSettings.isLagByPosition(config, metric)
+                && primary.isMySqlWithoutGaleraOrGroup()
+                && ServerSettings.measuresLagByPosition(config, metric)
                 && (roles().isPrimaryWithoutLag(server)
-                        || (roles().primaries().isEmpty() && primary.sources().isEmpty() && primary.acceptsWrites()))
+                        || (roles().primaries().isEmpty()
+                                && primary.replicationChannels().isEmpty()
+                                && primary.acceptsWrites()))
                 && !skipped.contains(server)
                 && !Collections.disjoint(skipped, listed)
                 && listed.stream().allMatch(host -> host.equals(server) || skipped.contains(host));
@@ -243,7 +245,7 @@ final class ProbedServers {
     /** Returns whether a server replicates, directly or through relays, from a primary that the store lists. */
     boolean replicatesFromListedPrimary(InstanceKey server) {
         ProbedServer probed = probedServers.get(server);
-        ServerStatus state = probed == null ? null : probed.status();
+        ServerStatus state = probed == null ? null : probed.replicationStatus();
         return state != null
                 && !state.sources().isEmpty()
                 && !Collections.disjoint(roles().primariesOf().getOrDefault(server, Set.of()), listed);
@@ -270,7 +272,7 @@ final class ProbedServers {
      */
     private boolean isOnlyServer(InstanceKey server) {
         ProbedServer probed = probedServers.get(server);
-        ServerStatus state = probed == null ? null : probed.status();
+        ServerStatus state = probed == null ? null : probed.replicationStatus();
         return roles().primaries().isEmpty()
                 && listed.equals(Set.of(server))
                 && state != null
@@ -310,10 +312,12 @@ final class ProbedServers {
                 roles().movedAddresses().contains(server.key));
         for (int metric = 0; metric < config.databaseMetrics().size(); metric++) {
             if (isProbedForMetric(server.key, metric)) {
-                Subject subject = config.databaseMetrics().get(metric).probeTarget() == ProbeTarget.FOLLOWERS
-                        ? Subject.METRIC_OF_FOLLOWERS
-                        : ServerSettings.isLagByPosition(config, metric) ? Subject.REPLICATION : Subject.METRIC;
-                next = next.earlierOf(new ProbeRequest(subject, metric, server.schedule.dueNanos(metric)));
+                ProbeSubject subject = config.databaseMetrics().get(metric).probeTarget() == ProbeTarget.FOLLOWERS
+                        ? ProbeSubject.METRIC_OF_FOLLOWERS
+                        : ServerSettings.measuresLagByPosition(config, metric)
+                                ? ProbeSubject.REPLICATION
+                                : ProbeSubject.METRIC;
+                next = next.earlierOf(new ProbeRequest(subject, metric, server.schedule.nextProbeDueNanos(metric)));
             }
         }
         return next;
@@ -326,18 +330,20 @@ final class ProbedServers {
     List<Integer> dueLagMetrics(ProbedServer server, long askedNanos) {
         List<Integer> lags = IntStream.range(0, config.databaseMetrics().size())
                 .filter(metric ->
-                        ServerSettings.isLagByPosition(config, metric) && isProbedForMetric(server.key, metric))
-                .filter(metric -> !server.schedule.isCached(metric, askedNanos))
+                        ServerSettings.measuresLagByPosition(config, metric) && isProbedForMetric(server.key, metric))
+                .filter(metric -> !server.schedule.isReadingCached(metric, askedNanos))
                 .boxed()
                 .toList();
-        return lags.stream().anyMatch(metric -> askedNanos >= server.schedule.dueNanos(metric)) ? lags : List.of();
+        return lags.stream().anyMatch(metric -> askedNanos >= server.schedule.nextProbeDueNanos(metric))
+                ? lags
+                : List.of();
     }
 
     /** Probes all servers within the given time, spread evenly over it. Zero probes them all at once. */
     void probeAllWithin(Duration time) {
         long nowNanos = moments.now().nanos();
         lastProbeAllNanos = time.compareTo(config.probe().interval()) <= 0 ? nowNanos : lastProbeAllNanos;
-        probedServers.values().forEach(server -> server.probeWithin(time, nowNanos));
+        probedServers.values().forEach(server -> server.scheduleProbeWithin(time, nowNanos));
     }
 
     /** Reconnects at once to all disconnected servers, including those that refused the login. */
@@ -360,7 +366,8 @@ final class ProbedServers {
      */
     boolean recordConnectionFailure(ProbedServer server, Failure failure, boolean mayBeDown, boolean isStopped) {
         server.recordConnectionFailure(
-                mayBeDown ? new Failure(FailureKind.TIMEOUT, failure.why(), failure.atNanos()) : failure, isStopped);
+                mayBeDown ? new Failure(ProbeFailureKind.TIMEOUT, failure.why(), failure.atNanos()) : failure,
+                isStopped);
         if (probedServers.values().stream()
                 .anyMatch(other -> other.connectionFailure() == null && other.isSameServerAs(server))) {
             server.forgetMovedServer();
@@ -371,13 +378,13 @@ final class ProbedServers {
 
     /** Marks the topology as outdated if the server's state has changed, and returns whether to recompute it now. */
     private boolean shouldRecomputeTopology(ProbedServer server) {
-        isTopologyOutdated |= needsTopology && !topology.isStillValidAfterProbe(server, storeFacts());
+        isTopologyOutdated |= needsTopology && !topology.isStillValidAfterProbe(server, clusterServers());
         return isTopologyOutdated && moments.now().nanos() >= nextTopologyNanos;
     }
 
     /** Records a server's replication status, and returns whether the topology should be recomputed now. */
     boolean recordReplicationStatus(ProbedServer server, ServerStatus state, long pauseNanos, long nowNanos) {
-        boolean isNew = server.status() == null || !state.isFromSameServerAs(server.status());
+        boolean isNew = server.replicationStatus() == null || !state.isFromSameServerAs(server.replicationStatus());
         if (server.recordStatus(state, isDiscoveryDown && listed.contains(server.key), pauseNanos, nowNanos)) {
             // A different server now answers at this address, so forget the positions of the previous server.
             positions.forgetServer(server.key);
@@ -409,11 +416,11 @@ final class ProbedServers {
             positions.forgetPrimaries(server.key::equals);
         }
         if (written.position() != null) {
-            boolean wasAwaited = positions.isPositionPending(server.key, lastProbeAllNanos);
+            boolean wasAwaited = positions.isPrimaryPositionPending(server.key, lastProbeAllNanos);
             positions.recordPrimaryPosition(
                     server.key, written.position(), askedNanos, askedNanos - written.unflushedNanos());
 
-            if (wasAwaited && !positions.isPositionPending(server.key, lastProbeAllNanos)) {
+            if (wasAwaited && !positions.isPrimaryPositionPending(server.key, lastProbeAllNanos)) {
                 probeReplicasAgain(server.key);
             }
         }
@@ -447,7 +454,7 @@ final class ProbedServers {
                     && server.statusReadNanos() >= lastProbeAllNanos
                     && roles().primariesOf().getOrDefault(server.key, Set.of()).contains(primary)) {
                 IntStream.range(0, config.databaseMetrics().size())
-                        .filter(metric -> ServerSettings.isLagByPosition(config, metric))
+                        .filter(metric -> ServerSettings.measuresLagByPosition(config, metric))
                         .forEach(metric -> server.schedule.probeAt(metric, nowNanos));
                 server.loop.wakeAt(nowNanos);
             }
@@ -460,11 +467,11 @@ final class ProbedServers {
     void recomputeTopology() {
         long beganNanos = moments.now().nanos();
         probedServers.forEach((address, server) -> {
-            if (server.status() != null) {
-                server.recordUpstreamServerIds(idsOfServerAndSource(address, server.status()));
+            if (server.replicationStatus() != null) {
+                server.recordUpstreamServerIds(idsOfServerAndSource(address, server.replicationStatus()));
             }
         });
-        adoptTopology(topology.recompute(storeFacts()));
+        applyNewTopology(topology.recompute(clusterServers()));
         isTopologyOutdated = false;
         long nowNanos = moments.now().nanos();
         nextTopologyNanos = probedServers.size() > LARGE_STORE_SERVERS
@@ -485,9 +492,9 @@ final class ProbedServers {
             origins.add(new ServerId(source.id(), source.address().toString()));
             ProbedServer probed = probedServers.get(source.address());
             if (probed != null
-                    && probed.status() != null
-                    && probed.status().id().equals(source.id())) {
-                origins.add(probed.status().serverIdentity());
+                    && probed.replicationStatus() != null
+                    && probed.replicationStatus().id().equals(source.id())) {
+                origins.add(probed.replicationStatus().serverIdentity());
             }
         }
         origins.removeIf(origin -> origin.id().isEmpty());
@@ -505,7 +512,7 @@ final class ProbedServers {
         return hasChanged && needsTopology;
     }
 
-    private void adoptTopology(Topology found) {
+    private void applyNewTopology(Topology found) {
         Topology previous = topology;
         ReplicationRoles before = roles();
         topology = found;
@@ -524,10 +531,10 @@ final class ProbedServers {
                     || (found.isWritableRelay(key) && !previous.isWritableRelay(key))
                     || (latest.movedAddresses().contains(key)
                             && !before.movedAddresses().contains(key))) {
-                server.probeAt(nowNanos);
+                server.scheduleProbeAt(nowNanos);
             }
             if (!found.needsPositionProbe(key)) {
-                server.forgetWritability();
+                server.forgetThatServerIsWritable();
             }
             server.loop.setHighPriority(latest.primariesOf().size() > LARGE_STORE_SERVERS && latest.isPrimary(key));
         });
@@ -539,9 +546,9 @@ final class ProbedServers {
      */
     void inheritFrom(ProbedServers before) {
         isDiscoveryDown = before.isDiscoveryDown;
-        topology = before.topology.carryOverReload();
+        topology = before.topology.copyForConfigReload();
         positions.inheritFrom(before.positions);
-        before.probedServers.forEach((key, server) -> stateBeforeReload.put(key, server.retainedState()));
+        before.probedServers.forEach((key, server) -> stateBeforeReload.put(key, server.stateToKeepOnReload()));
     }
 
     /**
@@ -550,7 +557,7 @@ final class ProbedServers {
      */
     void setDiscoveryDown(boolean isDown) {
         if (isDiscoveryDown && !isDown) {
-            probedServers.values().forEach(ProbedServer::confirmMembership);
+            probedServers.values().forEach(ProbedServer::acceptAsStoreMember);
         }
         isDiscoveryDown = isDown;
     }
@@ -562,7 +569,8 @@ final class ProbedServers {
         histories = probedServers.values().stream()
                 .filter(ProbedServer::hasUniqueServerId)
                 .collect(Collectors.toMap(
-                        server -> Objects.requireNonNull(server.status()).serverIdentity(),
+                        server -> Objects.requireNonNull(server.replicationStatus())
+                                .serverIdentity(),
                         ProbedServer::writeHistory,
                         (one, other) -> one));
         updateProbeLoops();

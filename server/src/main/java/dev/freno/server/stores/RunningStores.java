@@ -121,7 +121,7 @@ public final class RunningStores implements AutoCloseable {
     public synchronized void start(List<StoreConfig> stores) {
         configured = indexByKey(stores);
         serving.putAll(startStores(buildStores(stores), List.of()));
-        publishServedStores();
+        updateStoreRegistry();
         var _ = thread.scheduleWithFixedDelay(this::runTimers, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
@@ -159,17 +159,17 @@ public final class RunningStores implements AutoCloseable {
                         .config()
                         .equals(configured.get(next.store().key())),
                 removedStores);
-        moveMatchingStores(serving, this::isObsolete, removedStores);
+        moveMatchingStores(serving, this::isStoreObsolete, removedStores);
         serving.values().forEach(running -> running.store().retryRefusedLogins());
         pending.values().forEach(running -> running.store().retryRefusedLogins());
         Map<StoreKey, StartedStore> startedStores = startStores(newStores, removedStores);
         pending.putAll(startedStores);
-        publishServedStores();
+        updateStoreRegistry();
         stopStores(removedStores);
         for (StartedStore next : startedStores.values()) {
-            var _ = next.firstReadings().thenRun(this::scheduleServeReadyStores);
+            var _ = next.firstReadings().thenRun(this::scheduleStoreActivation);
         }
-        scheduleServeReadyStores(); // a new store may have been waiting for a required store that is now removed
+        scheduleStoreActivation(); // a new store may have been waiting for a required store that is now removed
         return describeChanges(before, configured);
     }
 
@@ -216,7 +216,7 @@ public final class RunningStores implements AutoCloseable {
         for (StoreConfig store : stores) {
             try {
                 LiveStore live =
-                        new LiveStore(store.spec(), services.dormancy().newReadingsTracker(store, now.nanos()));
+                        new LiveStore(store.spec(), services.dormancy().newOnDemandProbing(store, now.nanos()));
                 newStores.add(new RunningStore(store, live, services.shared()));
                 // Create the store's host discovery only to validate its settings, such as a certificate file.
                 var _ = services.sources().apply(store.source());
@@ -263,7 +263,7 @@ public final class RunningStores implements AutoCloseable {
      */
     static Duration firstReadingsTimeout(StoreConfig store) {
         double highest = store.spec().metrics().stream()
-                .filter(MetricSpec::isAgeOfLastWrite)
+                .filter(MetricSpec::measuresAgeOfLastWrite)
                 .mapToDouble(MetricSpec::threshold)
                 .max()
                 .orElse(0);
@@ -296,7 +296,7 @@ public final class RunningStores implements AutoCloseable {
             return before.hosts();
         }
         return services.inventory()
-                .watchStore(
+                .startDiscoveryForStore(
                         store.key(),
                         services.sources().apply(source),
                         store,
@@ -304,9 +304,9 @@ public final class RunningStores implements AutoCloseable {
                         before == null ? null : before.hosts());
     }
 
-    private void scheduleServeReadyStores() {
+    private void scheduleStoreActivation() {
         try {
-            thread.execute(this::serveReadyStores);
+            thread.execute(this::activateReadyStores);
         } catch (RejectedExecutionException closed) {
             LOG.debug("closed meanwhile", closed);
         }
@@ -316,10 +316,10 @@ public final class RunningStores implements AutoCloseable {
      * Switches checks over to all reloaded stores that have their first readings, in one step, and stops the stores
      * that they replace.
      */
-    private synchronized void serveReadyStores() {
+    private synchronized void activateReadyStores() {
         List<StartedStore> ready = new ArrayList<>();
         List<StartedStore> removedStores = new ArrayList<>();
-        if (moveMatchingStores(pending, this::isReadyToServe, ready)) {
+        if (moveMatchingStores(pending, this::isReadyToAnswerChecks, ready)) {
             for (StartedStore next : ready) {
                 if (next.replaced() != null) {
                     next.store().takeOverChecksFrom(next.replaced().store());
@@ -330,9 +330,9 @@ public final class RunningStores implements AutoCloseable {
                     removedStores.add(replaced);
                 }
             }
-            publishServedStores();
-            if (moveMatchingStores(serving, this::isObsolete, removedStores)) {
-                publishServedStores();
+            updateStoreRegistry();
+            if (moveMatchingStores(serving, this::isStoreObsolete, removedStores)) {
+                updateStoreRegistry();
             }
             stopStores(removedStores);
         }
@@ -343,7 +343,7 @@ public final class RunningStores implements AutoCloseable {
      * stores that it depends on, must have probed their hosts once. If the reload moves the role of fallback store (for
      * unknown store names) to another store, that store must be ready, too.
      */
-    private boolean isReadyToServe(StartedStore next) {
+    private boolean isReadyToAnswerChecks(StartedStore next) {
         StartedStore present = serving.get(next.key());
         return next.firstReadings().isDone()
                 && (present == null
@@ -352,14 +352,14 @@ public final class RunningStores implements AutoCloseable {
                                 .allMatch(other -> other.firstReadings().isDone()))
                 && next.store().config().spec().policy().required().stream()
                         .map(pending::get)
-                        .allMatch(required -> required == null || isReadyToServe(required));
+                        .allMatch(required -> required == null || isReadyToAnswerChecks(required));
     }
 
     /**
      * Returns whether a store can be stopped after a reload: it was removed from the configuration, no running store
      * depends on it, and it is no longer needed to answer checks for unknown store names.
      */
-    private boolean isObsolete(StartedStore old) {
+    private boolean isStoreObsolete(StartedStore old) {
         if (configured.containsKey(old.key())) {
             return false;
         }
@@ -381,7 +381,7 @@ public final class RunningStores implements AutoCloseable {
                 .filter(store -> store.isFallback() && store.key().type().equals(type));
     }
 
-    private void publishServedStores() {
+    private void updateStoreRegistry() {
         services.stores()
                 .replaceStores(
                         serving.values().stream()
@@ -408,7 +408,7 @@ public final class RunningStores implements AutoCloseable {
         }
         StoreRegistry stores = services.stores();
         LiveStore live = found.store().liveStore();
-        Map<StoreKey, StoreState> required = new HashMap<>(stores.requiredStates(live));
+        Map<StoreKey, StoreState> required = new HashMap<>(stores.statesOfRequiredStores(live));
         Moment now = services.shared().moments().now();
         required.replaceAll((key, state) -> {
             StartedStore other = serving.get(key);
@@ -426,7 +426,7 @@ public final class RunningStores implements AutoCloseable {
     }
 
     /** Returns the stores that answer checks at present. Thread-safe. */
-    public List<RunningStore> servedStores() {
+    public List<RunningStore> activeStores() {
         return serving.values().stream().map(StartedStore::store).toList();
     }
 

@@ -40,7 +40,7 @@ class ConfigFilesTest {
 
     @Test
     void usual_isTheSystemsFileThenTheLocalOne() {
-        assertThat(ConfigSources.DEFAULT.readConfigFiles())
+        assertThat(ConfigSources.DEFAULT.files())
                 .containsExactly(Path.of("/etc/freno.conf.json"), Path.of("conf/freno.conf.json"));
         assertThat(ConfigSources.DEFAULT.mustExist()).isFalse();
     }

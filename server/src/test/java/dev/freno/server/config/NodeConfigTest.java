@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
-import dev.freno.core.store.QuantityKind;
+import dev.freno.core.store.MetricUnitKind;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.lab.LabCertificates;
@@ -116,7 +116,7 @@ class NodeConfigTest {
                                         "default",
                                         1,
                                         1_700_000_000L,
-                                        QuantityKind.AGE,
+                                        MetricUnitKind.AGE,
                                         false,
                                         MetricSpec.ProbeTarget.REPLICAS)),
                                 IgnoreRules.NONE),

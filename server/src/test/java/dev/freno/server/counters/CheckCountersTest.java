@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.CheckRequest;
-import dev.freno.core.check.MetricFinding;
-import dev.freno.core.check.Verdict;
+import dev.freno.core.check.CheckVerdict;
+import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreKey;
@@ -25,14 +25,14 @@ import org.junit.jupiter.api.Test;
 
 /** D39: apps and stores are named by clients, and each name used to cost a dozen counters for ever. */
 class CheckCountersTest {
-    private static final Verdict ALLOWED =
-            new Verdict.ByMetrics(CheckReason.OK, finding(CheckReason.OK), List.of(finding(CheckReason.OK)));
-    private static final Verdict FAILED = new Verdict.ByMetrics(
+    private static final CheckVerdict ALLOWED =
+            new CheckVerdict.MetricsVerdict(CheckReason.OK, finding(CheckReason.OK), List.of(finding(CheckReason.OK)));
+    private static final CheckVerdict FAILED = new CheckVerdict.MetricsVerdict(
             CheckReason.NO_HOSTS, finding(CheckReason.NO_HOSTS), List.of(finding(CheckReason.NO_HOSTS)));
-    private static final Verdict UNKNOWN = new Verdict.UnknownStore(0, false);
+    private static final CheckVerdict UNKNOWN = new CheckVerdict.UnknownStore(0, false);
 
-    private static MetricFinding finding(CheckReason reason) {
-        return new MetricFinding("default", reason, 0, 1, null, MetricFinding.NO_AGE, null);
+    private static MetricCheckResult finding(CheckReason reason) {
+        return new MetricCheckResult("default", reason, 0, 1, null, MetricCheckResult.NO_AGE, null);
     }
 
     private CheckCounters counters(int stores) {
@@ -54,7 +54,7 @@ class CheckCountersTest {
         return vars;
     }
 
-    private static void count(CheckCounters counters, String app, String store, Verdict verdict) {
+    private static void count(CheckCounters counters, String app, String store, CheckVerdict verdict) {
         counters.count(CheckRequest.writeCheck(app, "mysql", store), verdict);
     }
 
@@ -132,7 +132,7 @@ class CheckCountersTest {
     @Test
     void count_ofAStoreThatIsExcused_isNoError() {
         CheckCounters counters = counters(1);
-        count(counters, "a", "gone", new Verdict.UnknownStore(0, true));
+        count(counters, "a", "gone", new CheckVerdict.UnknownStore(0, true));
 
         assertThat(vars(counters))
                 .containsEntry("check.a.unknown.total", 1L)
@@ -262,7 +262,7 @@ class CheckCountersTest {
     void reader_whenCalledAgain_areOnlyWhatCameSince() {
         CheckCounters counters = counters(1);
         count(counters, "a", "s0", ALLOWED);
-        Consumer<CheckCountConsumer> checks = counters.newDeltaReader();
+        Consumer<CheckCountConsumer> checks = counters.newCountDeltaReader();
         count(counters, "a", "s0", ALLOWED);
         count(counters, "a", "s0", FAILED);
         count(counters, "b", "made-up", UNKNOWN);

@@ -2,7 +2,7 @@ package dev.freno.server.counters;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricReading;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.Rules;
 import dev.freno.core.store.IgnoreRules;
@@ -48,7 +48,7 @@ class NodeCountersTest {
         private @Nullable String leader = "other";
 
         @Override
-        public boolean isLeading() {
+        public boolean isLeader() {
             return false;
         }
 
@@ -87,7 +87,7 @@ class NodeCountersTest {
         MetricSpec metric = new MetricSpec("default", 1, Duration.ofHours(1).toNanos());
         LiveStore live = new LiveStore(new StoreSpec(new StoreKey("mysql", name), List.of(metric), IgnoreRules.NONE));
         live.setHosts(List.of(HOST), at(0));
-        live.recordReading(HOST, 0, new Reading.Value(0.5, 0), at(0));
+        live.recordReading(HOST, 0, new MetricReading.Value(0.5, 0), at(0));
         return live;
     }
 

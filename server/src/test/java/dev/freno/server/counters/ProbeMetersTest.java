@@ -2,7 +2,7 @@ package dev.freno.server.counters;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.FailureKind;
+import dev.freno.core.reading.ProbeFailureKind;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -14,7 +14,7 @@ class ProbeMetersTest {
         meters.latency().setListener(heard::addAndGet);
 
         meters.countSuccess(7);
-        meters.countFailure(FailureKind.CONNECT);
+        meters.countFailure(ProbeFailureKind.CONNECT);
 
         assertThat(heard).hasValue(7);
         assertThat(CollectedMetrics.collect(meters::writeMetrics))

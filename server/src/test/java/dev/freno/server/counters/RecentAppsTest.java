@@ -3,7 +3,7 @@ package dev.freno.server.counters;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.time.Moment;
-import dev.freno.server.responses.LastCheck;
+import dev.freno.server.responses.LastAppCheck;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
@@ -25,10 +25,10 @@ class RecentAppsTest {
     void saw_again_movesTheTime() {
         saw("a", "10.0.0.1");
         advance(Duration.ofMinutes(3));
-        assertThat(recent.lastChecksByClient(0)).containsEntry("a/10.0.0.1", new LastCheck(1_000_000, 3));
+        assertThat(recent.lastChecksByClient(0)).containsEntry("a/10.0.0.1", new LastAppCheck(1_000_000, 3));
 
         saw("a", "10.0.0.1");
-        assertThat(recent.lastChecksByClient(0)).containsEntry("a/10.0.0.1", new LastCheck(1_000_180, 0));
+        assertThat(recent.lastChecksByClient(0)).containsEntry("a/10.0.0.1", new LastAppCheck(1_000_180, 0));
     }
 
     @Test

@@ -3,9 +3,9 @@ package dev.freno.server.events;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.check.CheckReason;
-import dev.freno.core.check.MetricFinding;
-import dev.freno.core.reading.FailureKind;
+import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.reading.KnownProblem;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.RuleCommand;
@@ -32,8 +32,8 @@ class EventTest {
         return new InstanceKey("r" + number, 3306);
     }
 
-    private static MetricFinding finding(CheckReason reason, double value, @Nullable FailureKind failure) {
-        return new MetricFinding("lag", reason, value, 1, REPLICA, 0, failure);
+    private static MetricCheckResult finding(CheckReason reason, double value, @Nullable ProbeFailureKind failure) {
+        return new MetricCheckResult("lag", reason, value, 1, REPLICA, 0, failure);
     }
 
     @Test
@@ -56,7 +56,7 @@ class EventTest {
     @Test
     void of_whenAHostGivesNoValue_saysWhy() {
         Event refuses =
-                new Event.StoreRefusesWrites(MAIN, finding(CheckReason.PROBE_FAILED, 0, FailureKind.TIMEOUT), "s");
+                new Event.StoreRefusesWrites(MAIN, finding(CheckReason.PROBE_FAILED, 0, ProbeFailureKind.TIMEOUT), "s");
 
         assertThat(refuses.text())
                 .isEqualTo("mysql/main1 refuses writes: r1:3306 has no value of lag: no answer in time");
@@ -68,14 +68,15 @@ class EventTest {
         ReadingExplanation why =
                 new ReadingExplanation("Too many connections for user 'ann'", KnownProblem.NO_CONNECTION_LEFT);
 
-        assertThat(new Event.HostFails(MAIN, REPLICA, "default", FailureKind.AUTH, why).publicText("n1"))
+        assertThat(new Event.HostFails(MAIN, REPLICA, "default", ProbeFailureKind.AUTH, why).publicText("n1"))
                 .isEqualTo("mysql/main1: r1:3306 has no value: access denied (the server or freno's account has"
                         + " reached its connection limit)");
     }
 
     @Test
     void of_whenNoHostIsBehindIt_saysTheReason() {
-        MetricFinding none = new MetricFinding("lag", CheckReason.NO_HOSTS, 0, 1, null, MetricFinding.NO_AGE, null);
+        MetricCheckResult none =
+                new MetricCheckResult("lag", CheckReason.NO_HOSTS, 0, 1, null, MetricCheckResult.NO_AGE, null);
 
         assertThat(new Event.StoreRefusesWrites(MAIN, none, null).text())
                 .isEqualTo("mysql/main1 refuses writes: no hosts");

@@ -51,7 +51,7 @@ public abstract class GroupContract {
 
     protected final Group leading() throws Exception {
         Group group = opened();
-        eventually("the node leads", group::isLeading);
+        eventually("the node leads", group::isLeader);
         return group;
     }
 
@@ -114,7 +114,7 @@ public abstract class GroupContract {
 
         assertThat(submit(group, command)).isEqualTo(new CommandResult.Committed());
 
-        assertThat(group.rules()).isEqualTo(Rules.NONE.apply(command).rules());
+        assertThat(group.rules()).isEqualTo(Rules.NONE.applyCommand(command).rules());
         eventually("the listener hears", () -> listener.rules().equals(group.rules()));
     }
 
@@ -212,7 +212,7 @@ public abstract class GroupContract {
         group.close();
         group.close();
 
-        assertThat(group.isLeading()).isFalse();
+        assertThat(group.isLeader()).isFalse();
         assertThat(group.status().leading()).isFalse();
         assertThat(group.status().healthy()).isFalse();
         eventually(

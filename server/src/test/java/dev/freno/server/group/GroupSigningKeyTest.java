@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.server.config.GroupSecret;
-import dev.freno.server.group.GroupSigningKey.Purpose;
+import dev.freno.server.group.GroupSigningKey.KeyPurpose;
 import org.junit.jupiter.api.Test;
 
 class GroupSigningKeyTest {
     private static final GroupSecret SECRET = new GroupSecret(new byte[GroupSecret.LENGTH]);
 
-    private static GroupSigningKey key(Purpose purpose) {
+    private static GroupSigningKey key(KeyPurpose purpose) {
         return new GroupSigningKey(SECRET, purpose);
     }
 
@@ -20,21 +20,21 @@ class GroupSigningKeyTest {
 
     @Test
     void isSigned_whenAnotherNodeWithTheSecretHasSigned_holds() {
-        String signature = key(Purpose.HTTP_ANSWER).sign(bytes("200"), bytes("body"));
-        assertThat(key(Purpose.HTTP_ANSWER).isValidSignature(signature, bytes("200"), bytes("body")))
+        String signature = key(KeyPurpose.HTTP_ANSWER).sign(bytes("200"), bytes("body"));
+        assertThat(key(KeyPurpose.HTTP_ANSWER).isValidSignature(signature, bytes("200"), bytes("body")))
                 .isTrue();
     }
 
     @Test
     void isSigned_whenAnythingDiffers_doesNotHold() {
-        String signature = key(Purpose.HTTP_ANSWER).sign(bytes("ab"), bytes("c"));
-        assertThat(key(Purpose.HTTP_ANSWER).isValidSignature(signature, bytes("a"), bytes("bc")))
+        String signature = key(KeyPurpose.HTTP_ANSWER).sign(bytes("ab"), bytes("c"));
+        assertThat(key(KeyPurpose.HTTP_ANSWER).isValidSignature(signature, bytes("a"), bytes("bc")))
                 .isFalse();
-        assertThat(key(Purpose.HTTP_REQUEST).isValidSignature(signature, bytes("ab"), bytes("c")))
+        assertThat(key(KeyPurpose.HTTP_REQUEST).isValidSignature(signature, bytes("ab"), bytes("c")))
                 .isFalse();
         byte[] other = new byte[GroupSecret.LENGTH];
         other[0] = 1;
-        assertThat(new GroupSigningKey(new GroupSecret(other), Purpose.HTTP_ANSWER)
+        assertThat(new GroupSigningKey(new GroupSecret(other), KeyPurpose.HTTP_ANSWER)
                         .isValidSignature(signature, bytes("ab"), bytes("c")))
                 .isFalse();
     }

@@ -58,7 +58,7 @@ class NodeMessageSignerTest {
     @Test
     void proofs_ofTheFirstRelease_areUnderstoodAndMadeTheSame() {
         String proof = "17:run.0 S3A4CnwsPRa2wxguS-mKn0zYAN-Yj0XEE3B15nvvihU";
-        assertThat(node.verifyRequest(REQUEST, proof)).isEqualTo(new NodeMessageSigner.RequestStamp(17, "run.0"));
+        assertThat(node.verifyRequest(REQUEST, proof)).isEqualTo(new NodeMessageSigner.TimestampAndNonce(17, "run.0"));
         assertThat(node.signResponse(ANSWER, REQUEST, proof)).isEqualTo("xiOOD5XxV_IX8SiYTbZbLxFmRvFKZ2igb-HNjsVtR3I");
     }
 
@@ -74,8 +74,8 @@ class NodeMessageSignerTest {
                 CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(golden));
 
         assertThat(NodeCertificate.subjectName(certificate)).isEqualTo("n1.example:10008");
-        assertThat(NodeCertificate.isTaggedWithSecret(
-                        certificate, new GroupSigningKey(secret, GroupSigningKey.Purpose.RAFT_CERTIFICATE)))
+        assertThat(NodeCertificate.wasCreatedWithSecret(
+                        certificate, new GroupSigningKey(secret, GroupSigningKey.KeyPurpose.RAFT_CERTIFICATE)))
                 .isTrue();
     }
 }

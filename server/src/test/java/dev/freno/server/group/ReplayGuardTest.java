@@ -15,7 +15,7 @@ class ReplayGuardTest {
     }
 
     private ReplayCheckResult use(long signed, String name, long now) {
-        return used.acceptOnce(new NodeMessageSigner.RequestStamp(signed, name), at(now));
+        return used.acceptOnce(new NodeMessageSigner.TimestampAndNonce(signed, name), at(now));
     }
 
     @Test
@@ -37,9 +37,9 @@ class ReplayGuardTest {
     void stamp_whenTheClockWasSetBackSinceTheStart_isGood() {
         long right = START - 500_000;
         Moment now = new Moment((START + 1_000) * 1_000_000, right);
-        assertThat(used.acceptOnce(new NodeMessageSigner.RequestStamp(right, "a"), now))
+        assertThat(used.acceptOnce(new NodeMessageSigner.TimestampAndNonce(right, "a"), now))
                 .isEqualTo(ReplayCheckResult.TAKEN);
-        assertThat(used.acceptOnce(new NodeMessageSigner.RequestStamp(right - 1_001, "b"), now))
+        assertThat(used.acceptOnce(new NodeMessageSigner.TimestampAndNonce(right - 1_001, "b"), now))
                 .isEqualTo(ReplayCheckResult.OTHER_TIME);
     }
 

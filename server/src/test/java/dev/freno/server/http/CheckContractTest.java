@@ -2,7 +2,7 @@ package dev.freno.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricReading;
 import dev.freno.core.rules.AppName;
 import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.RuleCommand;
@@ -50,7 +50,7 @@ class CheckContractTest {
     @Test
     void check_ofSeveralMetricsThatAllow_hasTheLagAsItsValue() throws Exception {
         var now = node.moments.now();
-        node.stores.two.recordReading(TestStores.HOST, 1, Reading.ofMeasurement(190, now.nanos()), now);
+        node.stores.two.recordReading(TestStores.HOST, 1, MetricReading.ofMeasurement(190, now.nanos()), now);
         assertThat(node.get("/check/app/mysql/two").body())
                 .startsWith("{\"StatusCode\":200,\"Value\":0.25,\"Threshold\":1,")
                 .contains("\"Value\":190");

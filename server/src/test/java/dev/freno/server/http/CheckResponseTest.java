@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /** The node writes the response to a check without {@link CheckResponse}, so the keys of the two are compared here. */
 class CheckResponseTest {
     private static CheckResponse check(TestNode node) throws Exception {
-        return CheckResponse.read(Objects.requireNonNull(
+        return CheckResponse.fromJson(Objects.requireNonNull(
                 JsonFields.parseOrNull(node.get("/check/archiver/mysql/over").body())));
     }
 

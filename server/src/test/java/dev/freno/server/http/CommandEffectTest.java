@@ -67,7 +67,7 @@ class CommandEffectTest {
     @ParameterizedTest
     @ValueSource(strings = {"throttle", "exempt"})
     void command_aboutANameThatTwoStoresHave_warns(String verb) throws IOException {
-        List<LiveStore> stores = new ArrayList<>(node.served.all());
+        List<LiveStore> stores = new ArrayList<>(node.served.allStores());
         stores.add(new LiveStore(new StoreSpec(
                 new StoreKey("postgresql", "ok"), List.of(new MetricSpec("lag", 1, 1)), IgnoreRules.NONE)));
         node.served.replaceStores(stores);

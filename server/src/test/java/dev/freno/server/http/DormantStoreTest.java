@@ -2,8 +2,8 @@ package dev.freno.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.lab.Eventually;
 import dev.freno.server.http.RawHttpClient.Response;
 import dev.freno.server.stores.check.DormancySettings;
@@ -51,7 +51,7 @@ class DormantStoreTest {
         reading.stores.ok.recordReading(
                 TestStores.HOST,
                 0,
-                Reading.ofMeasurement(value, reading.moments.now().nanos()),
+                MetricReading.ofMeasurement(value, reading.moments.now().nanos()),
                 reading.moments.now());
     }
 
@@ -88,8 +88,8 @@ class DormantStoreTest {
         node.stores.ok.recordReading(
                 TestStores.HOST,
                 0,
-                new Reading.Failure(
-                        FailureKind.CONNECT, "refused", node.moments.now().nanos()),
+                new MetricReading.Failure(
+                        ProbeFailureKind.CONNECT, "refused", node.moments.now().nanos()),
                 node.moments.now());
         assertThat(answer.join().status()).isEqualTo(500);
         assertThat(answer.join().body()).contains("PROBE_FAILED");
@@ -99,10 +99,10 @@ class DormantStoreTest {
     void check_whenNobodyAnswersWithinTheLimit_isRefusedAsStale() {
         CompletableFuture<Response> answer = waiting("GET", CHECK);
         node.moments.advance(Duration.ofSeconds(4));
-        node.stores.ok.reviewExpiredReadings(node.moments.now());
+        node.stores.ok.reaggregateIfReadingsExpired(node.moments.now());
         assertThat(answer).isNotDone();
         node.moments.advance(Duration.ofSeconds(1));
-        node.stores.ok.reviewExpiredReadings(node.moments.now());
+        node.stores.ok.reaggregateIfReadingsExpired(node.moments.now());
         assertThat(answer.join().status()).isEqualTo(500);
         assertThat(answer.join().body()).contains("STALE");
     }
@@ -208,7 +208,7 @@ class DormantStoreTest {
         assertThat(node.get("/throttle-app/banned").status()).isEqualTo(200);
         assertThat(node.get("/check/banned/mysql/ok").body()).contains("APP_DENIED");
         assertThat(node.get("/check//mysql/ok").body()).contains("NO_APP");
-        node.stores.ok.blockLowPriority(node.moments.now().nanos());
+        node.stores.ok.blockLowPriorityChecks(node.moments.now().nanos());
         assertThat(node.get(CHECK + "?p=low").body()).contains("LOW_PRIORITY");
         assertThat(alarms).hasValue(1);
     }
@@ -238,7 +238,7 @@ class DormantStoreTest {
     @Test
     void explain_whileDormantAndStale_judgesTheLastValue() throws IOException {
         node.moments.advance(Duration.ofSeconds(5));
-        node.stores.ok.reviewExpiredReadings(node.moments.now());
+        node.stores.ok.reaggregateIfReadingsExpired(node.moments.now());
         assertThat(node.get("/explain/app/mysql/ok").body())
                 .startsWith(
                         "{\"StatusCode\":200,\"Reason\":\"OK\",\"Text\":\"app may write to ok now: replica-1:3306 is 0.30 s"
@@ -253,7 +253,7 @@ class DormantStoreTest {
     @Test
     void healthCheck_whileDormantAndStale_isNotCounted() {
         node.moments.advance(Duration.ofSeconds(5));
-        node.stores.ok.reviewExpiredReadings(node.moments.now());
+        node.stores.ok.reaggregateIfReadingsExpired(node.moments.now());
         node.counters.healthMonitor().checkAllStores(node.moments.now());
         assertThat(node.metricValue("check.freno.mysql.ok.total")).isZero();
         assertThat(node.metricValue("check.freno.mysql.over.total")).isEqualTo(1);

@@ -2,7 +2,7 @@ package dev.freno.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricReading;
 import dev.freno.lab.Eventually;
 import dev.freno.server.http.RawHttpClient.Response;
 import java.time.Duration;
@@ -131,7 +131,10 @@ class ExemptionTest {
 
         node.moments.advance(Duration.ofMillis(1_100));
         node.stores.over.recordReading(
-                TestStores.HOST, 0, Reading.ofMeasurement(5, node.moments.now().nanos()), node.moments.now());
+                TestStores.HOST,
+                0,
+                MetricReading.ofMeasurement(5, node.moments.now().nanos()),
+                node.moments.now());
         assertThat(status("/check/other/mysql/over?p=low")).isEqualTo(429);
         assertThat(status("/check/archiver/mysql/over")).isEqualTo(200);
         assertThat(status("/check/other/mysql/over?p=low")).isEqualTo(417);

@@ -43,7 +43,7 @@ public final class FakeGroup implements Group {
     }
 
     @Override
-    public boolean isLeading() {
+    public boolean isLeader() {
         return leading;
     }
 
@@ -64,7 +64,7 @@ public final class FakeGroup implements Group {
         }
         while (true) {
             Rules before = rules.get();
-            Rules.ApplyResult change = before.apply(command);
+            Rules.ApplyResult change = before.applyCommand(command);
             String refusal = change.refusal();
             if (refusal != null) {
                 return CompletableFuture.completedFuture(new CommandResult.Refused(refusal));

@@ -3,7 +3,7 @@ package dev.freno.server.http;
 import static dev.freno.lab.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricReading;
 import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.RuleOrigin;
@@ -125,7 +125,7 @@ class FastCheckHandlerTest {
     /** A client that asked on over one connection was counted under "unknown" after its store had been configured. */
     @Test
     void check_whenItsStoreIsServedLater_isCountedForItFromThenOn() throws IOException {
-        List<LiveStore> stores = fast.served.all();
+        List<LiveStore> stores = fast.served.allStores();
         fast.served.replaceStores(List.of());
         try (RawHttpClient client = new RawHttpClient(fast.port)) {
             assertThat(client.send(ASK).receive(false).status()).isEqualTo(404);
@@ -368,7 +368,8 @@ class FastCheckHandlerTest {
             if (isRead) {
                 Moment now = node.moments.now();
                 node.stores.feedFreshReadings(now);
-                node.stores.equal.recordReading(TestStores.HOST, 0, Reading.ofMeasurement(value, now.nanos()), now);
+                node.stores.equal.recordReading(
+                        TestStores.HOST, 0, MetricReading.ofMeasurement(value, now.nanos()), now);
             }
         }
     }

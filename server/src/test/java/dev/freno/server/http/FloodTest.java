@@ -123,7 +123,7 @@ class FloodTest {
     void resets_areToldInOneLine() throws Exception {
         try (TestNode node = new TestNode();
                 CapturedLog others = new CapturedLog(ConnectionBase.class);
-                CapturedLog log = new CapturedLog(FailureLog.class)) {
+                CapturedLog log = new CapturedLog(HttpFailureLog.class)) {
             for (String sent : List.of("", "GET /lb-", "GET /help HTTP/1.1\r\nHost: freno\r\n\r\n".repeat(20))) {
                 for (int i = 0; i < 100; i++) {
                     try (RawHttpClient client = new RawHttpClient(node.port)) {

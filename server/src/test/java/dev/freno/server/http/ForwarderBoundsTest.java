@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.server.access.Caller;
 import dev.freno.server.config.AccessLevel;
 import dev.freno.server.config.NodeConfig;
-import dev.freno.server.counters.ForwardMeters;
-import dev.freno.server.counters.ForwardMeters.ForwardedRequestKind;
+import dev.freno.server.counters.ForwardedRequestMeters;
+import dev.freno.server.counters.ForwardedRequestMeters.ForwardedRequestKind;
 import dev.freno.server.http.nodes.ForwardRequest;
+import dev.freno.server.http.nodes.ForwardingProtocol;
 import dev.freno.server.http.nodes.LeaderForwarder;
-import dev.freno.server.http.nodes.LeaderForwarder.Result;
-import dev.freno.server.http.nodes.NodeProtocol;
+import dev.freno.server.http.nodes.LeaderForwarder.ForwardingResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -42,10 +42,10 @@ class ForwarderBoundsTest {
                 vertx,
                 group,
                 TestNode.config(NodeConfig.FollowerRequestMode.FORWARD),
-                new NodeProtocol(group, List.of(), null, new ManualMoments()),
+                new ForwardingProtocol(group, List.of(), null, new ManualMoments()),
                 new ManualMoments(),
-                new ForwardMeters(),
-                new LeaderForwarder.Limits(2, 5, 3, 2));
+                new ForwardedRequestMeters(),
+                new LeaderForwarder.ForwardingLimits(2, 5, 3, 2));
         group.leader = "leader";
     }
 
@@ -62,9 +62,9 @@ class ForwarderBoundsTest {
         return done.orTimeout(60, TimeUnit.SECONDS).join();
     }
 
-    private List<Future<Result>> pass(ForwardedRequestKind kind, int count) {
+    private List<Future<ForwardingResult>> pass(ForwardedRequestKind kind, int count) {
         return onLoop(() -> {
-            List<Future<Result>> passed = new ArrayList<>();
+            List<Future<ForwardingResult>> passed = new ArrayList<>();
             for (int i = 0; i < count; i++) {
                 passed.add(forwarder.forward(new ForwardRequest(
                         kind == ForwardedRequestKind.COMMAND ? AccessLevel.OPERATE : AccessLevel.ASK,
@@ -82,11 +82,11 @@ class ForwarderBoundsTest {
 
     @Test
     void pass_whenTooManyAreUnderWay_saysSoAtOnce() {
-        List<Future<Result>> checks = pass(ForwardedRequestKind.CHECK, 6);
-        List<Future<Result>> commands = pass(ForwardedRequestKind.COMMAND, 4);
+        List<Future<ForwardingResult>> checks = pass(ForwardedRequestKind.CHECK, 6);
+        List<Future<ForwardingResult>> commands = pass(ForwardedRequestKind.COMMAND, 4);
 
-        assertThat(checks.getLast().result()).isEqualTo(new Result.Busy());
-        assertThat(commands.getLast().result()).isEqualTo(new Result.Busy());
+        assertThat(checks.getLast().result()).isEqualTo(new ForwardingResult.TooManyRequests());
+        assertThat(commands.getLast().result()).isEqualTo(new ForwardingResult.TooManyRequests());
         assertThat(checks.subList(0, 5)).noneMatch(Future::isComplete);
         assertThat(commands.subList(0, 3)).noneMatch(Future::isComplete);
         leader.awaitRequests(4);
@@ -97,8 +97,8 @@ class ForwarderBoundsTest {
     void pass_whileThereIsNoLeader_isBoundedJustSo() {
         pass(ForwardedRequestKind.CHECK, 1);
         group.leader = null;
-        List<Future<Result>> checks = pass(ForwardedRequestKind.CHECK, 5);
-        assertThat(checks.getLast().result()).isEqualTo(new Result.Busy());
+        List<Future<ForwardingResult>> checks = pass(ForwardedRequestKind.CHECK, 5);
+        assertThat(checks.getLast().result()).isEqualTo(new ForwardingResult.TooManyRequests());
         assertThat(checks.subList(0, 4)).noneMatch(Future::isComplete);
     }
 
@@ -106,7 +106,7 @@ class ForwarderBoundsTest {
     @Test
     void pass_whenTheNodeHasJustStarted_waitsForItsFirstLeader() {
         group.leader = null;
-        Future<Result> check = pass(ForwardedRequestKind.CHECK, 1).getFirst();
+        Future<ForwardingResult> check = pass(ForwardedRequestKind.CHECK, 1).getFirst();
         assertThat(check.isComplete()).isFalse();
         group.leader = "leader";
         leader.awaitRequests(1);
@@ -114,19 +114,20 @@ class ForwarderBoundsTest {
 
     @Test
     void close_endsWhatIsUnderWayAndWhatComesLater() {
-        List<Future<Result>> checks = pass(ForwardedRequestKind.CHECK, 5);
-        List<Future<Result>> commands = pass(ForwardedRequestKind.COMMAND, 3);
+        List<Future<ForwardingResult>> checks = pass(ForwardedRequestKind.CHECK, 5);
+        List<Future<ForwardingResult>> commands = pass(ForwardedRequestKind.COMMAND, 3);
         leader.awaitRequests(4);
 
         forwarder.close();
         forwarder.close();
 
-        checks.forEach(check -> assertThat(TestNode.await(check)).isEqualTo(new Result.NoLeader()));
+        checks.forEach(check -> assertThat(TestNode.await(check)).isEqualTo(new ForwardingResult.NoLeader()));
         commands.forEach(TestNode::await);
         assertThat(commands.subList(0, 2))
                 .extracting(Future::result)
-                .hasOnlyElementsOfType(Result.OutcomeUnknown.class);
-        assertThat(commands.getLast().result()).isEqualTo(new Result.NoLeader());
-        assertThat(pass(ForwardedRequestKind.COMMAND, 1).getFirst().result()).isEqualTo(new Result.NoLeader());
+                .hasOnlyElementsOfType(ForwardingResult.OutcomeUnknown.class);
+        assertThat(commands.getLast().result()).isEqualTo(new ForwardingResult.NoLeader());
+        assertThat(pass(ForwardedRequestKind.COMMAND, 1).getFirst().result())
+                .isEqualTo(new ForwardingResult.NoLeader());
     }
 }

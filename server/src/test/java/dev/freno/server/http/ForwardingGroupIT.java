@@ -24,7 +24,7 @@ import dev.freno.server.group.MemberStatus;
 import dev.freno.server.group.raft.RaftGroup;
 import dev.freno.server.http.RawHttpClient.Response;
 import dev.freno.server.http.nodes.ForwardRequest;
-import dev.freno.server.http.nodes.NodeProtocol;
+import dev.freno.server.http.nodes.ForwardingProtocol;
 import dev.freno.server.http.nodes.PeerQueryClient;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -60,8 +60,8 @@ class ForwardingGroupIT {
     /** A raft group with the HTTP addresses of its members. */
     private record Announced(RaftGroup raft, Map<String, InstanceKey> addresses) implements Group {
         @Override
-        public boolean isLeading() {
-            return raft.isLeading();
+        public boolean isLeader() {
+            return raft.isLeader();
         }
 
         @Override
@@ -171,7 +171,7 @@ class ForwardingGroupIT {
                         "one leads",
                         Eventually.DEFAULT_TIMEOUT,
                         () -> nodes.stream()
-                                .filter(node -> node.group().isLeading())
+                                .filter(node -> node.group().isLeader())
                                 .toList(),
                         leading -> leading.size() == 1)
                 .getFirst();
@@ -209,12 +209,12 @@ class ForwardingGroupIT {
         for (RaftNode asked : nodes) {
             String app = "app" + nodes.indexOf(asked);
             String otherwise = "App" + nodes.indexOf(asked);
-            boolean ledBefore = asked.group().isLeading();
+            boolean ledBefore = asked.group().isLeader();
             Response done = answer(asked, "/throttle-app/" + otherwise);
             assertThat(done.status()).describedAs(done.body()).isEqualTo(200);
             assertThat(done.header("x-freno-leader").isEmpty())
                     .as("whether the node itself led, which may have changed meanwhile")
-                    .isIn(ledBefore, asked.group().isLeading());
+                    .isIn(ledBefore, asked.group().isLeader());
             for (RaftNode other : nodes) {
                 assertThat(status(other, "/check/" + app + "/mysql/ok")).isEqualTo(417);
             }
@@ -239,8 +239,8 @@ class ForwardingGroupIT {
             PeerQueryClient others = new PeerQueryClient(
                     vertx,
                     node.group(),
-                    new NodeProtocol(node.group(), List.of(SECRET), null, CLOCK),
-                    PeerQueryClient.Limits.DEFAULT);
+                    new ForwardingProtocol(node.group(), List.of(SECRET), null, CLOCK),
+                    PeerQueryClient.PeerQueryLimits.DEFAULT);
             others.queryNodes(question, member -> true).onComplete(answers).onComplete(told -> others.close());
         });
         return TestNode.await(answers.future());

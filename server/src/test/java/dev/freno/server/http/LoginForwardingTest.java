@@ -2,7 +2,7 @@ package dev.freno.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricReading;
 import dev.freno.core.time.Moment;
 import dev.freno.server.access.Credentials;
 import dev.freno.server.config.AccessLevel;
@@ -111,7 +111,7 @@ class LoginForwardingTest {
             leader.access.applySettings(access(AccessLevel.OBSERVE));
             follower.access.applySettings(access(AccessLevel.OBSERVE));
             Moment now = leader.moments.now();
-            leader.stores.ok.recordReading(TestStores.HOST, 0, Reading.ofMeasurement(77, now.nanos()), now);
+            leader.stores.ok.recordReading(TestStores.HOST, 0, MetricReading.ofMeasurement(77, now.nanos()), now);
             try (ServerSentEventClient page =
                     new ServerSentEventClient(follower.port, "Authorization", "Bearer " + TOKEN)) {
                 page.next();

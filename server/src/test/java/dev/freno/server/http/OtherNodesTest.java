@@ -10,9 +10,9 @@ import dev.freno.server.config.AccessSettings;
 import dev.freno.server.config.GroupSecret;
 import dev.freno.server.group.MemberStatus;
 import dev.freno.server.http.nodes.ForwardRequest;
-import dev.freno.server.http.nodes.NodeProtocol;
+import dev.freno.server.http.nodes.ForwardingProtocol;
 import dev.freno.server.http.nodes.PeerQueryClient;
-import dev.freno.server.http.nodes.PeerQueryClient.Limits;
+import dev.freno.server.http.nodes.PeerQueryClient.PeerQueryLimits;
 import dev.freno.server.http.nodes.PeerQueryClient.PeerReply;
 import dev.freno.server.http.nodes.PeerQueryClient.PeerReply.Answered;
 import dev.freno.server.http.nodes.PeerQueryClient.PeerReply.Failed;
@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** One node asks all others of its group. */
 class OtherNodesTest {
     private static final GroupSecret SECRET = new GroupSecret(new byte[GroupSecret.LENGTH]);
-    private static final Limits SMALL = new Limits(1000, 1500, 3);
+    private static final PeerQueryLimits SMALL = new PeerQueryLimits(1000, 1500, 3);
 
     private final Vertx vertx = Vertx.vertx();
     private final Context loop = vertx.getOrCreateContext();
@@ -95,9 +95,9 @@ class OtherNodesTest {
         return done.orTimeout(60, TimeUnit.SECONDS).join();
     }
 
-    private PeerQueryClient others(Limits limits, GroupSecret... secrets) {
+    private PeerQueryClient others(PeerQueryLimits limits, GroupSecret... secrets) {
         return onLoop(() -> Future.succeededFuture(new PeerQueryClient(
-                vertx, group, new NodeProtocol(group, List.of(secrets), null, new ManualMoments()), limits)));
+                vertx, group, new ForwardingProtocol(group, List.of(secrets), null, new ManualMoments()), limits)));
     }
 
     private static ForwardRequest question() {
@@ -113,7 +113,7 @@ class OtherNodesTest {
     }
 
     private List<PeerReply> ask(GroupSecret... secrets) {
-        PeerQueryClient others = others(Limits.DEFAULT, secrets);
+        PeerQueryClient others = others(PeerQueryLimits.DEFAULT, secrets);
         return onLoop(() -> others.queryNodes(question(), member -> true));
     }
 

@@ -2,7 +2,7 @@ package dev.freno.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.FailureKind;
+import dev.freno.core.reading.ProbeFailureKind;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -145,7 +145,7 @@ class ReportsTest {
         node.get("/check/app/mysql/made-up");
         node.get("/throttle-app/denied?store_name=ok");
         node.counters.probeMeters().countSuccess(2_000_000);
-        node.counters.probeMeters().countFailure(FailureKind.TIMEOUT);
+        node.counters.probeMeters().countFailure(ProbeFailureKind.TIMEOUT);
         node.counters.hostCheckMeters().countAnswered(404);
         node.counters.hostCheckMeters().countFailed();
         node.counters.hostCheckMeters().countSkipped(7);

@@ -2,7 +2,7 @@ package dev.freno.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricReading;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreKey;
@@ -70,7 +70,7 @@ class SafetyCheckTest {
 
     private void read(LiveStore store, double value) {
         Moment now = node.moments.now();
-        store.recordReading(TestStores.HOST, 0, Reading.ofMeasurement(value, now.nanos() - 12_000_000), now);
+        store.recordReading(TestStores.HOST, 0, MetricReading.ofMeasurement(value, now.nanos() - 12_000_000), now);
     }
 
     private String ask(String target) throws Exception {

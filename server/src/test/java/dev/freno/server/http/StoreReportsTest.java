@@ -3,7 +3,7 @@ package dev.freno.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.reading.HostStatus;
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricReading;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
 import java.time.Duration;
@@ -58,7 +58,7 @@ class StoreReportsTest {
                 .isEqualTo("{\"Counted\":false,\"Why\":\"JOINING\",\"Awaits\":\"FIRST_READING\"}");
 
         long at = node.moments.now().nanos();
-        node.stores.ok.recordReading(SECOND, 0, Reading.ofMeasurement(9, at), node.moments.now());
+        node.stores.ok.recordReading(SECOND, 0, MetricReading.ofMeasurement(9, at), node.moments.now());
         for (HostStatus status : HostStatus.values()) {
             if (status != HostStatus.COUNTED) {
                 node.stores.ok.updateHostStatuses(

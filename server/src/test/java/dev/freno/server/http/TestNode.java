@@ -223,7 +223,7 @@ public final class TestNode implements AutoCloseable {
 
     /** As the group tells when rules or leadership have changed. */
     public void checksChanged() {
-        checker.waitingCheckCounts().triggerReevaluation();
+        checker.waitingCheckCounts().reevaluateWaitingChecks();
     }
 
     public InstanceKey address() {

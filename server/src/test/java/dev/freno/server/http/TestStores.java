@@ -1,19 +1,19 @@
 package dev.freno.server.http;
 
-import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
-import dev.freno.core.store.QuantityKind;
+import dev.freno.core.store.MetricUnitKind;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
 import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
 import dev.freno.server.stores.check.Checker;
 import dev.freno.server.stores.check.DormancySettings;
-import dev.freno.server.stores.check.FreshReadings;
 import dev.freno.server.stores.check.LiveStore;
+import dev.freno.server.stores.check.OnDemandProbing;
 import dev.freno.server.stores.check.RefusalPeriod;
 import dev.freno.server.stores.check.StoreRegistry;
 import dev.freno.server.stores.report.StoreReport;
@@ -41,7 +41,7 @@ public final class TestStores {
     public boolean areGone;
 
     /** Of the store {@code ok}; it falls asleep when a test says so. */
-    public final FreshReadings dormancy = new FreshReadings(
+    public final OnDemandProbing dormancy = new OnDemandProbing(
             DormancySettings.DEFAULT_IDLE_TIMEOUT,
             Duration.ofSeconds(5),
             Duration.ofSeconds(10).toNanos());
@@ -55,10 +55,10 @@ public final class TestStores {
     public final LiveStore two = addStore("two", "lag", "threads");
 
     private LiveStore addStore(String name, String... metrics) {
-        return addStore(name, new FreshReadings(), metrics);
+        return addStore(name, new OnDemandProbing(), metrics);
     }
 
-    private LiveStore addStore(String name, FreshReadings sleep, String... metrics) {
+    private LiveStore addStore(String name, OnDemandProbing sleep, String... metrics) {
         List<MetricSpec> specs = new ArrayList<>();
         for (String metric : metrics) {
             boolean isLag = !metric.equals("threads");
@@ -66,7 +66,7 @@ public final class TestStores {
                     metric,
                     isLag ? 1 : 200,
                     FRESHNESS_NANOS,
-                    isLag ? QuantityKind.SECONDS : QuantityKind.NUMBER,
+                    isLag ? MetricUnitKind.SECONDS : MetricUnitKind.NUMBER,
                     false));
         }
         LiveStore live = new LiveStore(new StoreSpec(new StoreKey("mysql", name), specs, IgnoreRules.NONE), sleep);
@@ -99,17 +99,17 @@ public final class TestStores {
                 .forEach(live -> live.setHosts(List.of(HOST), now));
         nohosts.setHosts(List.of(), now);
         long before = now.nanos() - 12_000_000;
-        ok.recordReading(HOST, 0, Reading.ofMeasurement(0.3, before), now);
-        over.recordReading(HOST, 0, Reading.ofMeasurement(5.5, before), now);
-        equal.recordReading(HOST, 0, Reading.ofMeasurement(1, before), now);
-        broken.recordReading(HOST, 0, new Reading.Failure(FailureKind.AUTH, DETAIL, before), now);
-        two.recordReading(HOST, 0, Reading.ofMeasurement(0.25, before), now);
-        two.recordReading(HOST, 1, Reading.ofMeasurement(250, before), now);
+        ok.recordReading(HOST, 0, MetricReading.ofMeasurement(0.3, before), now);
+        over.recordReading(HOST, 0, MetricReading.ofMeasurement(5.5, before), now);
+        equal.recordReading(HOST, 0, MetricReading.ofMeasurement(1, before), now);
+        broken.recordReading(HOST, 0, new MetricReading.Failure(ProbeFailureKind.AUTH, DETAIL, before), now);
+        two.recordReading(HOST, 0, MetricReading.ofMeasurement(0.25, before), now);
+        two.recordReading(HOST, 1, MetricReading.ofMeasurement(250, before), now);
         for (LiveStore live : liveStores) {
-            if (Checker.evaluateStore(live.state(), now).allows()) {
-                live.setRefusal(RefusalPeriod.NONE);
-            } else if (live.refusal().equals(RefusalPeriod.NONE)) {
-                live.setRefusal(new RefusalPeriod(now.nanos(), now.nanos()));
+            if (Checker.evaluateStore(live.state(), now).isAllowed()) {
+                live.setRefusalPeriod(RefusalPeriod.NONE);
+            } else if (live.refusalPeriod().equals(RefusalPeriod.NONE)) {
+                live.setRefusalPeriod(new RefusalPeriod(now.nanos(), now.nanos()));
             }
         }
     }

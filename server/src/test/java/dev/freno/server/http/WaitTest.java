@@ -2,7 +2,7 @@ package dev.freno.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricReading;
 import dev.freno.lab.Eventually;
 import dev.freno.server.http.RawHttpClient.Response;
 import io.vertx.core.Future;
@@ -45,7 +45,7 @@ class WaitTest {
         reading.stores.over.recordReading(
                 TestStores.HOST,
                 0,
-                Reading.ofMeasurement(value, reading.moments.now().nanos()),
+                MetricReading.ofMeasurement(value, reading.moments.now().nanos()),
                 reading.moments.now());
     }
 

@@ -171,7 +171,7 @@ class HttpFetcherTest {
                         .setStatusCode(302)
                         .putHeader("Location", "/elsewhere")
                         .end());
-        assertThat(get("http://127.0.0.1:" + port).fetchStatus()).isEqualTo(302);
+        assertThat(get("http://127.0.0.1:" + port).status()).isEqualTo(302);
     }
 
     /** The thread that asks may be a moment behind the one that closes: it logged an error with each orderly stop. */

@@ -2,8 +2,8 @@ package dev.freno.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.FailureKind;
 import dev.freno.core.reading.KnownProblem;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.reading.ReadingExplanation;
 import java.io.EOFException;
 import java.net.ConnectException;
@@ -21,25 +21,25 @@ import org.junit.jupiter.params.provider.MethodSource;
 class MySqlFailureTest {
     static Stream<Arguments> errors() {
         return Stream.of(
-                Arguments.of(sql(1045, "28000"), FailureKind.AUTH),
-                Arguments.of(sql(1043, "08S01"), FailureKind.AUTH),
-                Arguments.of(sql(1044, "42000"), FailureKind.AUTH),
-                Arguments.of(sql(1227, "42000"), FailureKind.AUTH),
-                Arguments.of(sql(9999, "28000"), FailureKind.AUTH),
-                Arguments.of(sql(3159, "HY000"), FailureKind.AUTH),
-                Arguments.of(new SQLException("no", new SSLHandshakeException("untrusted")), FailureKind.AUTH),
-                Arguments.of(sql(1251, "08004"), FailureKind.LOGIN_METHOD),
-                Arguments.of(sql(2059, "28000"), FailureKind.LOGIN_METHOD),
-                Arguments.of(sql(1129, "HY000"), FailureKind.BARRED),
-                Arguments.of(sql(1049, "42000"), FailureKind.AUTH),
-                Arguments.of(sql(1064, "42000"), FailureKind.QUERY),
-                Arguments.of(sql(1040, "08004"), FailureKind.AUTH),
-                Arguments.of(sql(1203, "42000"), FailureKind.AUTH),
-                Arguments.of(sql(1969, "70100"), FailureKind.TIMEOUT),
-                Arguments.of(sql(3024, "HY000"), FailureKind.TIMEOUT),
-                Arguments.of(new SQLException("no", new ConnectException("another program")), FailureKind.CONNECT),
-                Arguments.of(new SQLException("no", new EOFException("closed")), FailureKind.QUERY),
-                Arguments.of(new SQLException("no", new SocketTimeoutException("late")), FailureKind.TIMEOUT));
+                Arguments.of(sql(1045, "28000"), ProbeFailureKind.AUTH),
+                Arguments.of(sql(1043, "08S01"), ProbeFailureKind.AUTH),
+                Arguments.of(sql(1044, "42000"), ProbeFailureKind.AUTH),
+                Arguments.of(sql(1227, "42000"), ProbeFailureKind.AUTH),
+                Arguments.of(sql(9999, "28000"), ProbeFailureKind.AUTH),
+                Arguments.of(sql(3159, "HY000"), ProbeFailureKind.AUTH),
+                Arguments.of(new SQLException("no", new SSLHandshakeException("untrusted")), ProbeFailureKind.AUTH),
+                Arguments.of(sql(1251, "08004"), ProbeFailureKind.LOGIN_METHOD),
+                Arguments.of(sql(2059, "28000"), ProbeFailureKind.LOGIN_METHOD),
+                Arguments.of(sql(1129, "HY000"), ProbeFailureKind.BARRED),
+                Arguments.of(sql(1049, "42000"), ProbeFailureKind.AUTH),
+                Arguments.of(sql(1064, "42000"), ProbeFailureKind.QUERY),
+                Arguments.of(sql(1040, "08004"), ProbeFailureKind.AUTH),
+                Arguments.of(sql(1203, "42000"), ProbeFailureKind.AUTH),
+                Arguments.of(sql(1969, "70100"), ProbeFailureKind.TIMEOUT),
+                Arguments.of(sql(3024, "HY000"), ProbeFailureKind.TIMEOUT),
+                Arguments.of(new SQLException("no", new ConnectException("another program")), ProbeFailureKind.CONNECT),
+                Arguments.of(new SQLException("no", new EOFException("closed")), ProbeFailureKind.QUERY),
+                Arguments.of(new SQLException("no", new SocketTimeoutException("late")), ProbeFailureKind.TIMEOUT));
     }
 
     private static SQLException sql(int code, String state) {
@@ -48,8 +48,8 @@ class MySqlFailureTest {
 
     @ParameterizedTest
     @MethodSource("errors")
-    void of_whenTheServerWasReached_tellsTheKind(SQLException error, FailureKind kind) {
-        assertThat(MySqlFailure.of(error).classifyError()).isEqualTo(kind);
+    void of_whenTheServerWasReached_tellsTheKind(SQLException error, ProbeFailureKind kind) {
+        assertThat(MySqlFailure.of(error).kind()).isEqualTo(kind);
     }
 
     /** The advice was to look for a wrong password, whatever had kept freno out. */
@@ -77,7 +77,7 @@ class MySqlFailureTest {
                         new ConnectException("refused"),
                         new UnknownHostException("db1"),
                         new SocketTimeoutException("Connect timed out")))
-                .allMatch(error -> MySqlFailure.of(error).classifyError() == FailureKind.CONNECT);
+                .allMatch(error -> MySqlFailure.of(error).kind() == ProbeFailureKind.CONNECT);
     }
 
     /** A server counts the logins that its client breaks off, and bars the client's machine when there are too many. */

@@ -40,44 +40,44 @@ class ResponsesTest {
 
     @Test
     void status_roundTrips() {
-        assertRoundTrip(StatusResponse::read, """
+        assertRoundTrip(StatusResponse::fromJson, """
             {"StatusCode":200,"Message":"OK","Done":"a is throttled.","Warning":"no such store"}""");
-        assertRoundTrip(StatusResponse::read, """
+        assertRoundTrip(StatusResponse::fromJson, """
             {"StatusCode":503,"Message":"No leader"}""");
     }
 
     @Test
     void explain_roundTrips() {
-        assertRoundTrip(ExplainResponse::read, """
+        assertRoundTrip(ExplainResponse::fromJson, """
             {"StatusCode":429,"Reason":"STALE","Text":"Wait.","Advice":"Look.","Steps":[{"Step":"rules","Text":"None."}]}""");
     }
 
     @Test
     void rules_roundTrip() {
-        assertRoundTrip(RulesResponse::read, """
+        assertRoundTrip(RulesResponse::fromJson, """
             {"Throttles":[{"App":"a","Store":"main1","Alert":"c0ffee","Ratio":0.5,"ExpireAt":"0001-01-01T00:00:00Z",
             "SetAt":"2026-01-02T03:04:05Z","By":"alice","From":"10.0.0.1","Reason":"late"}],
             "SkippedHosts":[{"Host":"db1","ExpireAt":"2026-01-02T04:04:05Z","SetAt":"2026-01-02T03:04:05Z"}],
             "Exemptions":[{"App":"b","ExpireAt":"2026-01-02T04:04:05Z","SetAt":"2026-01-02T03:04:05Z"}]}""");
-        assertRoundTrip(AppRuleSummary::read, """
+        assertRoundTrip(AppRuleSummary::fromJson, """
             {"ExpireAt":"2036-12-16T21:31:19.274290178+01:00","Ratio":1,"Reason":"late"}""");
     }
 
     @Test
     void lastCheck_roundTrips() {
-        assertRoundTrip(LastCheck::read, """
+        assertRoundTrip(LastAppCheck::fromJson, """
             {"CheckedAtEpoch":1767323045,"MinutesSinceChecked":3}""");
     }
 
     @Test
     void group_roundTrips() {
-        assertRoundTrip(GroupResponse::read, """
+        assertRoundTrip(GroupResponse::fromJson, """
             {"Leader":"n1:1","Members":[{"Name":"n1:1","Http":"n1:2","Leads":true,"Self":true,"Answers":false,
             "EntriesBehind":3,"SinceAnswerMillis":4,"Version":"1.2.0","ClockAheadMillis":-5}],"Warnings":["w"],
             "LeaderHttp":"n1:2","Nodes":[{"Name":"n1:1","Role":"leader","Term":2,"Committed":9,"Applied":8,
             "Members":["n1:1"],"Forced":true,"Version":"1.2.0","ClockAheadMillis":6},{"Name":"n2:1","Why":"refused"},
             {"Name":"n3:1","Ready":false}],%s}""".formatted(CONFIGURATION));
-        assertRoundTrip(GroupResponse::read, """
+        assertRoundTrip(GroupResponse::fromJson, """
             {"Leader":null,"Members":[{"Name":"n1:1","Leads":false,"Self":false}],"Warnings":[],%s}""".formatted(CONFIGURATION));
     }
 
@@ -87,33 +87,34 @@ class ResponsesTest {
             {"ServiceID":"n1","Healthy":true,"IsLeader":true,"Leader":"n1","State":"Leader","Domain":"d","ShareDomain":"s",
             "ShareDomainServices":{"e":"n2"},"ShareDomainServicesList":["n1","n2"],"HealthyDomainServicesList":["n1"]}""";
         String ours = original.replace("]}", "],\"Forced\":false}");
-        assertRoundTrip(ConsensusStatusResponse::read, original);
-        assertRoundTrip(ConsensusStatusResponse::read, ours);
-        assertThat(ConsensusStatusResponse.read(parse(original)).isFromOriginalFreno())
+        assertRoundTrip(ConsensusStatusResponse::fromJson, original);
+        assertRoundTrip(ConsensusStatusResponse::fromJson, ours);
+        assertThat(ConsensusStatusResponse.fromJson(parse(original)).isFromOriginalFreno())
                 .isTrue();
-        assertThat(ConsensusStatusResponse.read(parse(ours)).isFromOriginalFreno())
+        assertThat(ConsensusStatusResponse.fromJson(parse(ours)).isFromOriginalFreno())
                 .isFalse();
     }
 
     @Test
     void events_ofAnUnknownType_roundTrip() {
-        assertRoundTrip(EventsResponse::read, """
+        assertRoundTrip(EventsResponse::fromJson, """
             {"Events":[{"Id":"1","At":"2026-01-02T03:04:05Z","Type":"NEW","Topic":"NEWER","Text":"a < b.","Node":"n1",
             "Store":"mysql/main1","Host":"db1","App":"a","By":"alice","From":"10.0.0.1","Reason":"late"}],"More":true,%s}""".formatted(MISSING));
     }
 
     @Test
     void history_roundTrips() {
-        assertRoundTrip(WaitingAppsResponse::read, """
+        assertRoundTrip(WaitingAppsResponse::fromJson, """
             {"From":"2026-01-02T03:00:00Z","To":"2026-01-02T04:00:00Z","Held":[{"App":"a","Store":"mysql/main1",
             "HeldMillis":9,"LongestMillis":8,"Hosts":["db1:3306"],"Cause":"by db1"}],%s}""".formatted(MISSING));
-        assertRoundTrip(WhatIfResponse::read, """
+        assertRoundTrip(WhatIfResponse::fromJson, """
             {"Store":"mysql/main1","From":"2026-01-02T03:00:00Z","To":"2026-01-02T04:00:00Z",
             "KnownFrom":"2026-01-02T03:30:00Z","Metric":"lag","Unit":"s","Threshold":0.5,"InForce":1,"Text":"More.",
             "Bound":"UPPER","BoundText":"At most.","Apps":[{"App":"a","Text":"longer",
             "Was":{"HeldMillis":2,"LongestMillis":1,"Hosts":[],"Cause":""},
             "WouldBe":{"HeldMillis":4,"LongestMillis":3,"Hosts":[],"Cause":""}}],%s}""".formatted(MISSING));
-        assertRoundTrip(response -> json -> MetricHistory.writeAll(json, MetricHistory.readAll(response)), """
+        assertRoundTrip(
+                response -> json -> MetricHistory.writeJsonArray(json, MetricHistory.listFromJson(response)), """
             {"Metrics":[{"Name":"lag","Unit":"s","Values":[null,0.5],"Thresholds":[null,2],"Loads":[null,0.25],
             "Hosts":[null,"db1:3306"],"Reasons":[null,"OK"]}]}""");
     }
@@ -121,16 +122,17 @@ class ResponsesTest {
     @Test
     void partsOfLiveUpdate_roundTrip() {
         assertRoundTrip(
-                response -> Objects.requireNonNullElse(NodeSummary.readIfPresent(response), NodeSummary.UNKNOWN),
+                response -> Objects.requireNonNullElse(NodeSummary.fromJsonIfPresent(response), NodeSummary.UNKNOWN),
                 """
             {"Node":"n1","Leader":"n2","LeadsSince":1,"NoLeaderSince":2,"Open":"open","Forced":true,"Warnings":["w"],%s}""".formatted(CONFIGURATION));
-        assertRoundTrip(LiveRule::read, """
+        assertRoundTrip(ActiveRuleEntry::fromJson, """
             {"App":"a","Store":"main1","Ratio":0.5,"From":1,"Until":2,"By":"alice","Reason":"late"}""");
-        assertRoundTrip(LiveRule::read, """
+        assertRoundTrip(ActiveRuleEntry::fromJson, """
             {"App":"a","Store":null,"From":1,"Until":null,"By":null,"Reason":null}""");
-        assertRoundTrip(LiveRule::read, """
+        assertRoundTrip(ActiveRuleEntry::fromJson, """
             {"Host":"db1","From":1,"Until":2,"By":null,"Reason":null}""");
-        assertRoundTrip(store -> json -> StoreStatus.read(store).write(json, notes -> notes.put("Writers", 1)), """
+        assertRoundTrip(
+                store -> json -> StoreStatus.fromJson(store).write(json, notes -> notes.put("Writers", 1)), """
             {"Name":"mysql/main1","Short":"main1","Metric":"lag","Threshold":2,"Unit":"s","Reason":"STALE","Message":"m",
             "Since":1,"Host":"db1:3306","Value":3,"Load":1.5,"Failure":"f","Hint":"h","Waiting":["a"],"Held":["b"],
             "Past":[null,1.5],"PastTo":5000,"Writers":1,
@@ -141,7 +143,7 @@ class ResponsesTest {
 
     @Test
     void liveUpdate_withOnlyChanges_distinguishesUnchangedFromEmpty() {
-        assertThat(LiveUpdate.read(parse("""
+        assertThat(LiveUpdate.fromJson(parse("""
             {"Now":5,"Rules":[],"Gone":{"Stores":["mysql/a"],"Apps":["b"]}}""")))
                 .isEqualTo(new LiveUpdate(
                         5, false, null, List.of(), null, null, List.of(), List.of("mysql/a"), List.of()));

@@ -58,8 +58,8 @@ class HostInventoryTest {
 
     private HostInventory inventory(Map<StoreKey, HostDiscoverySource> sources) {
         HostInventory inventory = new HostInventory(event -> {}, () -> new Moment(0, 0), new SplittableRandom(1));
-        sources.forEach((key, source) ->
-                inventory.watchStore(key, source, host -> true, hosts -> heard.add(key + " " + hosts), null));
+        sources.forEach((key, source) -> inventory.startDiscoveryForStore(
+                key, source, host -> true, hosts -> heard.add(key + " " + hosts), null));
         return inventory;
     }
 
@@ -84,14 +84,14 @@ class HostInventoryTest {
         HostInventory inventory = inventory(Map.of(new StoreKey("mysql", "a"), FIXED));
         inventory.close();
         inventory.close();
-        inventory.refreshNow();
+        inventory.refreshHostsNow();
         assertThat(heard).isEmpty();
     }
 
     @Test
     void refreshNow_whenNotStarted_asksAllSources() throws InterruptedException {
         try (HostInventory inventory = inventory(Map.of(new StoreKey("mysql", "a"), FIXED))) {
-            inventory.refreshNow();
+            inventory.refreshHostsNow();
             assertThat(heard.poll(60, TimeUnit.SECONDS)).isEqualTo("mysql/a [db1:3306]");
         }
     }
@@ -117,7 +117,7 @@ class HostInventoryTest {
             }));
         }
         try (HostInventory inventory = inventory(sources)) {
-            inventory.refreshNow();
+            inventory.refreshHostsNow();
             Eventually.eventually(
                     "places", Duration.ofMinutes(1), asked::size, size -> size == HostInventory.MAX_FETCHES);
             hang.getAndSet(new CountDownLatch(1)).countDown();
@@ -125,7 +125,7 @@ class HostInventoryTest {
                     "all",
                     Duration.ofMinutes(1),
                     () -> {
-                        inventory.refreshNow();
+                        inventory.refreshHostsNow();
                         return asked.size();
                     },
                     size -> size == count);

@@ -43,12 +43,13 @@ class StoreHostInventoryTest {
         StoreHostInventory made = new StoreHostInventory(
                 MAIN,
                 asked,
-                new StoreHostInventory.InventoryContext(events::add, new SplittableRandom(3), Runnable::run, fetch -> {
-                    if (isFull) {
-                        throw new RejectedExecutionException();
-                    }
-                    fetches.add(fetch);
-                }));
+                new StoreHostInventory.HostInventoryDependencies(
+                        events::add, new SplittableRandom(3), Runnable::run, fetch -> {
+                            if (isFull) {
+                                throw new RejectedExecutionException();
+                            }
+                            fetches.add(fetch);
+                        }));
         made.addSubscriber(MAIN, host -> !dead.contains(host), heard::add);
         return made;
     }
@@ -330,7 +331,7 @@ class StoreHostInventoryTest {
         List<List<InstanceKey>> heardByNext = new ArrayList<>();
         inventory.addSubscriber(MAIN, host -> false, heardByNext::add);
         assertThat(heardByNext).as("before the source is asked again").containsExactly(List.of(ONE, TWO));
-        answers(20 * SECOND + StoreMembers.MAX_MISSING.toNanos(), ONE);
+        answers(20 * SECOND + StoreHostMembership.MAX_MISSING.toNanos(), ONE);
         assertThat(heardByNext.getLast()).containsExactly(ONE);
     }
 
@@ -371,7 +372,7 @@ class StoreHostInventoryTest {
         ScriptedSource other = new ScriptedSource();
         other.answer = DiscoveredHosts.of(List.of(ONE));
         StoreHostInventory next = inventory(other);
-        next.inheritFrom(inventory);
+        next.inheritHostsFrom(inventory);
         assertThat(heard).as("it has not said anything yet").hasSize(1);
         next.refreshIfDue(SECOND);
         fetches.remove().run();
@@ -379,7 +380,7 @@ class StoreHostInventoryTest {
 
         other.answer = DiscoveredHosts.of(List.of(THREE));
         StoreHostInventory ofOthers = inventory(other);
-        ofOthers.inheritFrom(inventory);
+        ofOthers.inheritHostsFrom(inventory);
         ofOthers.refreshIfDue(SECOND);
         fetches.remove().run();
         assertThat(heard.getLast()).as("of other servers").containsExactly(THREE);
@@ -389,7 +390,7 @@ class StoreHostInventoryTest {
     void succeed_whenAPersonHasListedTheHosts_keepsNoOther() {
         answers(0, ONE, TWO);
         StoreHostInventory next = inventory(new HostDiscoveryFactory.StaticDiscovery(List.of(ONE)));
-        next.inheritFrom(inventory);
+        next.inheritHostsFrom(inventory);
         next.refreshIfDue(SECOND);
         assertThat(heard.getLast()).containsExactly(ONE);
     }

@@ -194,13 +194,15 @@ class VitessFuzzTest {
         List<Event> events = new CopyOnWriteArrayList<>();
         try (HostInventory inventory =
                 new HostInventory(events::add, () -> new Moment(0, 0), new SplittableRandom(1))) {
-            inventory.watchStore(new StoreKey("mysql", "vitess"), hostile, host -> false, hosts -> {}, null);
-            inventory.watchStore(other, new RestlessSource(), host -> false, hosts -> heard.incrementAndGet(), null);
-            inventory.refreshNow();
+            inventory.startDiscoveryForStore(
+                    new StoreKey("mysql", "vitess"), hostile, host -> false, hosts -> {}, null);
+            inventory.startDiscoveryForStore(
+                    other, new RestlessSource(), host -> false, hosts -> heard.incrementAndGet(), null);
+            inventory.refreshHostsNow();
             for (int round = 1; round <= rounds; round++) {
                 int atLeast = round;
                 Eventually.eventually("both stores are asked", () -> {
-                    inventory.refreshNow();
+                    inventory.refreshHostsNow();
                     return sent.get() >= atLeast && heard.get() >= atLeast;
                 });
             }

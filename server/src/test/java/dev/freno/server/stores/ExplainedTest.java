@@ -3,9 +3,9 @@ package dev.freno.server.stores;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.check.CheckRequest;
-import dev.freno.core.check.Verdict;
-import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Reading;
+import dev.freno.core.check.CheckVerdict;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.Rules;
@@ -48,13 +48,13 @@ class ExplainedTest {
                         HOST,
                         metric,
                         random.nextInt(8) > 0
-                                ? Reading.ofMeasurement(random.nextInt(3), at)
-                                : new Reading.Failure(FailureKind.QUERY, "", at),
+                                ? MetricReading.ofMeasurement(random.nextInt(3), at)
+                                : new MetricReading.Failure(ProbeFailureKind.QUERY, "", at),
                         now);
             }
         }
         if (random.nextInt(3) == 0) {
-            store.blockLowPriority(now.nanos() - random.nextLong(1_500_000_000L));
+            store.blockLowPriorityChecks(now.nanos() - random.nextLong(1_500_000_000L));
         }
         return store;
     }
@@ -91,13 +91,13 @@ class ExplainedTest {
                     null,
                     false,
                     random.nextBoolean(),
-                    CheckRequest.Origin.CLIENT);
+                    CheckRequest.CheckOrigin.CLIENT);
 
             CheckExplanation explained = checker.explain(request, store.state(), Map.of(), now);
             drawn = -1;
-            assertThat(explained.evaluateStore()).describedAs("seed " + seed).isEqualTo(checker.check(request, now));
+            assertThat(explained.verdict()).describedAs("seed " + seed).isEqualTo(checker.check(request, now));
             drawn = 0;
-            if (checker.check(request, now) instanceof Verdict.AppDenied denied) {
+            if (checker.check(request, now) instanceof CheckVerdict.AppDenied denied) {
                 assertThat(explained.rule()).describedAs("seed " + seed).isEqualTo(denied.rule());
             }
         }

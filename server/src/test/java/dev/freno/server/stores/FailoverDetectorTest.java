@@ -2,7 +2,7 @@ package dev.freno.server.stores;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.FailureKind;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.server.net.ReconnectPolicy;
 import dev.freno.server.stores.mysql.MariaDbPosition;
 import dev.freno.server.stores.probe.ServerException;
@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Test;
 
 /** After a failover from {@code primary} to {@code one}, which has written what the old primary lacks. */
 class FailoverDetectorTest extends ThreeServerFixture {
-    private static final ServerException STOPPED = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
+    private static final ServerException STOPPED =
+            ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON);
 
     private long written;
 

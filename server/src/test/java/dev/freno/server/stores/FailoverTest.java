@@ -3,25 +3,25 @@ package dev.freno.server.stores;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.check.CheckReason;
-import dev.freno.core.position.Position;
-import dev.freno.core.reading.FailureKind;
+import dev.freno.core.position.ReplicationPosition;
 import dev.freno.core.reading.HostReading;
 import dev.freno.core.reading.HostStatus;
 import dev.freno.core.reading.KnownProblem;
 import dev.freno.core.reading.MetricAggregate;
-import dev.freno.core.reading.Reading;
-import dev.freno.core.reading.Reading.Value;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.MetricReading.Value;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricSpec.ProbeTarget;
-import dev.freno.core.store.QuantityKind;
+import dev.freno.core.store.MetricUnitKind;
 import dev.freno.server.net.ReconnectPolicy;
 import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
 import dev.freno.server.stores.mysql.GtidSet;
 import dev.freno.server.stores.mysql.MariaDbPosition;
 import dev.freno.server.stores.postgresql.WalPosition;
+import dev.freno.server.stores.probe.DatabaseSession.ConsumerReading;
 import dev.freno.server.stores.probe.ServerException;
-import dev.freno.server.stores.probe.ServerSession.ConsumerReading;
 import dev.freno.server.stores.probe.ServerSettings;
 import dev.freno.server.stores.report.StoreReport;
 import dev.freno.server.stores.topology.ServerStatus.SourceChannel;
@@ -41,14 +41,14 @@ class FailoverTest extends ThreeServerFixture {
     @Test
     void promotion_whenTheListStays_isUnderstoodWithinSeconds() {
         store.listHosts(primary, one, two).advanceTime(MOMENT);
-        primary.refuses = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
+        primary.refuses = ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON);
         primary.breaks = primary.refuses;
         one.replicatingFrom();
         one.position = ScriptedPosition.of("p", 0).withTransactions("one", 1);
         two.replicatingFrom(one);
         two.position = one.position;
         store.advanceTime(Duration.ofSeconds(2));
-        assertThat(failureKind()).as("the old primary is listed, and dead").isEqualTo(FailureKind.CONNECT);
+        assertThat(failureKind()).as("the old primary is listed, and dead").isEqualTo(ProbeFailureKind.CONNECT);
         store.listHosts(one, two).advanceTime(MOMENT);
         assertThat(store.allowsWrites()).isTrue();
         assertThat(store.live.hostReadings(0))
@@ -134,7 +134,7 @@ class FailoverTest extends ThreeServerFixture {
             one.position = parseGtids("id1:1-100,id2:1-" + written);
             store.advanceTime(MOMENT);
         }
-        assertThat(failureKind()).as("its log was reset").isEqualTo(FailureKind.REPLICATION_BROKEN);
+        assertThat(failureKind()).as("its log was reset").isEqualTo(ProbeFailureKind.REPLICATION_BROKEN);
     }
 
     /**
@@ -144,10 +144,10 @@ class FailoverTest extends ThreeServerFixture {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void failover_whenTheNewPrimaryStillNamesTheOldOne_countsWhatTheNewOneWrites(boolean isMariaDb) {
-        Function<Long, Position> written = isMariaDb
+        Function<Long, ReplicationPosition> written = isMariaDb
                 ? number -> MariaDbPosition.parse("0-id2-" + number + ";0-id1-18", false)
                 : number -> parseGtids("id1:1-18,id2:1-" + number);
-        Position old = isMariaDb ? MariaDbPosition.parse("0-id1-18;", false) : parseGtids("id1:1-18");
+        ReplicationPosition old = isMariaDb ? MariaDbPosition.parse("0-id1-18;", false) : parseGtids("id1:1-18");
         for (ScriptedServer listed : List.of(one, primary)) {
             restart();
             long[] transactions = {100};
@@ -185,7 +185,7 @@ class FailoverTest extends ThreeServerFixture {
         store.listHosts(primary, one, two).advanceTime(Duration.ofSeconds(3));
         assertThat(store.allowsWrites()).isTrue();
 
-        primary.refuses = primary.breaks = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
+        primary.refuses = primary.breaks = ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON);
         one.sources = List.of(new SourceChannel(primary.address, primary.id, true, false));
         store.world = () -> one.position = two.position = parseGtids("id1:1-18,id2:1-" + ++written[0]);
         store.advanceTime(Duration.ofSeconds(3));
@@ -224,7 +224,7 @@ class FailoverTest extends ThreeServerFixture {
             long[] written = {0};
             primary.position = one.position = two.position = parseGtids("id1:1-18");
             store.listHosts(primary, one, two).advanceTime(Duration.ofSeconds(3));
-            primary.refuses = primary.breaks = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
+            primary.refuses = primary.breaks = ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON);
             one.sources = List.of(new SourceChannel(primary.address, primary.id, true, false));
             two.replicatingFrom(one);
             store.world = () -> one.position = two.position = parseGtids("id1:1-18,id2:1-" + ++written[0]);
@@ -246,7 +246,7 @@ class FailoverTest extends ThreeServerFixture {
         long[] written = {0};
         primary.position = one.position = two.position = parseGtids("id1:1-18");
         store.listHosts(primary, one, two).advanceTime(Duration.ofSeconds(3));
-        primary.refuses = primary.breaks = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
+        primary.refuses = primary.breaks = ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON);
         one.replicatingFrom();
         two.replicatingFrom(one);
         store.world = () -> one.position = two.position = parseGtids("id1:1-18,id2:1-" + ++written[0]);
@@ -255,7 +255,7 @@ class FailoverTest extends ThreeServerFixture {
         primary.refuses = primary.breaks = null;
         two.replicatingFrom(primary);
         store.advanceTime(Duration.ofSeconds(1));
-        one.refuses = one.breaks = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
+        one.refuses = one.breaks = ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON);
         store.advanceTime(Duration.ofSeconds(1));
         store.listHosts(primary, two);
         assertRefusesFor(Duration.ofSeconds(5));
@@ -448,7 +448,7 @@ class FailoverTest extends ThreeServerFixture {
                 .addUnlistedServer(new ScriptedServer(7))
                 .advanceTime(MOMENT);
         store.store.setDiscoveryDown(true);
-        one.breaks = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
+        one.breaks = ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON);
         store.servers.put(one.address, foreign);
         store.advanceTime(Duration.ofSeconds(20));
         assertThat(store.allowsWrites()).isFalse();
@@ -472,7 +472,7 @@ class FailoverTest extends ThreeServerFixture {
                     .addUnlistedServer(new ScriptedServer(7))
                     .advanceTime(MOMENT);
             store.store.setDiscoveryDown(true);
-            one.breaks = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
+            one.breaks = ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON);
             store.servers.put(one.address, foreign);
             store.advanceTime(known);
 
@@ -500,7 +500,7 @@ class FailoverTest extends ThreeServerFixture {
         rebuilt.id = "rebuilt";
         store.listHosts(one, two).addUnlistedServer(primary).advanceTime(MOMENT);
         store.store.setDiscoveryDown(true);
-        one.breaks = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
+        one.breaks = ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON);
         store.servers.put(one.address, rebuilt);
         store.advanceTime(Duration.ofSeconds(5));
         assertThat(store.allowsWrites()).isTrue();
@@ -555,7 +555,7 @@ class FailoverTest extends ThreeServerFixture {
         store.addUnlistedServer(service).listHosts(primary, one, two).advanceTime(Duration.ofSeconds(3));
         assertThat(store.allowsWrites()).isTrue();
 
-        primary.breaks = primary.refuses = ScriptedServer.failure(FailureKind.TIMEOUT, ReconnectPolicy.SOON);
+        primary.breaks = primary.refuses = ScriptedServer.failure(ProbeFailureKind.TIMEOUT, ReconnectPolicy.SOON);
         one.replicatingFrom();
         long[] written = {0};
         store.world = () -> one.position = ScriptedPosition.of("p", 0).withTransactions("one", ++written[0]);
@@ -617,7 +617,7 @@ class FailoverTest extends ThreeServerFixture {
         ScriptedServer moved = new ScriptedServer(12).replicatingFrom(primary);
         moved.id = one.id;
         store.listHosts(primary, one, two).advanceTime(MOMENT);
-        one.refuses = ScriptedServer.failure(FailureKind.TIMEOUT, ReconnectPolicy.SOON);
+        one.refuses = ScriptedServer.failure(ProbeFailureKind.TIMEOUT, ReconnectPolicy.SOON);
         one.breaks = one.refuses;
         skipHost(one);
         store.listHosts(primary, one, moved, two).advanceTime(MOMENT);
@@ -695,8 +695,8 @@ class FailoverTest extends ThreeServerFixture {
     @Test
     void slots_ofAStoreWithTwoClusters_countForEachOfThem() {
         setup.ask = ProbeTarget.ALL;
-        setup.others =
-                List.of(new MetricSpec("slots", 0.5, 5_000_000_000L, QuantityKind.SHARE, false, ProbeTarget.FOLLOWERS));
+        setup.others = List.of(
+                new MetricSpec("slots", 0.5, 5_000_000_000L, MetricUnitKind.SHARE, false, ProbeTarget.FOLLOWERS));
         restart();
         InstanceKey slot = new InstanceKey("slot.s", InstanceKey.NO_PORT);
         primary.term = new Timeline(true, 1, "a");
@@ -738,7 +738,7 @@ class FailoverTest extends ThreeServerFixture {
         assertThat(store.allowsWrites()).isFalse();
         assertThat(store.live.hostReadings(0).getLast().reading())
                 .isNotNull()
-                .extracting(Reading::cause)
+                .extracting(MetricReading::cause)
                 .isEqualTo(KnownProblem.OTHER_CLUSTER);
     }
 
@@ -787,7 +787,7 @@ class FailoverTest extends ThreeServerFixture {
         skipHost(two);
         store.advanceTime(MOMENT);
         assertThat(store.allowsWrites()).isTrue();
-        two.refuses = two.breaks = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
+        two.refuses = two.breaks = ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON);
         store.advanceTime(Duration.ofSeconds(3));
         assertThat(store.allowsWrites()).isTrue();
     }
@@ -817,7 +817,7 @@ class FailoverTest extends ThreeServerFixture {
         primary.position = parseGtids("id1:1-18");
         one.position = GtidSet.parse("", true);
         one.sources = List.of(new SourceChannel(primary.address, primary.id, true, false));
-        one.hasNoNumber = FailureKind.REPLICATION_BROKEN;
+        one.hasNoNumber = ProbeFailureKind.REPLICATION_BROKEN;
         store.addUnlistedServer(primary).listHosts(one).advanceTime(Duration.ofSeconds(3));
         one.hasNoNumber = null;
         assertRefusesFor(MOMENT);
@@ -865,7 +865,7 @@ class FailoverTest extends ThreeServerFixture {
         two.replicatingFrom(other).term = new Timeline(false, 1, "other");
         store.listHosts(primary, one, two, other).advanceTime(Duration.ofSeconds(3));
         assertThat(store.allowsWrites()).as("the old primary follows nobody").isFalse();
-        primary.refuses = primary.breaks = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
+        primary.refuses = primary.breaks = ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON);
         store.advanceTime(Duration.ofSeconds(1));
         skipHost(one);
         assertRefusesFor(Duration.ofSeconds(3));
@@ -879,7 +879,7 @@ class FailoverTest extends ThreeServerFixture {
         primary.position = one.position = parseGtids("id1:1-18");
         two.replicatingFrom(other).position = other.position = parseGtids("id4:1-7");
         store.listHosts(primary, one, two, other).advanceTime(Duration.ofSeconds(3));
-        primary.refuses = primary.breaks = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
+        primary.refuses = primary.breaks = ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON);
         one.sources = List.of(new SourceChannel(primary.address, primary.id, true, false));
         store.world = () -> one.position = parseGtids("id1:1-18,id2:1-" + ++written[0]);
         store.advanceTime(Duration.ofSeconds(3));
@@ -910,9 +910,9 @@ class FailoverTest extends ThreeServerFixture {
         setup.ask = ProbeTarget.ALL;
         restart();
         primary.term = new Timeline(true, 2, "c");
-        primary.hasNoNumber = FailureKind.PARSE;
+        primary.hasNoNumber = ProbeFailureKind.PARSE;
         one.term = new Timeline(true, 2, "c");
-        one.hasNoNumber = FailureKind.PARSE;
+        one.hasNoNumber = ProbeFailureKind.PARSE;
         store.listHosts(primary, one.replicatingFrom()).advanceTime(Duration.ofSeconds(3));
         assertThat(store.allowsWrites()).isFalse();
         assertThat(((MetricAggregate.Failed) lagAggregate()).failure().detail())
@@ -929,7 +929,7 @@ class FailoverTest extends ThreeServerFixture {
         one.term = new Timeline(false, 1, "c");
         one.position = new WalPosition("c", 1, 100);
         store.listHosts(primary, one).advanceTime(Duration.ofSeconds(3));
-        assertThat(failureKind()).isEqualTo(FailureKind.REPLICATION_BROKEN);
+        assertThat(failureKind()).isEqualTo(ProbeFailureKind.REPLICATION_BROKEN);
         assertThat(((MetricAggregate.Failed) lagAggregate()).failure().detail())
                 .isEqualTo("it is still on timeline 1, and its primary on 2");
         assertThat(((MetricAggregate.Failed) lagAggregate()).failure().cause())

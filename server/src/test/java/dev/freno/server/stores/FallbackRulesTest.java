@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.CheckRequest;
-import dev.freno.core.check.Verdict;
-import dev.freno.core.reading.Reading;
+import dev.freno.core.check.CheckVerdict;
+import dev.freno.core.reading.MetricReading;
 import dev.freno.core.rules.Alert;
 import dev.freno.core.rules.Exemption;
 import dev.freno.core.rules.Expiry;
@@ -42,7 +42,7 @@ class FallbackRulesTest {
                 0,
                 new StoreSpec.CheckPolicy(List.of(), null, true)));
         store.setHosts(List.of(HOST), NOW);
-        store.recordReading(HOST, 0, Reading.ofMeasurement(lag, NOW.nanos()), NOW);
+        store.recordReading(HOST, 0, MetricReading.ofMeasurement(lag, NOW.nanos()), NOW);
         ScriptedGroup group = new ScriptedGroup();
         group.leading = true;
         group.rules = Rules.of(List.of(rules));
@@ -52,9 +52,9 @@ class FallbackRulesTest {
     private static CheckReason check(String app, String store, double lag, Rule... rules) {
         Checker checker = checker(lag, rules);
         CheckRequest check = checker.resolveFallbackStore(CheckRequest.writeCheck(app, "mysql", store));
-        Verdict verdict = checker.check(check);
+        CheckVerdict verdict = checker.check(check);
         assertThat(checker.explain(check, store(checker, check).state(), Map.of(), NOW)
-                        .evaluateStore())
+                        .verdict())
                 .isEqualTo(verdict);
         return verdict.reason();
     }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.config.StoreConfig;
-import dev.freno.server.stores.probe.HostChecks;
-import dev.freno.server.stores.probe.HostChecks.HostCheckResult;
+import dev.freno.server.stores.probe.HostHttpChecks;
+import dev.freno.server.stores.probe.HostHttpChecks.HostCheckResult;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,20 +22,20 @@ class HostChecksTest {
     private static final InstanceKey TWO = new InstanceKey("db2", 3306);
     private static final InstanceKey IGNORED = new InstanceKey("backup1", 3306);
     private static final long MILLI = 1_000_000;
-    private static final long INTERVAL = HostChecks.INTERVAL.toMillis();
+    private static final long INTERVAL = HostHttpChecks.INTERVAL.toMillis();
 
     private final List<String> events = new ArrayList<>();
     private final List<ProbeRequest> questions = new ArrayList<>();
     private final RecordingObserver observer = new RecordingObserver();
     private int changes;
-    private final HostChecks checks = checks(new StoreConfig.HttpCheck(80, "up"));
+    private final HostHttpChecks checks = checks(new StoreConfig.HttpCheck(80, "up"));
 
     private record ProbeRequest(String host, Promise<Integer> answer) {}
 
-    private HostChecks checks(StoreConfig.@org.jspecify.annotations.Nullable HttpCheck settings) {
-        return new HostChecks(
+    private HostHttpChecks checks(StoreConfig.@org.jspecify.annotations.Nullable HttpCheck settings) {
+        return new HostHttpChecks(
                 HttpCheckStoreConfigs.of(settings),
-                new HostChecks.Services(
+                new HostHttpChecks.HostCheckDependencies(
                         (host, port, target, deadline) -> {
                             assertThat(port + target).isEqualTo("80/up");
                             ProbeRequest question = new ProbeRequest(host, Promise.promise());
@@ -113,7 +113,7 @@ class HostChecksTest {
 
     @Test
     void result_withoutACheck_isPassedAndCounted() {
-        HostChecks none = checks(null);
+        HostHttpChecks none = checks(null);
         none.setHosts(List.of(ONE, TWO, IGNORED));
         none.startDueChecks(0);
         none.startDueChecks(MILLI);
@@ -167,7 +167,7 @@ class HostChecksTest {
         int count = 5_000;
         checks.setHosts(hosts(count));
         int answered = 0;
-        for (long second = 0; second <= count / HostChecks.MAX_CONCURRENT; second++) {
+        for (long second = 0; second <= count / HostHttpChecks.MAX_CONCURRENT; second++) {
             checks.startDueChecks(second * 1_000 * MILLI);
             while (answered < questions.size()) {
                 questions.get(answered++).answer().fail("no complete answer within 1000 ms");
@@ -200,8 +200,8 @@ class HostChecksTest {
         questions.getFirst().answer().complete(404);
         questions.getLast().answer().complete(200);
         String out = questions.getFirst().host();
-        HostChecks next = checks(new StoreConfig.HttpCheck(80, "up"));
-        next.inheritFrom(checks);
+        HostHttpChecks next = checks(new StoreConfig.HttpCheck(80, "up"));
+        next.inheritStateFrom(checks);
         InstanceKey three = new InstanceKey("db3", 3306);
         next.setHosts(List.of(ONE, TWO, three));
         for (InstanceKey host : List.of(ONE, TWO)) {
@@ -213,23 +213,23 @@ class HostChecksTest {
         next.startDueChecks(0);
         assertThat(questions).as("all are asked at once").hasSize(3);
 
-        HostChecks none = checks(null);
+        HostHttpChecks none = checks(null);
         none.setHosts(List.of(ONE));
-        HostChecks first = checks(new StoreConfig.HttpCheck(80, "up"));
-        first.inheritFrom(none);
+        HostHttpChecks first = checks(new StoreConfig.HttpCheck(80, "up"));
+        first.inheritStateFrom(none);
         first.setHosts(List.of(ONE));
         assertThat(first.latestResult(ONE)).as("it counted without a check").isEqualTo(HostCheckResult.PASSED);
     }
 
     @Test
     void tick_whenHostsHang_asksNoMoreThanTheBoundAtOnceAndEachInTurn() {
-        int count = 3 * HostChecks.MAX_CONCURRENT;
+        int count = 3 * HostHttpChecks.MAX_CONCURRENT;
         checks.setHosts(hosts(count));
         for (int round = 0; round < 4; round++) {
             int before = questions.size();
             checks.startDueChecks(round * MILLI);
             checks.startDueChecks(round * MILLI);
-            assertThat(questions.size() - before).isLessThanOrEqualTo(HostChecks.MAX_CONCURRENT);
+            assertThat(questions.size() - before).isLessThanOrEqualTo(HostHttpChecks.MAX_CONCURRENT);
             List.copyOf(questions).forEach(question -> question.answer().tryFail("timeout"));
         }
         Map<String, Long> asked =
@@ -279,6 +279,6 @@ class HostChecksTest {
     @ParameterizedTest
     @CsvSource({"up, /up", "ä?b=ü#c, /%C3%A4?b=%C3%BC", "'', /"})
     void target_isSentInAsciiAndWithoutAFragment(String path, String sent) {
-        assertThat(HostChecks.toRequestTarget(path)).isEqualTo(sent);
+        assertThat(HostHttpChecks.toRequestTarget(path)).isEqualTo(sent);
     }
 }

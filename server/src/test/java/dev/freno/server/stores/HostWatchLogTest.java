@@ -2,7 +2,7 @@ package dev.freno.server.stores;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.FailureKind;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.server.CapturedLog;
 import dev.freno.server.net.ReconnectPolicy;
 import dev.freno.server.stores.probe.ServerSettings;
@@ -31,7 +31,7 @@ class HostWatchLogTest {
     @Test
     void accept_whenAStoreGoesByItsReplicasOwnWord_logsTheBeginningAndTheEndOnce() {
         ScriptedServer two = new ScriptedServer(3).replicatingFrom(primary);
-        primary.refuses = ScriptedServer.failure(FailureKind.AUTH, ReconnectPolicy.SOON);
+        primary.refuses = ScriptedServer.failure(ProbeFailureKind.AUTH, ReconnectPolicy.SOON);
         try (CapturedLog log = new CapturedLog(HostFailureTracker.class);
                 SteppedStore store = setup.buildStore()) {
             store.listHosts(one, two).addUnlistedServer(primary).advanceTime(MOMENT);

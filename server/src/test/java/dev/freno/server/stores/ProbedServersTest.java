@@ -3,19 +3,19 @@ package dev.freno.server.stores;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.check.CheckReason;
-import dev.freno.core.check.Verdict;
-import dev.freno.core.reading.FailureKind;
+import dev.freno.core.check.CheckVerdict;
 import dev.freno.core.reading.HostReading;
 import dev.freno.core.reading.HostStatus;
 import dev.freno.core.reading.MetricAggregate;
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.Rules;
 import dev.freno.core.rules.SkippedHost;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricSpec.ProbeTarget;
-import dev.freno.core.store.QuantityKind;
+import dev.freno.core.store.MetricUnitKind;
 import dev.freno.server.config.StoreConfig.ProbeSettings;
 import dev.freno.server.net.ReconnectPolicy;
 import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
@@ -67,7 +67,7 @@ class ProbedServersTest extends ThreeServerFixture {
         long[] written = {0};
         store.world = () -> setPrimaryPosition(++written[0] / 10);
         store.advanceTime(Duration.ofSeconds(2));
-        assertThat(failureKind()).isEqualTo(FailureKind.REPLICATION_BROKEN);
+        assertThat(failureKind()).isEqualTo(ProbeFailureKind.REPLICATION_BROKEN);
         store.advanceTime(Duration.ofSeconds(10));
         assertThat(store.allowsWrites()).as("with higher numbers again").isFalse();
         store.world = () -> {
@@ -91,7 +91,7 @@ class ProbedServersTest extends ThreeServerFixture {
             one.position = ScriptedPosition.of("p", 1_000).withTransactions("two", written[0]);
         };
         store.listHosts(one).addUnlistedServer(primary).addUnlistedServer(two).advanceTime(Duration.ofSeconds(2));
-        assertThat(failureKind()).isEqualTo(FailureKind.REPLICATION_BROKEN);
+        assertThat(failureKind()).isEqualTo(ProbeFailureKind.REPLICATION_BROKEN);
         store.advanceTime(Duration.ofSeconds(5));
         assertThat(store.allowsWrites()).isFalse();
     }
@@ -230,7 +230,7 @@ class ProbedServersTest extends ThreeServerFixture {
     void report_ofAHostThatIgnoreHostsCountLeavesOut_saysThatItDoesNotCount() {
         setup.ignoredHosts = 1;
         restart();
-        two.refuses = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
+        two.refuses = ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON);
         store.listHosts(one, two).addUnlistedServer(primary).advanceTime(Duration.ofSeconds(3));
         assertThat(store.allowsWrites()).isTrue();
         assertThat(statuses()).containsExactly(HostStatus.COUNTED, HostStatus.IGNORED);
@@ -267,7 +267,7 @@ class ProbedServersTest extends ThreeServerFixture {
         store.listHosts(one).addUnlistedServer(primary).advanceTime(MOMENT);
         assertThat(store.live.hostReadings(0).getFirst().reading())
                 .isInstanceOfSatisfying(
-                        Reading.Value.class,
+                        MetricReading.Value.class,
                         value -> assertThat(value.note()).asString().isEqualTo(one.note));
     }
 
@@ -284,14 +284,14 @@ class ProbedServersTest extends ThreeServerFixture {
     @Test
     void lag_ofAServerThatNobodyFollows_isAFailure() {
         store.listHosts(primary, one, two.replicatingFrom()).advanceTime(MOMENT);
-        assertThat(failureKind()).isEqualTo(FailureKind.NOT_A_REPLICA);
+        assertThat(failureKind()).isEqualTo(ProbeFailureKind.NOT_A_REPLICA);
     }
 
     /** A store that lists only its primary never had a value of such a metric, and nobody could ever write. */
     @Test
     void metricOfThePrimary_whenNobodyFollowsIt_isAskedOfTheOnlyServer() {
         setup.others = List.of(new MetricSpec(
-                "threads", 10, Duration.ofSeconds(2).toNanos(), QuantityKind.NUMBER, false, ProbeTarget.PRIMARY));
+                "threads", 10, Duration.ofSeconds(2).toNanos(), MetricUnitKind.NUMBER, false, ProbeTarget.PRIMARY));
         restart();
         primary.number = 5;
         store.listHosts(primary).advanceTime(MOMENT);
@@ -302,22 +302,24 @@ class ProbedServersTest extends ThreeServerFixture {
     @Test
     void metricOfThePrimary_whenTheOnlyServerIsAReplicaThatRefusesFreno_failsForThatReason() {
         setup.others = List.of(new MetricSpec(
-                "threads", 10, Duration.ofSeconds(2).toNanos(), QuantityKind.NUMBER, false, ProbeTarget.PRIMARY));
+                "threads", 10, Duration.ofSeconds(2).toNanos(), MetricUnitKind.NUMBER, false, ProbeTarget.PRIMARY));
         restart();
-        one.refuses = ScriptedServer.failure(FailureKind.AUTH, ReconnectPolicy.LATER);
+        one.refuses = ScriptedServer.failure(ProbeFailureKind.AUTH, ReconnectPolicy.LATER);
         store.listHosts(one).advanceTime(Duration.ofSeconds(5));
-        assertThat(((Verdict.ByMetrics) store.check(null)).decisive().failure()).isEqualTo(FailureKind.AUTH);
+        assertThat(((CheckVerdict.MetricsVerdict) store.check(null)).decisive().failure())
+                .isEqualTo(ProbeFailureKind.AUTH);
         restart();
         one.refuses = null;
-        one.hidesSources = FailureKind.AUTH;
+        one.hidesSources = ProbeFailureKind.AUTH;
         store.listHosts(one).advanceTime(Duration.ofSeconds(5));
-        assertThat(((Verdict.ByMetrics) store.check(null)).decisive().failure()).isEqualTo(FailureKind.AUTH);
+        assertThat(((CheckVerdict.MetricsVerdict) store.check(null)).decisive().failure())
+                .isEqualTo(ProbeFailureKind.AUTH);
     }
 
     @Test
     void metricOfThePrimary_isAskedOfItAlsoWhereItIsNotListedAndAfterAPromotion() {
         setup.others = List.of(new MetricSpec(
-                "threads", 10, Duration.ofSeconds(2).toNanos(), QuantityKind.NUMBER, false, ProbeTarget.PRIMARY));
+                "threads", 10, Duration.ofSeconds(2).toNanos(), MetricUnitKind.NUMBER, false, ProbeTarget.PRIMARY));
         restart();
         primary.number = 5;
         one.number = 50;
@@ -326,9 +328,9 @@ class ProbedServersTest extends ThreeServerFixture {
         one.replicatingFrom();
         two.replicatingFrom(one);
         store.advanceTime(Duration.ofSeconds(2));
-        Verdict verdict = store.check(null);
+        CheckVerdict verdict = store.check(null);
         assertThat(verdict.reason()).isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
-        assertThat(((Verdict.ByMetrics) verdict).decisive().host()).isEqualTo(one.address);
+        assertThat(((CheckVerdict.MetricsVerdict) verdict).decisive().host()).isEqualTo(one.address);
     }
 
     @Test

@@ -2,7 +2,7 @@ package dev.freno.server.stores;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.FailureKind;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.server.config.StoreConfig.ProbeSettings;
 import dev.freno.server.net.ReconnectPolicy;
 import dev.freno.server.stores.probe.ServerException;
@@ -52,7 +52,8 @@ class ProvenVerdictTest {
             world.takeTime();
             if (!world.isHealthy && world.random.nextInt(300) == 0) {
                 throw failure(
-                        world.random.nextBoolean() ? FailureKind.QUERY : FailureKind.TIMEOUT, ReconnectPolicy.SOON);
+                        world.random.nextBoolean() ? ProbeFailureKind.QUERY : ProbeFailureKind.TIMEOUT,
+                        ReconnectPolicy.SOON);
             }
             position = world.position(applied);
         }
@@ -193,7 +194,7 @@ class ProvenVerdictTest {
             isWritten = false;
             old.isReadOnly = true;
             if (random.nextBoolean()) {
-                old.refuses = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
+                old.refuses = ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON);
                 old.breaks = old.refuses;
             }
             in(random.nextInt(1_500), () -> {
@@ -239,7 +240,7 @@ class ProvenVerdictTest {
                 expectAtMost(threshold, lag);
                 allowed++;
             }
-            if (lowestAsked < threshold && store.check(lowestAsked).allows()) {
+            if (lowestAsked < threshold && store.check(lowestAsked).isAllowed()) {
                 expectAtMost(lowestAsked, lag);
             }
         }
@@ -294,7 +295,7 @@ class ProvenVerdictTest {
             world.store.advanceTime(Duration.ofMillis(600));
             for (int i = 0; i < RUN_MILLIS; i++) {
                 world.store.advanceOneMillisecond();
-                assertThat(world.store.check(world.lowestAsked).allows())
+                assertThat(world.store.check(world.lowestAsked).isAllowed())
                         .as("seed %s after %s ms", seed, i)
                         .isTrue();
             }

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.CheckRequest;
+import dev.freno.core.check.CheckVerdict;
 import dev.freno.core.check.StoreState;
-import dev.freno.core.check.Verdict;
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricReading;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
@@ -15,8 +15,8 @@ import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
 import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
 import dev.freno.server.stores.check.Checker;
-import dev.freno.server.stores.check.FreshReadings;
 import dev.freno.server.stores.check.LiveStore;
+import dev.freno.server.stores.check.OnDemandProbing;
 import dev.freno.server.stores.check.RefusalPeriod;
 import dev.freno.server.stores.check.StoreRegistry;
 import java.time.Duration;
@@ -33,15 +33,15 @@ class RequiredStoresTest {
     private static final long SECOND = 1_000_000_000;
 
     private final ScriptedGroup group = new ScriptedGroup();
-    private final FreshReadings dormancy = new FreshReadings(Duration.ofSeconds(1), Duration.ofSeconds(30), SECOND);
-    private final LiveStore orders = store("orders", new FreshReadings(), "middle");
-    private final LiveStore middle = store("middle", new FreshReadings(), "primary");
+    private final OnDemandProbing dormancy = new OnDemandProbing(Duration.ofSeconds(1), Duration.ofSeconds(30), SECOND);
+    private final LiveStore orders = store("orders", new OnDemandProbing(), "middle");
+    private final LiveStore middle = store("middle", new OnDemandProbing(), "primary");
     private final LiveStore primary = store("primary", dormancy);
     private final StoreRegistry stores = new StoreRegistry(Set.of("mysql"), List.of(orders, middle, primary));
     private Moment now = new Moment(SECOND, 0);
     private final Checker checker = new Checker(stores, group, () -> now, () -> 0);
 
-    private static LiveStore store(String name, FreshReadings dormancy, String... required) {
+    private static LiveStore store(String name, OnDemandProbing dormancy, String... required) {
         StoreSpec.CheckPolicy policy = new StoreSpec.CheckPolicy(
                 Stream.of(required).map(other -> new StoreKey("mysql", other)).toList(), null, false);
         return new LiveStore(
@@ -56,7 +56,7 @@ class RequiredStoresTest {
 
     private void read(LiveStore store, double value) {
         store.setHosts(List.of(HOST), now);
-        store.recordReading(HOST, 0, Reading.ofMeasurement(value, now.nanos()), now);
+        store.recordReading(HOST, 0, MetricReading.ofMeasurement(value, now.nanos()), now);
     }
 
     private void readAll() {
@@ -82,7 +82,7 @@ class RequiredStoresTest {
                 .withLastKnownValues(now)
                 .state();
         assertThat(checker.explain(asks("orders"), orders.state(), Map.of(primary.key(), lastKnown), now)
-                        .evaluateStore()
+                        .verdict()
                         .reason())
                 .isEqualTo(CheckReason.OK);
     }
@@ -126,9 +126,9 @@ class RequiredStoresTest {
         group.leading = true;
         readAll();
         read(primary, 6);
-        primary.setRefusal(new RefusalPeriod(now.nanos(), now.nanos()));
+        primary.setRefusalPeriod(new RefusalPeriod(now.nanos(), now.nanos()));
         now = new Moment(now.nanos() + 7 * SECOND, 0);
-        Verdict refused = checker.check(asks("orders"));
+        CheckVerdict refused = checker.check(asks("orders"));
         assertThat(checker.retryAfterSeconds(asks("orders"), refused, now)).isEqualTo(7);
     }
 
@@ -136,9 +136,9 @@ class RequiredStoresTest {
     void isFine_onAFollower_looksAtRequiredStoresToo() {
         group.leading = false;
         readAll();
-        assertThat(checker.isHealthy(orders, now)).isTrue();
+        assertThat(checker.isStoreHealthy(orders, now)).isTrue();
         read(primary, 6);
-        assertThat(checker.isHealthy(orders, now)).isFalse();
+        assertThat(checker.isStoreHealthy(orders, now)).isFalse();
     }
 
     /** A store that requires others was judged without them, as if it had refused since the start: its first refusal said to wait for a minute. */

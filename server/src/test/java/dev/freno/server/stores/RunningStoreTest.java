@@ -2,10 +2,10 @@ package dev.freno.server.stores;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.FailureKind;
 import dev.freno.core.reading.HostStatus;
 import dev.freno.core.reading.MetricAggregate;
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.Rules;
@@ -13,7 +13,7 @@ import dev.freno.core.rules.SkippedHost;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricSpec.ProbeTarget;
-import dev.freno.core.store.QuantityKind;
+import dev.freno.core.store.MetricUnitKind;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.server.config.HttpMetricSettings;
 import dev.freno.server.config.Secret;
@@ -54,7 +54,7 @@ class RunningStoreTest {
     }
 
     private void hang() {
-        server.breaks = ScriptedServer.failure(FailureKind.TIMEOUT, ReconnectPolicy.SOON);
+        server.breaks = ScriptedServer.failure(ProbeFailureKind.TIMEOUT, ReconnectPolicy.SOON);
         server.refuses = server.breaks;
     }
 
@@ -151,16 +151,16 @@ class RunningStoreTest {
             @Override
             void beforeAnswer(String question) throws ServerException {
                 store.advanceTime(Duration.ofSeconds(1));
-                throw failure(FailureKind.TIMEOUT, ReconnectPolicy.SOON);
+                throw failure(ProbeFailureKind.TIMEOUT, ReconnectPolicy.SOON);
             }
         };
         store.addUnlistedServer(gone);
-        server.breaks = ScriptedServer.failure(FailureKind.QUERY, ReconnectPolicy.SOON);
+        server.breaks = ScriptedServer.failure(ProbeFailureKind.QUERY, ReconnectPolicy.SOON);
         long began = store.now;
         assertThat(store.live.needsNewReadings(null, began)).isTrue();
         long[] ended = {0};
         store.world = () ->
-                ended[0] = ended[0] == 0 && !store.live.freshReadings().isProbeRoundRunning() ? store.now : ended[0];
+                ended[0] = ended[0] == 0 && !store.live.onDemandProbing().isProbeRoundRunning() ? store.now : ended[0];
         store.advanceTime(SECOND);
         assertThat(Duration.ofNanos(ended[0] - began))
                 .isBetween(DormancySettings.WAKE_LIMIT, DormancySettings.WAKE_LIMIT.plusMillis(5));
@@ -182,7 +182,7 @@ class RunningStoreTest {
             store.advanceOneMillisecond();
         }
         assertThat(store.live.hostReadings(0))
-                .allSatisfy(host -> assertThat(host.reading()).isInstanceOf(Reading.Value.class));
+                .allSatisfy(host -> assertThat(host.reading()).isInstanceOf(MetricReading.Value.class));
     }
 
     @Test
@@ -333,13 +333,14 @@ class RunningStoreTest {
     void recovering_whenTheOnlySeriesChangesItsName_doesNotBegin() {
         URI url = URI.create("http://prometheus");
         setup.others = List.of(
-                new MetricSpec("queue", 5, SECOND.toNanos(), QuantityKind.NUMBER, false, ProbeTarget.ELSEWHERE));
+                new MetricSpec("queue", 5, SECOND.toNanos(), MetricUnitKind.NUMBER, false, ProbeTarget.ELSEWHERE));
         setup.signals = Map.of("queue", new HttpMetricSettings(url, Secret.NONE, null, 1));
         setup.recovery = new StoreSpec.RecoveryPeriod(1, Duration.ofMinutes(1).toNanos());
         store = setup.buildStore();
         store.listHosts(server);
         for (String series : List.of("a", "a", "b")) {
-            store.store.acceptExternalMetric(1, Map.of(new InstanceKey(series, 1), new Reading.Value(0, store.now)));
+            store.store.acceptExternalMetric(
+                    1, Map.of(new InstanceKey(series, 1), new MetricReading.Value(0, store.now)));
             store.advanceTime(Duration.ofMillis(500));
             assertThat(store.allowsWrites()).as(series).isTrue();
         }
@@ -350,11 +351,11 @@ class RunningStoreTest {
     void answers_whenTheLoginIsRefused_isTrue() {
         store.listHosts(server).advanceTime(SECOND);
         assertThat(store.store.isReachable(server.address)).isTrue();
-        server.breaks = ScriptedServer.failure(FailureKind.AUTH, ReconnectPolicy.SLOWLY);
+        server.breaks = ScriptedServer.failure(ProbeFailureKind.AUTH, ReconnectPolicy.SLOWLY);
         server.refuses = server.breaks;
         store.advanceTime(SECOND);
         assertThat(store.store.isReachable(server.address)).isTrue();
-        assertThat(store.store.isConnected(server.address)).isFalse();
+        assertThat(store.store.isConnectedToServer(server.address)).isFalse();
         hang();
         store.advanceTime(Duration.ofSeconds(10));
         assertThat(store.store.isReachable(server.address)).isFalse();

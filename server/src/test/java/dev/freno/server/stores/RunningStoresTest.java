@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.CheckRequest;
-import dev.freno.core.check.Verdict;
-import dev.freno.core.reading.Reading;
+import dev.freno.core.check.CheckVerdict;
+import dev.freno.core.reading.MetricReading;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
@@ -25,9 +25,9 @@ import dev.freno.server.sources.HostInventory;
 import dev.freno.server.stores.check.Checker;
 import dev.freno.server.stores.check.DormancySettings;
 import dev.freno.server.stores.check.StoreRegistry;
+import dev.freno.server.stores.probe.DatabaseSession;
 import dev.freno.server.stores.probe.ProbeObserver;
 import dev.freno.server.stores.probe.ProbeThreads;
-import dev.freno.server.stores.probe.ServerSession;
 import dev.freno.server.stores.probe.ServerSettings;
 import dev.freno.server.stores.report.StoreListener;
 import io.vertx.core.Vertx;
@@ -96,15 +96,15 @@ class RunningStoresTest {
     /** Each server returns the number that the test has for its name. */
     private final class Kind implements ServerSettings {
         @Override
-        public Connector newConnector(Duration deadline, TimeSource moments) {
-            return server -> new ServerSession() {
+        public DatabaseConnector newConnector(Duration deadline, TimeSource moments) {
+            return server -> new DatabaseSession() {
                 @Override
                 public void retryRejectedQueries() {
                     triedAgain.add(server.host());
                 }
 
                 @Override
-                public Reading readMetric(int metric, long askedNanos) {
+                public MetricReading readMetric(int metric, long askedNanos) {
                     asked.add(server.host());
                     CountDownLatch hangs = hang.get(server.host());
                     try {
@@ -114,7 +114,7 @@ class RunningStoresTest {
                     } catch (InterruptedException closed) {
                         Thread.currentThread().interrupt();
                     }
-                    return new Reading.Value(lags.getOrDefault(server.host(), 0.0), askedNanos);
+                    return new MetricReading.Value(lags.getOrDefault(server.host(), 0.0), askedNanos);
                 }
 
                 @Override
@@ -169,11 +169,11 @@ class RunningStoresTest {
         running.start(configuration(clusters));
         inventory.start();
         for (Cluster cluster : clusters) {
-            Eventually.eventually(cluster.name, () -> check(cluster.name).allows());
+            Eventually.eventually(cluster.name, () -> check(cluster.name).isAllowed());
         }
     }
 
-    private Verdict check(String store) {
+    private CheckVerdict check(String store) {
         CheckRequest request = checker.resolveFallbackStore(CheckRequest.writeCheck("job", "mysql", store));
         return checker.check(request);
     }
@@ -192,7 +192,7 @@ class RunningStoresTest {
 
     private boolean isServed(List<StoreConfig> latest) {
         synchronized (running) { // or checks may not see them yet
-            return Set.copyOf(running.servedStores().stream()
+            return Set.copyOf(running.activeStores().stream()
                             .map(RunningStore::config)
                             .toList())
                     .equals(Set.copyOf(latest));
@@ -310,12 +310,13 @@ class RunningStoresTest {
         hang.put("b", late);
         running.reloadStores(configuration(new Cluster("main", "a"), new Cluster("new", "b")));
         assertThat(ifExists("new").reason()).isEqualTo(CheckReason.NOT_COLLECTED_YET);
-        assertThat(ifExists("other").allows()).isTrue();
+        assertThat(ifExists("other").isAllowed()).isTrue();
         late.countDown();
         Eventually.eventually("its hosts", () -> ifExists("new").reason() == CheckReason.OK);
     }
 
-    private Verdict ifExists(String store) {
-        return checker.check(new CheckRequest("job", "mysql", store, null, true, false, CheckRequest.Origin.CLIENT));
+    private CheckVerdict ifExists(String store) {
+        return checker.check(
+                new CheckRequest("job", "mysql", store, null, true, false, CheckRequest.CheckOrigin.CLIENT));
     }
 }

@@ -3,10 +3,10 @@ package dev.freno.server.stores;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
-import dev.freno.core.check.Verdict;
-import dev.freno.core.position.Position;
-import dev.freno.core.reading.FailureKind;
+import dev.freno.core.check.CheckVerdict;
+import dev.freno.core.position.ReplicationPosition;
 import dev.freno.core.reading.KnownProblem;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.RuleOrigin;
@@ -183,7 +183,7 @@ final class ScriptedCluster implements AutoCloseable {
         }
 
         ScriptedDatabase shutDown() {
-            return goDown(failure(FailureKind.CONNECT, ReconnectPolicy.SOON));
+            return goDown(failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON));
         }
 
         ScriptedDatabase switchOffMachine() {
@@ -216,8 +216,9 @@ final class ScriptedCluster implements AutoCloseable {
                     ? List.of()
                     : List.of(new SourceChannel(
                             source.address, isChannelReset ? "" : source.id, !isChannelReset, isReceiving));
-            hasNoNumber =
-                    source == null ? FailureKind.NOT_A_REPLICA : isReceiving ? null : FailureKind.REPLICATION_BROKEN;
+            hasNoNumber = source == null
+                    ? ProbeFailureKind.NOT_A_REPLICA
+                    : isReceiving ? null : ProbeFailureKind.REPLICATION_BROKEN;
             if (hasChanged) {
                 position = variant.flavor() == Flavor.MYSQL ? gtidExecuted() : mariaDbApplied();
                 logged = variant.flavor() == Flavor.MYSQL ? position : mariaDbLogged();
@@ -242,7 +243,7 @@ final class ScriptedCluster implements AutoCloseable {
             }
         }
 
-        private Position gtidExecuted() {
+        private ReplicationPosition gtidExecuted() {
             return GtidSet.parse(
                     executed.entrySet().stream()
                             .map(server -> server.getKey() + ":1-" + server.getValue())
@@ -250,12 +251,12 @@ final class ScriptedCluster implements AutoCloseable {
                     false);
         }
 
-        private Position mariaDbApplied() {
+        private ReplicationPosition mariaDbApplied() {
             MariaDbPosition applied = MariaDbPosition.parse(gtid(lastReplicated) + ";" + binlogState(), false);
             return filtersTables ? applied.withBinlogState(binlogState()) : applied;
         }
 
-        private Position mariaDbLogged() {
+        private ReplicationPosition mariaDbLogged() {
             return MariaDbPosition.parse(gtid(binlog.isEmpty() ? null : binlog.getLast()) + ";" + binlogState(), false);
         }
 
@@ -352,7 +353,7 @@ final class ScriptedCluster implements AutoCloseable {
     }
 
     private void apply(RuleCommand command) {
-        rules = rules.apply(command).rules();
+        rules = rules.applyCommand(command).rules();
         runningStore().store.rulesChanged(rules);
     }
 
@@ -424,10 +425,16 @@ final class ScriptedCluster implements AutoCloseable {
     void expectRefusedBecauseOf(ScriptedDatabase server, ScriptedDatabase primary) {
         expectRefused();
         advanceMillis(OBSERVE_MILLIS, () -> {
-            boolean isBlamed = runningStore().check(null) instanceof Verdict.ByMetrics measured
-                    && !measured.allows()
+            boolean isBlamed = runningStore().check(null) instanceof CheckVerdict.MetricsVerdict measured
+                    && !measured.isAllowed()
                     && server.address.equals(measured.decisive().host());
-            if (!isBlamed || !runningStore().store.roles().primaries().keySet().equals(Set.of(primary.address))) {
+            if (!isBlamed
+                    || !runningStore()
+                            .store
+                            .replicationRoles()
+                            .primaries()
+                            .keySet()
+                            .equals(Set.of(primary.address))) {
                 fail("freno does not blame " + server.address + ": " + describe());
             }
         });
@@ -440,7 +447,7 @@ final class ScriptedCluster implements AutoCloseable {
     }
 
     private @Nullable KnownProblem refusalCause() {
-        return runningStore().check(null) instanceof Verdict.ByMetrics measured && !measured.allows()
+        return runningStore().check(null) instanceof CheckVerdict.MetricsVerdict measured && !measured.isAllowed()
                 ? report().causeOf(measured.decisive())
                 : null;
     }
@@ -455,7 +462,7 @@ final class ScriptedCluster implements AutoCloseable {
 
     private String describe() {
         return "after " + millis + " ms, " + runningStore().check(null).reason() + ", " + diagnosis() + ", "
-                + runningStore().store.roles().primariesOf() + ", "
+                + runningStore().store.replicationRoles().primariesOf() + ", "
                 + runningStore().live.hostReadings(0).stream()
                         .map(host -> host.host() + " " + host.status() + " " + host.reading())
                         .toList();

@@ -16,7 +16,7 @@ final class ScriptedGroup implements Group {
     boolean leading = true;
 
     @Override
-    public boolean isLeading() {
+    public boolean isLeader() {
         return leading;
     }
 

@@ -1,11 +1,11 @@
 package dev.freno.server.stores;
 
-import dev.freno.core.position.Position;
+import dev.freno.core.position.ReplicationPosition;
 import java.util.HashMap;
 import java.util.Map;
 
 /** How many transactions of each server that ever was the primary. Immutable. */
-record ScriptedPosition(Map<String, Long> transactions) implements Position {
+record ScriptedPosition(Map<String, Long> transactions) implements ReplicationPosition {
     static ScriptedPosition of(String writer, long transactions) {
         return new ScriptedPosition(Map.of(writer, transactions));
     }
@@ -17,7 +17,7 @@ record ScriptedPosition(Map<String, Long> transactions) implements Position {
     }
 
     @Override
-    public boolean contains(Position other) {
+    public boolean contains(ReplicationPosition other) {
         return other instanceof ScriptedPosition applied
                 && applied.transactions.entrySet().stream()
                         .allMatch(theirs -> transactions.getOrDefault(theirs.getKey(), 0L) >= theirs.getValue());

@@ -1,13 +1,13 @@
 package dev.freno.server.stores;
 
-import dev.freno.core.position.Position;
-import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Reading;
+import dev.freno.core.position.ReplicationPosition;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.net.ReconnectPolicy;
+import dev.freno.server.stores.probe.DatabaseSession;
 import dev.freno.server.stores.probe.ServerException;
-import dev.freno.server.stores.probe.ServerSession;
 import dev.freno.server.stores.topology.ServerStatus;
 import dev.freno.server.stores.topology.ServerStatus.ClusterView;
 import dev.freno.server.stores.topology.ServerStatus.SourceChannel;
@@ -31,7 +31,7 @@ class ScriptedServer {
 
     List<SourceChannel> sources = List.of();
 
-    @Nullable Position position = ScriptedPosition.of("p", 0);
+    @Nullable ReplicationPosition position = ScriptedPosition.of("p", 0);
 
     /** What it says of its cluster; null for none. */
     @Nullable ClusterView view;
@@ -43,7 +43,7 @@ class ScriptedServer {
     int standbys;
 
     /** The position of its binary log, if that differs from {@link #position}. */
-    @Nullable Position logged;
+    @Nullable ReplicationPosition logged;
 
     /** Whether it answers probes with errors, as MySQL does while it shuts down. */
     boolean answersWithErrors;
@@ -54,16 +54,16 @@ class ScriptedServer {
 
     @Nullable String note;
     /** Why it does not say whom it follows; null if it does. */
-    @Nullable FailureKind hidesSources;
+    @Nullable ProbeFailureKind hidesSources;
 
     /** What it says when it is asked for a number. */
     double number;
 
     /** What it tells of those that follow it besides servers. */
-    Map<InstanceKey, ServerSession.ConsumerReading> followers = Map.of();
+    Map<InstanceKey, DatabaseSession.ConsumerReading> followers = Map.of();
 
     /** Why it has none; null if it has. */
-    @Nullable FailureKind hasNoNumber;
+    @Nullable ProbeFailureKind hasNoNumber;
 
     /** Why there is no connection to it; null if there is. */
     @Nullable ServerException refuses;
@@ -82,7 +82,7 @@ class ScriptedServer {
         this.id = "id" + port;
     }
 
-    static ServerException failure(FailureKind kind, ReconnectPolicy retry) {
+    static ServerException failure(ProbeFailureKind kind, ReconnectPolicy retry) {
         return new ServerException(kind, kind.description(), retry);
     }
 
@@ -105,13 +105,13 @@ class ScriptedServer {
         return requests.stream().filter(request::equals).count();
     }
 
-    ServerSession connect() throws ServerException {
+    DatabaseSession connect() throws ServerException {
         beforeAnswer("connect");
         if (refuses != null) {
             throw refuses;
         }
         open++;
-        return new ServerSession() {
+        return new DatabaseSession() {
             private final @Nullable InetAddress at = foundAt;
 
             private void recordRequestOrFail(String request) throws ServerException {
@@ -123,17 +123,17 @@ class ScriptedServer {
             }
 
             @Override
-            public Reading readMetric(int metric, long askedNanos) throws ServerException {
+            public MetricReading readMetric(int metric, long askedNanos) throws ServerException {
                 recordRequestOrFail("ask " + metric);
-                Reading answer = hasNoNumber == null
-                        ? new Reading.Value(number, askedNanos)
-                        : new Reading.Failure(hasNoNumber, hasNoNumber.description(), askedNanos);
+                MetricReading answer = hasNoNumber == null
+                        ? new MetricReading.Value(number, askedNanos)
+                        : new MetricReading.Failure(hasNoNumber, hasNoNumber.description(), askedNanos);
                 afterAnswer();
                 return answer;
             }
 
             @Override
-            public Map<InstanceKey, ServerSession.ConsumerReading> readConsumerMetrics(int metric, long askedNanos)
+            public Map<InstanceKey, DatabaseSession.ConsumerReading> readConsumerMetrics(int metric, long askedNanos)
                     throws ServerException {
                 recordRequestOrFail("followers " + metric);
                 return followers;
@@ -143,7 +143,8 @@ class ScriptedServer {
             public ServerStatus readReplicationState() throws ServerException {
                 recordRequestOrFail("look");
                 if (answersWithErrors) {
-                    return ServerStatus.ofError(id, FailureKind.QUERY, SHUTDOWN).withMachine(machine);
+                    return ServerStatus.ofError(id, ProbeFailureKind.QUERY, SHUTDOWN)
+                            .withHostName(machine);
                 }
                 if (hidesSources != null) {
                     return ServerStatus.ofError(id, hidesSources, ReadingExplanation.of(hidesSources.description()));
@@ -159,7 +160,7 @@ class ScriptedServer {
                                 term,
                                 null,
                                 view)
-                        .withMachine(machine)
+                        .withHostName(machine)
                         .withStandbyCount(standbys);
                 afterAnswer();
                 return answer;

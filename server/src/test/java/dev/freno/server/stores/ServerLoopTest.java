@@ -2,13 +2,13 @@ package dev.freno.server.stores;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.FailureKind;
 import dev.freno.core.reading.KnownProblem;
 import dev.freno.core.reading.MetricAggregate;
-import dev.freno.core.reading.Reading.Failure;
+import dev.freno.core.reading.MetricReading.Failure;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.MetricSpec;
-import dev.freno.core.store.QuantityKind;
+import dev.freno.core.store.MetricUnitKind;
 import dev.freno.server.config.StoreConfig.ProbeSettings;
 import dev.freno.server.events.Event;
 import dev.freno.server.net.LimitedDatabaseSocket;
@@ -85,7 +85,7 @@ class ServerLoopTest {
     @Test
     void step_whenAnIdleConnectionIsBroken_makesAnotherAndSaysNothing() {
         store.listHosts(server).advanceTime(SECOND);
-        server.breaks = ScriptedServer.failure(FailureKind.QUERY, ReconnectPolicy.SOON);
+        server.breaks = ScriptedServer.failure(ProbeFailureKind.QUERY, ReconnectPolicy.SOON);
         while (server.open > 0) {
             store.advanceOneMillisecond();
             if (server.countRequests("connect") == 2) {
@@ -101,7 +101,7 @@ class ServerLoopTest {
     @Test
     void step_whenTheNextConnectionBreaksToo_itIsAFailure() {
         store.listHosts(server).advanceTime(SECOND);
-        server.breaks = ScriptedServer.failure(FailureKind.QUERY, ReconnectPolicy.SOON);
+        server.breaks = ScriptedServer.failure(ProbeFailureKind.QUERY, ReconnectPolicy.SOON);
         store.advanceTime(SECOND);
         assertThat(found()).isInstanceOf(MetricAggregate.Failed.class);
         server.breaks = null;
@@ -115,7 +115,7 @@ class ServerLoopTest {
     @Test
     void step_whenAConnectionIsGivenUpForItsRights_makesAnotherAndSaysNothing() {
         setup.others = List.of(new MetricSpec(
-                "denied", 1, SECOND.toNanos(), QuantityKind.NUMBER, false, MetricSpec.ProbeTarget.ALL, true));
+                "denied", 1, SECOND.toNanos(), MetricUnitKind.NUMBER, false, MetricSpec.ProbeTarget.ALL, true));
         probes(Duration.ofMillis(500), Duration.ZERO);
         ScriptedServer denying = new ScriptedServer(1) {
             private long connectedNanos;
@@ -125,7 +125,7 @@ class ServerLoopTest {
                 super.beforeAnswer(question);
                 connectedNanos = question.equals("connect") ? store.now : connectedNanos;
                 if (question.equals("ask 1") && store.now - connectedNanos > SECOND.toNanos()) {
-                    throw failure(FailureKind.AUTH, ReconnectPolicy.SOON);
+                    throw failure(ProbeFailureKind.AUTH, ReconnectPolicy.SOON);
                 }
             }
         };
@@ -141,7 +141,7 @@ class ServerLoopTest {
     @Test
     void step_whenTheLoginIsRefused_leavesTheServerAloneWhoeverAsks() {
         server.refuses = new ServerException(
-                FailureKind.AUTH,
+                ProbeFailureKind.AUTH,
                 new ReadingExplanation("TLS failed", KnownProblem.BAD_CERTIFICATE),
                 ReconnectPolicy.RARELY);
         store.listHosts(server);
@@ -169,7 +169,7 @@ class ServerLoopTest {
 
     @Test
     void step_whenThereIsNoConnection_triesAboutOnceASecond() {
-        server.refuses = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
+        server.refuses = ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON);
         store.listHosts(server).advanceTime(Duration.ofSeconds(100));
         assertThat(server.countRequests("connect")).isBetween(120L, 260L);
         assertThat(store.events.stream().filter(Event.HostFails.class::isInstance))
@@ -189,7 +189,7 @@ class ServerLoopTest {
                 super.beforeAnswer(question);
                 for (boolean waits = true; isFrozen.get() && question.equals("connect"); ) {
                     if (!waits) {
-                        throw failure(FailureKind.TIMEOUT, ReconnectPolicy.SOON);
+                        throw failure(ProbeFailureKind.TIMEOUT, ReconnectPolicy.SOON);
                     }
                     store.advanceTime(SECOND);
                     waits = LimitedDatabaseSocket.KEEP_WAITING_FOR_LOGIN.get().getAsBoolean();
@@ -210,7 +210,7 @@ class ServerLoopTest {
     @Test
     void step_whileQuestionsEndInSilence_asksMoreAndMoreRarely() {
         store.listHosts(server).advanceTime(SECOND);
-        server.breaks = ScriptedServer.failure(FailureKind.TIMEOUT, ReconnectPolicy.SOON);
+        server.breaks = ScriptedServer.failure(ProbeFailureKind.TIMEOUT, ReconnectPolicy.SOON);
         store.advanceTime(Duration.ofMinutes(10));
         assertThat(server.countRequests("connect")).isLessThan(300);
         server.breaks = null;

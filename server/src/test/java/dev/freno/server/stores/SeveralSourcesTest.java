@@ -2,7 +2,7 @@ package dev.freno.server.stores;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.FailureKind;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.server.net.ReconnectPolicy;
 import dev.freno.server.stores.mysql.GtidSet;
 import dev.freno.server.stores.mysql.MariaDbPosition;
@@ -34,7 +34,7 @@ class SeveralSourcesTest extends ThreeServerFixture {
     }
 
     private void stops(boolean isSeenByTheReplica) {
-        other.refuses = other.breaks = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
+        other.refuses = other.breaks = ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON);
         one.sources = List.of(
                 new SourceChannel(primary.address, primary.id, true),
                 new SourceChannel(other.address, other.id, true, !isSeenByTheReplica));

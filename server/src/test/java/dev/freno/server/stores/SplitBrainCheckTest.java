@@ -2,8 +2,8 @@ package dev.freno.server.stores;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.FailureKind;
 import dev.freno.core.reading.MetricAggregate;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.server.net.ReconnectPolicy;
 import dev.freno.server.stores.probe.ServerException;
 import dev.freno.server.stores.topology.ServerStatus.ClusterView;
@@ -53,7 +53,7 @@ class SplitBrainCheckTest {
         return store.live.state().aggregates().getFirst();
     }
 
-    private FailureKind failure() {
+    private ProbeFailureKind failure() {
         return ((MetricAggregate.Failed) lag()).failure().kind();
     }
 
@@ -69,7 +69,7 @@ class SplitBrainCheckTest {
         one.replicatingFrom(two);
         two.replicatingFrom(one);
         store.listHosts(primary, one, two).advanceTime(MOMENT);
-        assertThat(failure()).isEqualTo(FailureKind.REPLICATION_BROKEN);
+        assertThat(failure()).isEqualTo(ProbeFailureKind.REPLICATION_BROKEN);
 
         ServerException silence = ServerException.unreachable(new SocketTimeoutException("Connect timed out"));
         for (ScriptedServer other : List.of(one, two)) {
@@ -78,7 +78,7 @@ class SplitBrainCheckTest {
         }
         store.advanceTime(Duration.ofSeconds(70));
         assertThat(newest(primary)).as("others are silent").contains("db:2 may write");
-        one.refuses = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
+        one.refuses = ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON);
         two.refuses = one.refuses;
         store.advanceTime(Duration.ofSeconds(2));
         assertThat(newest(primary)).as("others are stopped").startsWith("Value[value=0.0");
@@ -175,7 +175,7 @@ class SplitBrainCheckTest {
         begin(name, 2);
         together(primary, one, two);
         store.listHosts(primary, one, two).advanceTime(MOMENT);
-        die(ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON), one, two);
+        die(ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON), one, two);
         together(primary);
         store.advanceTime(Duration.ofSeconds(3));
         assertThat(newest(primary)).startsWith("Value[value=0.0");
@@ -233,12 +233,12 @@ class SplitBrainCheckTest {
         begin(name, 1);
         together(primary, one, two);
         store.listHosts(primary, one, two).advanceTime(MOMENT);
-        die(ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON), two);
+        die(ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON), two);
         allowsFor(Duration.ofSeconds(3));
         die(SILENCE, two);
         store.advanceTime(Duration.ofSeconds(3));
         assertThat(store.allowsWrites()).as("it may write").isFalse();
-        die(ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON), two);
+        die(ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON), two);
         restart();
         store.listHosts(primary, one, two).advanceTime(Duration.ofSeconds(3));
         assertThat(store.allowsWrites())
@@ -321,7 +321,7 @@ class SplitBrainCheckTest {
         restart();
         primary.view = new ClusterView(1);
         store.listHosts(primary, one).advanceTime(MOMENT);
-        assertThat(failure()).isEqualTo(FailureKind.REPLICATION_BROKEN);
+        assertThat(failure()).isEqualTo(ProbeFailureKind.REPLICATION_BROKEN);
     }
 
     /** It was taken for a second primary, and was behind nobody. */
@@ -334,6 +334,6 @@ class SplitBrainCheckTest {
         one.replicatingFrom(two);
         two.replicatingFrom(one);
         store.listHosts(primary, replica, one, two).advanceTime(Duration.ofSeconds(2));
-        assertThat(failure()).isEqualTo(FailureKind.REPLICATION_BROKEN);
+        assertThat(failure()).isEqualTo(ProbeFailureKind.REPLICATION_BROKEN);
     }
 }

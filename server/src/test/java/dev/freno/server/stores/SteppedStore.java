@@ -1,15 +1,15 @@
 package dev.freno.server.stores;
 
+import dev.freno.core.check.CheckInputs;
 import dev.freno.core.check.CheckRequest;
+import dev.freno.core.check.CheckVerdict;
 import dev.freno.core.check.Decision;
-import dev.freno.core.check.DecisionInputs;
-import dev.freno.core.check.Verdict;
 import dev.freno.core.rules.Rules;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricSpec.ProbeTarget;
-import dev.freno.core.store.QuantityKind;
+import dev.freno.core.store.MetricUnitKind;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
@@ -21,8 +21,8 @@ import dev.freno.server.config.StoreConfig.ProbeSettings;
 import dev.freno.server.events.Event;
 import dev.freno.server.net.HttpFetcher;
 import dev.freno.server.stores.check.DormancySettings;
-import dev.freno.server.stores.check.FreshReadings;
 import dev.freno.server.stores.check.LiveStore;
+import dev.freno.server.stores.check.OnDemandProbing;
 import dev.freno.server.stores.probe.ProbeLoop;
 import dev.freno.server.stores.probe.ProbeObserver;
 import dev.freno.server.stores.probe.ProbeThreads;
@@ -110,12 +110,12 @@ final class SteppedStore implements AutoCloseable {
         }
 
         @Override
-        public Connector newConnector(Duration deadline, TimeSource moments) {
+        public DatabaseConnector newConnector(Duration deadline, TimeSource moments) {
             return server -> {
                 ScriptedServer found = servers.get(server);
                 if (found == null) {
                     throw ScriptedServer.failure(
-                            dev.freno.core.reading.FailureKind.CONNECT, dev.freno.server.net.ReconnectPolicy.SOON);
+                            dev.freno.core.reading.ProbeFailureKind.CONNECT, dev.freno.server.net.ReconnectPolicy.SOON);
                 }
                 return found.connect();
             };
@@ -169,7 +169,7 @@ final class SteppedStore implements AutoCloseable {
                 "lag",
                 setup.threshold,
                 setup.probe.defaultFreshness(true).toNanos(),
-                QuantityKind.AGE,
+                MetricUnitKind.AGE,
                 false,
                 byPosition ? setup.ask : ProbeTarget.ALL));
         metrics.addAll(setup.others);
@@ -191,8 +191,8 @@ final class SteppedStore implements AutoCloseable {
         this.live = new LiveStore(
                 spec,
                 setup.sleeps
-                        ? new FreshReadings(DormancySettings.DEFAULT_IDLE_TIMEOUT, DormancySettings.WAKE_LIMIT, now)
-                        : new FreshReadings());
+                        ? new OnDemandProbing(DormancySettings.DEFAULT_IDLE_TIMEOUT, DormancySettings.WAKE_LIMIT, now)
+                        : new OnDemandProbing());
         this.store = new RunningStore(
                 config,
                 live,
@@ -246,12 +246,12 @@ final class SteppedStore implements AutoCloseable {
         world.run();
         for (LoopState stepped : List.copyOf(threads.loops)) {
             int steps = 0;
-            while (!stepped.isBusy && !stepped.isOver && stepped.loop.dueNanos(stepped.plannedNanos) <= now) {
+            while (!stepped.isBusy && !stepped.isOver && stepped.loop.nextStepDueNanos(stepped.plannedNanos) <= now) {
                 if (steps++ > MANY_STEPS) {
                     throw new AssertionError("a loop spins");
                 }
                 stepped.isBusy = true;
-                stepped.plannedNanos = stepped.loop.runStep();
+                stepped.plannedNanos = stepped.loop.runNextProbeStep();
                 stepped.isBusy = false;
                 if (!stepped.loop.isOpen()) {
                     // Ends at once, as its thread would.
@@ -272,17 +272,16 @@ final class SteppedStore implements AutoCloseable {
     }
 
     /** The answer to a write check, or to a read check with a threshold of its own. */
-    Verdict check(@Nullable Double threshold) {
+    CheckVerdict check(@Nullable Double threshold) {
         live.needsNewReadings(threshold, now);
         CheckRequest request =
-                new CheckRequest("app", "mysql", "main", threshold, false, false, CheckRequest.Origin.CLIENT);
-        DecisionInputs evidence =
-                new DecisionInputs(true, true, live.state(), false, true, Rules.NONE, currentMoment());
+                new CheckRequest("app", "mysql", "main", threshold, false, false, CheckRequest.CheckOrigin.CLIENT);
+        CheckInputs evidence = new CheckInputs(true, true, live.state(), false, true, Rules.NONE, currentMoment());
         return Decision.decide(request, evidence, () -> 0);
     }
 
     boolean allowsWrites() {
-        return check(null).allows();
+        return check(null).isAllowed();
     }
 
     int loopCount() {

@@ -2,8 +2,8 @@ package dev.freno.server.stores;
 
 import static org.assertj.core.api.Assertions.fail;
 
-import dev.freno.core.reading.FailureKind;
 import dev.freno.core.reading.MetricAggregate;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.RuleOrigin;
@@ -55,7 +55,7 @@ abstract class ThreeServerFixture {
         return store.live.state().aggregates().getFirst();
     }
 
-    FailureKind failureKind() {
+    ProbeFailureKind failureKind() {
         return ((MetricAggregate.Failed) lagAggregate()).failure().kind();
     }
 
@@ -70,7 +70,9 @@ abstract class ThreeServerFixture {
         for (int i = 0; i < time.toMillis(); i++) {
             store.advanceOneMillisecond();
             if (store.allowsWrites()) {
-                fail("a write is allowed %s ms later: %s, %s", i, store.store.roles(), store.live.hostReadings(0));
+                fail(
+                        "a write is allowed %s ms later: %s, %s",
+                        i, store.store.replicationRoles(), store.live.hostReadings(0));
             }
         }
     }
@@ -86,7 +88,7 @@ abstract class ThreeServerFixture {
 
     void skipHost(ScriptedServer server) {
         store.store.rulesChanged(Rules.NONE
-                .apply(new RuleCommand.SkipHost(server.address.toString(), Expiry.NEVER, RuleOrigin.ofTime(0)))
+                .applyCommand(new RuleCommand.SkipHost(server.address.toString(), Expiry.NEVER, RuleOrigin.ofTime(0)))
                 .rules());
     }
 }

@@ -3,11 +3,11 @@ package dev.freno.server.stores;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.reading.HostStatus;
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricReading;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
-import dev.freno.core.store.QuantityKind;
+import dev.freno.core.store.MetricUnitKind;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
@@ -27,9 +27,9 @@ class ThresholdProofTest {
     private static final InstanceKey TWO = new InstanceKey("db2", 3306);
 
     private final AtomicInteger alarms = new AtomicInteger();
-    private LiveStore store = storeOf(QuantityKind.AGE);
+    private LiveStore store = storeOf(MetricUnitKind.AGE);
 
-    private static LiveStore storeOf(QuantityKind measure) {
+    private static LiveStore storeOf(MetricUnitKind measure) {
         return new LiveStore(new StoreSpec(
                 new StoreKey("mysql", "main"),
                 List.of(new MetricSpec("default", 1, 2 * SECOND, measure, false)),
@@ -38,7 +38,7 @@ class ThresholdProofTest {
 
     @BeforeEach
     void read() {
-        store.freshReadings().setProbeAllCallback(alarms::incrementAndGet);
+        store.onDemandProbing().setProbeAllCallback(alarms::incrementAndGet);
         store.updateHostStatuses((metric, host) -> HostStatus.COUNTED, at(0));
         store.setHosts(List.of(ONE, TWO), at(0));
         read(ONE, 0);
@@ -50,7 +50,7 @@ class ThresholdProofTest {
     }
 
     private void read(InstanceKey host, long millis) {
-        store.recordReading(host, 0, new Reading.Value(0.01, millis * MILLI), at(millis));
+        store.recordReading(host, 0, new MetricReading.Value(0.01, millis * MILLI), at(millis));
     }
 
     private boolean needsNewReadings(double threshold, long millis) {
@@ -63,7 +63,7 @@ class ThresholdProofTest {
         assertThat(needsNewReadings(0.2, 400)).isTrue();
         assertThat(needsNewReadings(0.2, 401)).isTrue();
         assertThat(alarms).hasValue(1);
-        var renewed = store.freshReadings().awaitNewReadings().toCompletableFuture();
+        var renewed = store.onDemandProbing().awaitNewReadings().toCompletableFuture();
         read(ONE, 402);
         assertThat(renewed).isNotDone();
         read(TWO, 402);
@@ -75,7 +75,7 @@ class ThresholdProofTest {
     @Test
     void check_whenHostsDoNotAnswer_waitsOnceWithinTheLimitOnly() throws Exception {
         assertThat(needsNewReadings(0.2, 400)).isTrue();
-        store.freshReadings().awaitNewReadings().toCompletableFuture().get();
+        store.onDemandProbing().awaitNewReadings().toCompletableFuture().get();
         assertThat(needsNewReadings(0.2, 450)).isFalse();
         assertThat(alarms).hasValue(1);
     }
@@ -102,11 +102,11 @@ class ThresholdProofTest {
     @Test
     void check_whenLeadershipHasJustBegun_waitsForReadingsWhereTheOldOnesProveNothing() {
         assertThat(store.needsNewReadings(null, 1_100 * MILLI)).isFalse();
-        store.freshReadings().onBecameLeader(500 * MILLI);
+        store.onDemandProbing().onBecameLeader(500 * MILLI);
         assertThat(store.needsNewReadings(null, 501 * MILLI)).isFalse();
-        store.freshReadings().onBecameLeader(1_100 * MILLI);
+        store.onDemandProbing().onBecameLeader(1_100 * MILLI);
         assertThat(store.needsNewReadings(null, 1_101 * MILLI)).isTrue();
-        var renewed = store.freshReadings().awaitNewReadings().toCompletableFuture();
+        var renewed = store.onDemandProbing().awaitNewReadings().toCompletableFuture();
         read(ONE, 1_102);
         read(TWO, 1_103);
         assertThat(renewed).isCompleted();
@@ -116,15 +116,15 @@ class ThresholdProofTest {
     /** A new leader refused because of what it had read while it asked rarely. */
     @Test
     void check_whenLeadershipHasJustBegunAndTheOldReadingsWouldRefuse_waits() {
-        store.recordReading(ONE, 0, new Reading.Value(5, 100 * MILLI), at(100));
-        store.freshReadings().onBecameLeader(200 * MILLI);
+        store.recordReading(ONE, 0, new MetricReading.Value(5, 100 * MILLI), at(100));
+        store.onDemandProbing().onBecameLeader(200 * MILLI);
         assertThat(store.needsNewReadings(null, 201 * MILLI)).isTrue();
         read(ONE, 202);
         read(TWO, 202);
         assertThat(store.needsNewReadings(null, 203 * MILLI)).isFalse();
 
-        store.reviewExpiredReadings(at(9_000));
-        store.freshReadings().onBecameLeader(9_000 * MILLI);
+        store.reaggregateIfReadingsExpired(at(9_000));
+        store.onDemandProbing().onBecameLeader(9_000 * MILLI);
         assertThat(store.needsNewReadings(null, 9_001 * MILLI)).as("stale").isTrue();
         assertThat(needsNewReadings(0.5, 9_001)).as("a read check").isTrue();
     }
@@ -132,16 +132,16 @@ class ThresholdProofTest {
     /** The last leader refused, and the next one allowed for a moment what it had read half a second before. */
     @Test
     void check_whenLeadershipBeginsAndTheMetricIsNoAge_waitsForNewReadings() {
-        store = storeOf(QuantityKind.NUMBER);
+        store = storeOf(MetricUnitKind.NUMBER);
         read();
         assertThat(store.needsNewReadings(null, 500 * MILLI)).isFalse();
-        store.freshReadings().onBecameFollower();
+        store.onDemandProbing().onBecameFollower();
         assertThat(store.needsNewReadings(null, 500 * MILLI)).isTrue();
         assertThat(needsNewReadings(0.5, 500)).isTrue();
-        var early = store.freshReadings().awaitNewReadings().toCompletableFuture();
+        var early = store.onDemandProbing().awaitNewReadings().toCompletableFuture();
         read(ONE, 501);
         read(TWO, 501);
-        store.freshReadings().onBecameLeader(502 * MILLI);
+        store.onDemandProbing().onBecameLeader(502 * MILLI);
         assertThat(store.needsNewReadings(null, 503 * MILLI)).isTrue();
         assertThat(early).isNotDone();
         read(ONE, 504);
@@ -152,21 +152,21 @@ class ThresholdProofTest {
 
     @Test
     void load_whenNobodyAskedForTenSeconds_isNotWanted() {
-        assertThat(store.freshReadings().isLoadRequested(0)).isFalse();
-        store.freshReadings().recordLoadRequest(SECOND);
-        assertThat(store.freshReadings().isLoadRequested(10 * SECOND)).isTrue();
-        assertThat(store.freshReadings().isLoadRequested(11 * SECOND)).isFalse();
+        assertThat(store.onDemandProbing().isLoadRequested(0)).isFalse();
+        store.onDemandProbing().recordLoadRequest(SECOND);
+        assertThat(store.onDemandProbing().isLoadRequested(10 * SECOND)).isTrue();
+        assertThat(store.onDemandProbing().isLoadRequested(11 * SECOND)).isFalse();
     }
 
     @Test
     void lowest_isForgottenWhenNobodyAsksWithItForAMinute() {
         needsNewReadings(0.4, 0);
         needsNewReadings(0.7, 10);
-        assertThat(store.freshReadings().lowestThreshold(59 * SECOND)).isEqualTo(0.4);
+        assertThat(store.onDemandProbing().lowestThreshold(59 * SECOND)).isEqualTo(0.4);
         needsNewReadings(0.4, 50_000);
-        assertThat(store.freshReadings().lowestThreshold(100 * SECOND)).isEqualTo(0.4);
-        assertThat(store.freshReadings().lowestThreshold(111 * SECOND)).isInfinite();
+        assertThat(store.onDemandProbing().lowestThreshold(100 * SECOND)).isEqualTo(0.4);
+        assertThat(store.onDemandProbing().lowestThreshold(111 * SECOND)).isInfinite();
         needsNewReadings(0.7, 111_000);
-        assertThat(store.freshReadings().lowestThreshold(112 * SECOND)).isEqualTo(0.7);
+        assertThat(store.onDemandProbing().lowestThreshold(112 * SECOND)).isEqualTo(0.7);
     }
 }

@@ -3,16 +3,16 @@ package dev.freno.server.stores;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.check.CheckReason;
-import dev.freno.core.check.Verdict;
-import dev.freno.core.position.Position;
-import dev.freno.core.reading.FailureKind;
+import dev.freno.core.check.CheckVerdict;
+import dev.freno.core.position.ReplicationPosition;
 import dev.freno.core.reading.KnownProblem;
 import dev.freno.core.reading.MetricAggregate;
-import dev.freno.core.reading.Reading.Failure;
+import dev.freno.core.reading.MetricReading.Failure;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricSpec.ProbeTarget;
-import dev.freno.core.store.QuantityKind;
+import dev.freno.core.store.MetricUnitKind;
 import dev.freno.server.net.ReconnectPolicy;
 import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
 import dev.freno.server.stores.mysql.GtidSet;
@@ -32,14 +32,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** What the lag of replicas is while freno cannot ask their primary. */
 class UnreachablePrimaryTest extends ThreeServerFixture {
-    private static final Position INCOMPARABLE = new Position() {
+    private static final ReplicationPosition INCOMPARABLE = new ReplicationPosition() {
         @Override
-        public boolean contains(Position other) {
+        public boolean contains(ReplicationPosition other) {
             return false;
         }
 
         @Override
-        public boolean isComparableWith(Position other) {
+        public boolean isComparableWith(ReplicationPosition other) {
             return false;
         }
     };
@@ -47,10 +47,10 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
     @Test
     void lag_whenThePrimaryFalls_silent_refusesAndSaysWhy() {
         store.listHosts(one).addUnlistedServer(primary).advanceTime(MOMENT);
-        primary.breaks = ScriptedServer.failure(FailureKind.TIMEOUT, ReconnectPolicy.SOON);
+        primary.breaks = ScriptedServer.failure(ProbeFailureKind.TIMEOUT, ReconnectPolicy.SOON);
         primary.refuses = primary.breaks;
         store.advanceTime(Duration.ofSeconds(3));
-        Verdict verdict = store.check(null);
+        CheckVerdict verdict = store.check(null);
         assertThat(verdict.reason()).isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
         assertThat(store.live.hostReadings(0).getFirst().reading())
                 .asString()
@@ -72,7 +72,7 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
         restart();
         store.listHosts(one).addUnlistedServer(primary).advanceTime(Duration.ofSeconds(3));
         assertThat(store.allowsWrites()).isTrue();
-        primary.breaks = ScriptedServer.failure(FailureKind.AUTH, ReconnectPolicy.SLOWLY);
+        primary.breaks = ScriptedServer.failure(ProbeFailureKind.AUTH, ReconnectPolicy.SLOWLY);
         primary.refuses = primary.breaks;
         store.advanceTime(Duration.ofSeconds(5));
         assertThat(store.allowsWrites()).isFalse();
@@ -87,7 +87,7 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
         for (ServerException refusal : List.of(
                 ServerException.unreachable(new UnknownHostException("dbprimry")),
                 new ServerException(
-                        FailureKind.AUTH,
+                        ProbeFailureKind.AUTH,
                         new ReadingExplanation("access denied", KnownProblem.WRONG_PASSWORD),
                         ReconnectPolicy.LATER))) {
             restart();
@@ -116,7 +116,7 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
         one.isReadOnly = true;
         store.listHosts(one, two).addUnlistedServer(primary).advanceTime(Duration.ofSeconds(3));
         assertThat(store.allowsWrites()).isTrue();
-        one.refuses = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
+        one.refuses = ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON);
         one.breaks = one.refuses;
         store.advanceTime(MOMENT);
         assertThat(store.allowsWrites()).isFalse();
@@ -136,7 +136,7 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
         one.isReadOnly = true;
         skipHost(one);
         store.listHosts(one, two).addUnlistedServer(primary).advanceTime(Duration.ofSeconds(3));
-        one.refuses = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
+        one.refuses = ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON);
         one.breaks = one.refuses;
         store.advanceTime(MOMENT);
         assertThat(store.allowsWrites()).isTrue();
@@ -161,10 +161,10 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
         skipHost(one);
         store.listHosts(one, two).addUnlistedServer(primary).advanceTime(Duration.ofSeconds(3));
         assertThat(store.allowsWrites()).isTrue();
-        primary.refuses = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
+        primary.refuses = ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON);
         primary.breaks = primary.refuses;
         one.sources = List.of(new SourceChannel(primary.address, primary.id, true, false));
-        one.hasNoNumber = FailureKind.REPLICATION_BROKEN;
+        one.hasNoNumber = ProbeFailureKind.REPLICATION_BROKEN;
 
         reload();
         skipHost(one);
@@ -199,10 +199,10 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
     void lag_ofAReplicaOfOneThatIsCutOff_isNotWhatItSays() {
         setup.lag = ServerSettings.LagMethod.BY_POSITION_IF_POSSIBLE;
         restart();
-        primary.refuses = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
+        primary.refuses = ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON);
         two.replicatingFrom(one);
         one.sources = List.of(new SourceChannel(primary.address, primary.id, true, false));
-        one.hasNoNumber = FailureKind.REPLICATION_BROKEN;
+        one.hasNoNumber = ProbeFailureKind.REPLICATION_BROKEN;
         skipHost(one);
         store.listHosts(one, two).addUnlistedServer(primary).advanceTime(Duration.ofSeconds(20));
         assertThat(store.allowsWrites()).isFalse();
@@ -218,8 +218,8 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
     void lag_whenAReplicaFindsAPrimaryThatWasDown_isNotWhatItSaysBeforeThatOneWasAsked() {
         setup.lag = ServerSettings.LagMethod.BY_POSITION_IF_POSSIBLE;
         restart();
-        primary.refuses = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
-        one.hasNoNumber = FailureKind.REPLICATION_BROKEN;
+        primary.refuses = ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON);
+        one.hasNoNumber = ProbeFailureKind.REPLICATION_BROKEN;
         store.listHosts(one).addUnlistedServer(primary).advanceTime(Duration.ofSeconds(10));
         assertThat(store.allowsWrites()).isFalse();
 
@@ -237,9 +237,9 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
 
     @Test
     void lag_whereThePrimaryCannotBeReached_isWhatTheServerSaysOrNothing() {
-        primary.refuses = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
+        primary.refuses = ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON);
         store.listHosts(one).addUnlistedServer(primary).advanceTime(MOMENT);
-        assertThat(failureKind()).isEqualTo(FailureKind.PRIMARY_UNKNOWN);
+        assertThat(failureKind()).isEqualTo(ProbeFailureKind.PRIMARY_UNKNOWN);
 
         setup.lag = ServerSettings.LagMethod.BY_POSITION_IF_POSSIBLE;
         one.number = 0.5;
@@ -255,14 +255,14 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
         restart();
         primary.refuses = ServerException.unreachable(new SocketTimeoutException("Connect timed out"));
         store.listHosts(one).addUnlistedServer(primary).advanceTime(Duration.ofSeconds(60));
-        assertThat(failureKind()).isEqualTo(FailureKind.TIMEOUT);
+        assertThat(failureKind()).isEqualTo(ProbeFailureKind.TIMEOUT);
         store.advanceTime(Duration.ofSeconds(10));
         assertThat(store.allowsWrites()).as("it is a firewall").isTrue();
 
         restart();
         store.listHosts(one).addUnlistedServer(primary).advanceTime(MOMENT);
         assertThat(store.allowsWrites()).isFalse();
-        primary.refuses = ScriptedServer.failure(FailureKind.AUTH, ReconnectPolicy.SOON);
+        primary.refuses = ScriptedServer.failure(ProbeFailureKind.AUTH, ReconnectPolicy.SOON);
         store.advanceTime(Duration.ofSeconds(2));
         assertThat(store.allowsWrites())
                 .as("it is there, and does not let freno in")
@@ -324,7 +324,7 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
         assertThat(store.allowsWrites()).isFalse();
         assertThat(((MetricAggregate.HighestValue) lagAggregate()).value()).isBetween(8.0, 11.0);
 
-        one.refuses = ScriptedServer.failure(FailureKind.CONNECT, ReconnectPolicy.SOON);
+        one.refuses = ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON);
         one.breaks = one.refuses;
         store.advanceTime(Duration.ofSeconds(5));
         assertThat(store.allowsWrites())
@@ -345,7 +345,7 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
     @Test
     void lag_whenAServerInTheMiddleLetsNobodyIn_isThatBehindWhoWroteWhatItPassesOn() {
         ScriptedServer middle = new ScriptedServer(4);
-        middle.refuses = ScriptedServer.failure(FailureKind.AUTH, ReconnectPolicy.LATER);
+        middle.refuses = ScriptedServer.failure(ProbeFailureKind.AUTH, ReconnectPolicy.LATER);
         one.replicatingFrom(middle);
         long[] written = {100};
         boolean[] isStuck = {false};
@@ -364,14 +364,14 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
         store.advanceTime(MOMENT);
         assertThat(failureKind())
                 .as("what it has came from the primary itself, and the other source may write, too")
-                .isEqualTo(FailureKind.PRIMARY_UNKNOWN);
+                .isEqualTo(ProbeFailureKind.PRIMARY_UNKNOWN);
     }
 
     /** All that was said is that the primary is no replica. */
     @Test
     void lag_whenAServerInTheMiddleLetsNobodyIn_andPassesOnWhatOthersWrite_saysWhatToDo() {
         ScriptedServer middle = new ScriptedServer(4);
-        middle.refuses = ScriptedServer.failure(FailureKind.AUTH, ReconnectPolicy.LATER);
+        middle.refuses = ScriptedServer.failure(ProbeFailureKind.AUTH, ReconnectPolicy.LATER);
         one.replicatingFrom(middle);
         one.position = GtidSet.parse("id7:1-18", false);
         store.addUnlistedServer(middle).listHosts(primary, one).advanceTime(Duration.ofSeconds(3));
@@ -385,10 +385,10 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
     @Test
     void slots_ofAPrimaryThatDoesNotLetFrenoIn_saysWhatToDo() {
         setup.ask = ProbeTarget.ALL;
-        setup.others =
-                List.of(new MetricSpec("slots", 0.5, 5_000_000_000L, QuantityKind.SHARE, false, ProbeTarget.FOLLOWERS));
+        setup.others = List.of(
+                new MetricSpec("slots", 0.5, 5_000_000_000L, MetricUnitKind.SHARE, false, ProbeTarget.FOLLOWERS));
         restart();
-        primary.refuses = ScriptedServer.failure(FailureKind.AUTH, ReconnectPolicy.LATER);
+        primary.refuses = ScriptedServer.failure(ProbeFailureKind.AUTH, ReconnectPolicy.LATER);
         one.term = new Timeline(false, 1, "c");
         store.addUnlistedServer(primary).listHosts(one).advanceTime(Duration.ofSeconds(3));
         assertThat(store.store

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.CheckRequest;
-import dev.freno.core.check.Verdict;
-import dev.freno.core.reading.Reading;
+import dev.freno.core.check.CheckVerdict;
+import dev.freno.core.reading.MetricReading;
 import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.Rules;
@@ -64,7 +64,7 @@ class WaitingChecksTest {
     }
 
     private void read(double value) {
-        store.recordReading(HOST, 0, Reading.ofMeasurement(value, now.nanos()), now);
+        store.recordReading(HOST, 0, MetricReading.ofMeasurement(value, now.nanos()), now);
         loop.runPendingTasks();
     }
 
@@ -86,8 +86,8 @@ class WaitingChecksTest {
         return check;
     }
 
-    private void ended(CheckRequest request, Verdict verdict) {
-        if (verdict.allows()) {
+    private void ended(CheckRequest request, CheckVerdict verdict) {
+        if (verdict.isAllowed()) {
             allowed.add(request.app());
         } else {
             refused.add(verdict.reason());
@@ -103,7 +103,7 @@ class WaitingChecksTest {
     }
 
     private static CheckRequest low(String app) {
-        return new CheckRequest(app, "mysql", "main1", null, false, true, CheckRequest.Origin.CLIENT);
+        return new CheckRequest(app, "mysql", "main1", null, false, true, CheckRequest.CheckOrigin.CLIENT);
     }
 
     private void throttle(String app, double ratio) {
@@ -193,7 +193,7 @@ class WaitingChecksTest {
     void begin_ofAReadCheck_goesByItsOwnThreshold() {
         wait(write("archiver"), LONG, "client");
         wait(
-                new CheckRequest("reader", "mysql", "main1", 3.0, false, false, CheckRequest.Origin.CLIENT),
+                new CheckRequest("reader", "mysql", "main1", 3.0, false, false, CheckRequest.CheckOrigin.CLIENT),
                 LONG,
                 "client");
         pass(Duration.ofSeconds(1));
@@ -224,7 +224,7 @@ class WaitingChecksTest {
         pass(Duration.ofSeconds(3));
         assertThat(allowed).isEmpty();
         group.rules = Rules.NONE;
-        checker.waitingCheckCounts().triggerReevaluation();
+        checker.waitingCheckCounts().reevaluateWaitingChecks();
         pass(WaitingChecks.RELEASE_INTERVAL);
         assertThat(allowed).containsExactly("archiver");
     }
@@ -264,7 +264,7 @@ class WaitingChecksTest {
     void begin_whenAShareIsRefusedMeanwhile_endsAtOnceIfItIsDrawn() {
         wait("archiver", 1);
         throttle("archiver", 0.9);
-        checker.waitingCheckCounts().triggerReevaluation();
+        checker.waitingCheckCounts().reevaluateWaitingChecks();
         pass(WaitingChecks.RELEASE_INTERVAL);
         assertThat(refused).containsExactly(CheckReason.APP_DENIED);
     }
@@ -275,7 +275,7 @@ class WaitingChecksTest {
         wait("importer", 300);
         pass(Duration.ofSeconds(1));
         group.leading = false;
-        checker.waitingCheckCounts().triggerReevaluation();
+        checker.waitingCheckCounts().reevaluateWaitingChecks();
         pass(WaitingChecks.RELEASE_INTERVAL);
         assertThat(refused).hasSize(600).containsOnly(CheckReason.NO_LEADER);
     }
@@ -331,15 +331,15 @@ class WaitingChecksTest {
         WaitingChecks checks = new WaitingChecks(reloaded, loop.eventLoop());
         CheckRequest job = reloaded.resolveFallbackStore(write("job"));
         fallback.setHosts(List.of(HOST), now);
-        fallback.recordReading(HOST, 0, Reading.ofMeasurement(5, now.nanos()), now);
+        fallback.recordReading(HOST, 0, MetricReading.ofMeasurement(5, now.nanos()), now);
         WaitingCheck check = checks.startWaiting(job, reloaded.newFixedRandom(), "client", reloaded.check(job), LONG);
         pass(Duration.ofSeconds(1));
         assertThat(check.verdict().toCompletableFuture()).isNotDone();
 
         stores.replaceStores(List.of(fallback, store));
-        fallback.recordReading(HOST, 0, Reading.ofMeasurement(0, now.nanos()), now);
+        fallback.recordReading(HOST, 0, MetricReading.ofMeasurement(0, now.nanos()), now);
         pass(Duration.ofSeconds(1));
-        assertThat(check.verdict().toCompletableFuture()).isCompletedWithValueMatching(verdict -> !verdict.allows());
+        assertThat(check.verdict().toCompletableFuture()).isCompletedWithValueMatching(verdict -> !verdict.isAllowed());
     }
 
     /** The reading that allowed a check of a store that requires another one did not let it go: it waited for the next look. */
@@ -355,14 +355,14 @@ class WaitingChecksTest {
         orders.setHosts(List.of(HOST), now);
         for (LiveStore behind : List.of(store, orders)) {
             for (LiveStore each : List.of(store, orders)) {
-                each.recordReading(HOST, 0, Reading.ofMeasurement(each == behind ? 5 : 0, now.nanos()), now);
+                each.recordReading(HOST, 0, MetricReading.ofMeasurement(each == behind ? 5 : 0, now.nanos()), now);
             }
             WaitingCheck check = checks.startWaiting(job, both.newFixedRandom(), "client", both.check(job), LONG);
             pass(Duration.ofMillis(2_100));
             assertThat(check.verdict().toCompletableFuture()).isNotDone();
-            behind.recordReading(HOST, 0, Reading.ofMeasurement(0, now.nanos()), now);
+            behind.recordReading(HOST, 0, MetricReading.ofMeasurement(0, now.nanos()), now);
             pass(WaitingChecks.RELEASE_INTERVAL);
-            assertThat(check.verdict().toCompletableFuture()).isCompletedWithValueMatching(Verdict::allows);
+            assertThat(check.verdict().toCompletableFuture()).isCompletedWithValueMatching(CheckVerdict::isAllowed);
         }
     }
 }

@@ -19,7 +19,7 @@ public record Checkpoint(
         State state,
         String runId,
         String keyColumns,
-        Position position,
+        JobPosition position,
         @Nullable KeyList list,
         TableSample sample,
         boolean canStartOver,
@@ -40,7 +40,7 @@ public record Checkpoint(
     }
 
     /** Returns the checkpoint after a step of the job, deriving the new state from the position and the key list. */
-    public Checkpoint withProgress(Position otherPosition, @Nullable KeyList otherList, TableSample otherSample) {
+    public Checkpoint withProgress(JobPosition otherPosition, @Nullable KeyList otherList, TableSample otherSample) {
         State next = State.RUNNING;
         if (otherPosition.finished()) {
             next = State.FINISHED;
@@ -52,7 +52,7 @@ public record Checkpoint(
 
     /** Returns a copy of this checkpoint with different per-table row counts. */
     public Checkpoint withTableCounts(List<TableRowCount> tables) {
-        Position counted = new Position(
+        JobPosition counted = new JobPosition(
                 position.doneTo(),
                 position.end(),
                 position.estimatedRows(),

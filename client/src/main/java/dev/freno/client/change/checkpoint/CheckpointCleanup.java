@@ -50,11 +50,11 @@ public final class CheckpointCleanup {
      */
     public static CheckpointCleanup findObsoleteRows(TransactionRunner transactions, String ownName)
             throws SQLException {
-        boolean mayDelete = transactions.read(
+        boolean mayDelete = transactions.runReadOnly(
                 SessionSource.TransactionPurpose.CHANGE,
                 connection -> Sql.isStatementAllowed(connection, "EXPLAIN DELETE FROM freno_jobs WHERE name = ''"));
         CheckpointCleanup cleanup = new CheckpointCleanup(transactions, mayDelete);
-        return transactions.read(SessionSource.TransactionPurpose.CHANGE, connection -> {
+        return transactions.runReadOnly(SessionSource.TransactionPurpose.CHANGE, connection -> {
             // A job writes its checkpoint before its key list. So read the key lists first: otherwise the list of a job
             // that is just starting could seem to have no checkpoint, and be removed.
             List<String> parts = Sql.queryColumn(
@@ -96,7 +96,7 @@ public final class CheckpointCleanup {
                 if (list != null && !isAbandoned) {
                     // Keep the list of skipped rows even after the job's end, because every concurrent run of the job
                     // reads that list for its final message.
-                    listsInUse.add(list.keptRowsListName());
+                    listsInUse.add(list.skippedRowsListName());
                     if (isUnfinished) {
                         listsInUse.add(list.name());
                     }
@@ -150,7 +150,7 @@ public final class CheckpointCleanup {
         Removal removal = removals.element();
         int rows;
         try {
-            rows = transactions.write(
+            rows = transactions.runAndCommit(
                     false,
                     connection -> Sql.execute(
                             connection, removal.sql(), removal.values().toArray()));

@@ -1,7 +1,7 @@
 package dev.freno.client.change.checkpoint;
 
 import dev.freno.client.change.checkpoint.Checkpoint.State;
-import dev.freno.client.change.sql.Key;
+import dev.freno.client.change.sql.RowKey;
 import dev.freno.client.change.sql.TableRowCount;
 import java.math.BigInteger;
 import java.net.URLDecoder;
@@ -58,7 +58,7 @@ final class CheckpointFormat {
     private CheckpointFormat() {}
 
     static Row encode(String name, Checkpoint checkpoint) {
-        Position position = checkpoint.position();
+        JobPosition position = checkpoint.position();
         Map<String, Object> values = new LinkedHashMap<>();
         values.put("state", checkpoint.state());
         values.put("run", checkpoint.runId());
@@ -123,19 +123,20 @@ final class CheckpointFormat {
                 ? null
                 : new KeyList(
                         values.getOrDefault("list", ""),
-                        (int) longValue(values, "parts"),
-                        (int) longValue(values, "written_parts"),
-                        (int) longValue(values, "kept_parts"),
+                        (int) parseLongField(values, "parts"),
+                        (int) parseLongField(values, "written_parts"),
+                        (int) parseLongField(values, "kept_parts"),
                         checksum.isEmpty() ? null : new BigInteger(checksum));
         return new Checkpoint(
                 State.valueOf(values.getOrDefault("state", "")),
                 values.getOrDefault("run", ""),
                 values.getOrDefault("key", ""),
-                decodePosition(row, row.doneTo(), values.getOrDefault("end", ""), tables, longValue(values, "kept")),
+                decodePosition(
+                        row, row.doneTo(), values.getOrDefault("end", ""), tables, parseLongField(values, "kept")),
                 list,
                 new TableSample(values.getOrDefault("identity", ""), sample),
                 Boolean.parseBoolean(values.get("can_start_over")),
-                longValue(values, "reported"));
+                parseLongField(values, "reported"));
     }
 
     /**
@@ -165,24 +166,24 @@ final class CheckpointFormat {
                 reported);
     }
 
-    private static Position decodePosition(
+    private static JobPosition decodePosition(
             Row row, @Nullable String at, String end, List<TableRowCount> tables, long kept) {
-        return new Position(
+        return new JobPosition(
                 at, end, row.about(), row.chunks(), row.seen(), row.changed(), tables, kept, row.finished());
     }
 
-    private static long longValue(Map<String, String> values, String name) {
+    private static long parseLongField(Map<String, String> values, String name) {
         return Long.parseLong(values.getOrDefault(name, "0"));
     }
 
     private static String encodeRows(List<List<String>> rows) {
-        return rows.stream().map(row -> new Key(row).encode()).collect(Collectors.joining(" "));
+        return rows.stream().map(row -> new RowKey(row).encode()).collect(Collectors.joining(" "));
     }
 
     private static List<List<String>> decodeRows(String text) {
         List<List<String>> rows = new ArrayList<>();
         for (String row : text.isEmpty() ? new String[0] : text.split(" ", -1)) {
-            rows.add(Key.decode(row).parts());
+            rows.add(RowKey.decode(row).parts());
         }
         return rows;
     }

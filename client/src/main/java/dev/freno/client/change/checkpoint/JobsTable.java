@@ -110,7 +110,7 @@ public final class JobsTable {
                 "GRANT SELECT, INSERT, UPDATE, DELETE ON freno_jobs TO " + dialect.currentAccount(connection) + ";";
         String create = CREATE.replace("{instant}", dialect.timestampType()) + dialect.tableOptions();
         boolean exists = dialect.hasTable(connection, NAME);
-        String publication = exists ? "" : dialect.publicationOfNewTables(connection);
+        String publication = exists ? "" : dialect.findPublicationForNewTables(connection);
         if (!publication.isEmpty()) {
             throw new SQLNonTransientException(
                     "subscribers of the publication " + publication + " would stop at a new table " + NAME

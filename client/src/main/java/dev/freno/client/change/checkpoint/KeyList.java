@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param name the common prefix of the names of the parts
  * @param parts the total number of parts
  * @param writtenParts the number of parts stored so far; the first chunk runs when all parts are stored
- * @param keptParts the number of parts in the list of skipped rows, see {@link #keptRowsListName}
+ * @param keptParts the number of parts in the list of skipped rows, see {@link #skippedRowsListName}
  * @param checksum the expected checksum of the tables that the condition reads, if only the job has written to them;
  *     null if the job keeps no checksum, or if another session has written to those tables
  */
@@ -24,7 +24,7 @@ public record KeyList(
         @Nullable BigInteger checksum) {
 
     /** Returns the name of a second key list, which holds the keys of the rows that the job has skipped. */
-    public String keptRowsListName() {
+    public String skippedRowsListName() {
         return name + " kept";
     }
 
@@ -32,7 +32,7 @@ public record KeyList(
         return writtenParts == parts;
     }
 
-    public KeyList withOneMorePart() {
+    public KeyList withOneMorePartWritten() {
         return new KeyList(name, parts, writtenParts + 1, keptParts, checksum);
     }
 

@@ -111,15 +111,15 @@ public final class TableCheckpointStore implements CheckpointStore {
         Row row = CheckpointFormat.encode(name, checkpoint);
         Row before = stored;
         if (before == null) {
-            insert(connection, row);
+            insertCheckpoint(connection, row);
         } else {
-            update(connection, before, row, !checkpoint.runId().equals(storedRun));
+            updateCheckpoint(connection, before, row, !checkpoint.runId().equals(storedRun));
         }
         stored = row;
         storedRun = checkpoint.runId();
     }
 
-    private void insert(Connection connection, Row row) throws SQLException {
+    private void insertCheckpoint(Connection connection, Row row) throws SQLException {
         try {
             Sql.execute(connection, INSERT, parameterValues(row, CheckpointFormat.VERSION + work, name));
         } catch (SQLException failed) {
@@ -127,7 +127,7 @@ public final class TableCheckpointStore implements CheckpointStore {
         }
     }
 
-    private void update(Connection connection, Row before, Row row, boolean isNewRun) throws SQLException {
+    private void updateCheckpoint(Connection connection, Row before, Row row, boolean isNewRun) throws SQLException {
         if (row.equals(before)) {
             // Skip an UPDATE that changes nothing. MySQL can report 0 affected rows for such an UPDATE, which would
             // look like a conflict with another run.
@@ -172,7 +172,7 @@ public final class TableCheckpointStore implements CheckpointStore {
      *
      * @return false if the job is not finished, or if another run has reported it
      */
-    public boolean markReported(Connection connection) throws SQLException {
+    public boolean markResultReported(Connection connection) throws SQLException {
         SavedCheckpoint saved = read(connection);
         if (saved == null || saved.checkpoint().state() != State.FINISHED) {
             return false;

@@ -41,7 +41,7 @@ public final class ChunkSize {
         this.fixedRows = fixedRows;
     }
 
-    public int rows() {
+    public int rowsPerChunk() {
         return fixedRows > 0 ? fixedRows : rows;
     }
 
@@ -51,7 +51,7 @@ public final class ChunkSize {
     }
 
     /** Adapts the chunk size to the duration of the last chunk and the number of rows that the chunk changed. */
-    public void recordChunk(Duration time, int changed) {
+    public void adaptToLastChunk(Duration time, int changed) {
         fixedNanos = Math.max(0, rows == 1 ? time.toNanos() : Math.min(fixedNanos, time.toNanos()));
         double nanos = (double) Math.max(1, time.toNanos() - fixedNanos);
         if (rows == 1) {
@@ -64,7 +64,7 @@ public final class ChunkSize {
     }
 
     /** Halves the chunk size after a chunk has failed. */
-    public void recordFailure() {
+    public void halveAfterFailure() {
         rows = Math.max(1, rows / 2);
     }
 }

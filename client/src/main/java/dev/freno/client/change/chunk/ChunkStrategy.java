@@ -45,7 +45,7 @@ public final class ChunkStrategy {
 
     /** Returns whether the job must collect the keys of all matching rows before it changes the first chunk. */
     public boolean needsKeyList() throws SQLException {
-        return transactions.read(TransactionPurpose.CHANGE, open -> computeNeedsKeyList());
+        return transactions.runReadOnly(TransactionPurpose.CHANGE, open -> computeNeedsKeyList());
     }
 
     private boolean computeNeedsKeyList() throws SQLException {
@@ -69,14 +69,14 @@ public final class ChunkStrategy {
         List<Column> columns = key.columns();
         Column first = columns.get(0);
         boolean isText = first.sqlType() == Types.VARCHAR
-                && !first.isSingleIntegerColumn()
+                && !first.isWholeNumber()
                 && !first.castType().matches("uuid|bytea|date|timestamp.*|numeric.*");
-        return columns.size() > 1 && isText && columns.get(columns.size() - 1).isSingleIntegerColumn();
+        return columns.size() > 1 && isText && columns.get(columns.size() - 1).isWholeNumber();
     }
 
     /** Chooses the chunker for a job that needs no key list. */
     public Chunker chunker(int pageSize) throws SQLException {
-        return transactions.read(TransactionPurpose.SEARCH, open -> chooseChunker(pageSize));
+        return transactions.runReadOnly(TransactionPurpose.SEARCH, open -> chooseChunker(pageSize));
     }
 
     private Chunker chooseChunker(int pageSize) throws SQLException {
@@ -85,7 +85,7 @@ public final class ChunkStrategy {
         }
         MatchingChange matching = plan.matching();
         Chunker keysetChunker = new KeysetChunker(transactions, key, plan.canStartOver());
-        if (matching == null || !matching.analysis().isStable()) {
+        if (matching == null || !matching.analysis().isUnaffectedByJob()) {
             return keysetChunker;
         }
         if (matching.hasChildren() && dialect.hasRestrictingSelfReference(connection, key.table())) {
@@ -130,7 +130,8 @@ public final class ChunkStrategy {
      * @param refusalIfStillMatching the error to report if updated rows still match; see {@link LockingWriter}
      */
     public ChunkWriter writer(boolean hasKeyList, String refusalIfStillMatching) throws SQLException {
-        return transactions.read(TransactionPurpose.CHANGE, open -> chooseWriter(hasKeyList, refusalIfStillMatching));
+        return transactions.runReadOnly(
+                TransactionPurpose.CHANGE, open -> chooseWriter(hasKeyList, refusalIfStillMatching));
     }
 
     private ChunkWriter chooseWriter(boolean hasKeyList, String refusalIfStillMatching) throws SQLException {

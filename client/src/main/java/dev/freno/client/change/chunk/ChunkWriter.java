@@ -1,7 +1,7 @@
 package dev.freno.client.change.chunk;
 
 import dev.freno.client.change.sql.ChunkRows;
-import dev.freno.client.change.sql.Key;
+import dev.freno.client.change.sql.RowKey;
 import dev.freno.client.change.sql.TableRowCount;
 import java.math.BigInteger;
 import java.sql.Connection;
@@ -44,7 +44,7 @@ public interface ChunkWriter {
             List<TableRowCount> tables,
             long nanos,
             long kept,
-            List<Key> unverifiedKeys,
+            List<RowKey> unverifiedKeys,
             @Nullable BigInteger checksum,
             boolean isComplete) {
 
@@ -59,5 +59,5 @@ public interface ChunkWriter {
      */
     boolean needsRepeatableRead();
 
-    Result write(Connection connection, Request request) throws SQLException;
+    Result writeChunk(Connection connection, Request request) throws SQLException;
 }

@@ -1,6 +1,6 @@
 package dev.freno.client.change.chunk;
 
-import dev.freno.client.change.checkpoint.Position;
+import dev.freno.client.change.checkpoint.JobPosition;
 import dev.freno.client.change.sql.ChunkRows;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
@@ -19,25 +19,25 @@ public interface Chunker {
      * @param maxRows the maximum number of rows in the chunk, unless other sessions insert rows
      * @param after the job's position after the chunk, without the counts of changed rows
      */
-    record Chunk(@Nullable ChunkRows rows, long maxRows, Position after) {}
+    record Chunk(@Nullable ChunkRows rows, long maxRows, JobPosition after) {}
 
     /** Returns the start position of a new job. */
-    Position startPosition() throws SQLException;
+    JobPosition startPosition() throws SQLException;
 
     /** Returns the position from which this run continues a job that an earlier run left unfinished. */
-    Position resumePosition(Position earlier) throws SQLException;
+    JobPosition resumePosition(JobPosition earlier) throws SQLException;
 
     /**
      * Returns the chunk that follows a position, with about the given number of rows. After a failed chunk, this method
      * can be called again with the same position.
      */
-    Chunk nextChunk(Position before, int rows) throws SQLException;
+    Chunk nextChunk(JobPosition before, int rows) throws SQLException;
 
     /**
      * Discards any cached position, because the checkpoint has moved unexpectedly, for example through a concurrent run
      * of the job.
      */
-    default void forgetPosition() {}
+    default void discardCachedPosition() {}
 
     /** Returns the number of matching rows if the chunker found all of them at the start of the run; otherwise null. */
     default @Nullable Long matchingRowCount() {
@@ -45,12 +45,12 @@ public interface Chunker {
     }
 
     /** Returns the rows that a job at this position still has to examine; null for the whole table. */
-    default @Nullable ChunkRows remainingRows(Position position) {
+    default @Nullable ChunkRows remainingRows(JobPosition position) {
         return null;
     }
 
     /** Returns a message for the user about how this job finds its rows; usually empty. */
-    default String userNotice(Position position) {
+    default String userNotice(JobPosition position) {
         return "";
     }
 

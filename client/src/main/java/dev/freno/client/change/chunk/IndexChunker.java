@@ -1,10 +1,10 @@
 package dev.freno.client.change.chunk;
 
-import dev.freno.client.change.checkpoint.Position;
+import dev.freno.client.change.checkpoint.JobPosition;
 import dev.freno.client.change.plan.ChangePlan.MatchingChange;
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.IndexCursor;
-import dev.freno.client.change.sql.Key;
+import dev.freno.client.change.sql.RowKey;
 import dev.freno.client.change.sql.SessionSource.TransactionPurpose;
 import dev.freno.client.change.sql.Sql.Condition;
 import dev.freno.client.change.sql.TableKey;
@@ -46,7 +46,7 @@ public final class IndexChunker implements Chunker {
     private int offsetAfterLastChunk;
 
     /** The job's position that corresponds to the current {@link #offset} in the page. */
-    private @Nullable Position current;
+    private @Nullable JobPosition current;
 
     private long rowsInPass;
     private long rowsInPassBefore = Long.MAX_VALUE;
@@ -72,35 +72,35 @@ public final class IndexChunker implements Chunker {
     }
 
     @Override
-    public Position startPosition() throws SQLException {
-        Position first = resumePosition(Position.atStart("", estimatedRows));
+    public JobPosition startPosition() throws SQLException {
+        JobPosition first = resumePosition(JobPosition.atStart("", estimatedRows));
         Long rows = matchingRowCount();
-        return first.finished() || rows == null ? first : setCurrentPosition(Position.atStart(first.end(), rows));
+        return first.finished() || rows == null ? first : setCurrentPosition(JobPosition.atStart(first.end(), rows));
     }
 
     @Override
-    public Position resumePosition(Position earlier) throws SQLException {
-        Key last = transactions.read(TransactionPurpose.CHANGE, key::queryLastKey);
+    public JobPosition resumePosition(JobPosition earlier) throws SQLException {
+        RowKey last = transactions.runReadOnly(TransactionPurpose.CHANGE, key::queryLastKey);
         if (last == null) {
             return earlier.asFinished();
         }
-        Position position = earlier.withRange(matching.deletesRows() ? null : earlier.doneTo(), last.encode());
+        JobPosition position = earlier.withRange(matching.deletesRows() ? null : earlier.doneTo(), last.encode());
         rowsInPass = 0;
         readPage(position, List.of());
         return page.keys().isEmpty() ? position.asFinished() : setCurrentPosition(position);
     }
 
-    private Position setCurrentPosition(Position position) {
+    private JobPosition setCurrentPosition(JobPosition position) {
         current = position;
         return position;
     }
 
-    private void readPage(Position position, List<@Nullable String> after) throws SQLException {
+    private void readPage(JobPosition position, List<@Nullable String> after) throws SQLException {
         Condition matches = new Condition("(" + matching.where() + ")", List.of());
         Condition condition = matching.deletesRows()
                 ? matches
                 : matches.and(key.of(matching.alias()).chunkCondition(KeysetChunker.remainingRange(position)));
-        page = transactions.read(
+        page = transactions.runReadOnly(
                 TransactionPurpose.SEARCH, connection -> cursor.readPage(connection, condition, after, pageSize));
         isFirstPage = after.isEmpty();
         offset = 0;
@@ -108,7 +108,7 @@ public final class IndexChunker implements Chunker {
     }
 
     @Override
-    public Chunk nextChunk(Position before, int rows) throws SQLException {
+    public Chunk nextChunk(JobPosition before, int rows) throws SQLException {
         if (lastChunk != null && isSamePosition(before, lastChunk.after())) {
             offset = offsetAfterLastChunk;
         } else if (current == null || !isSamePosition(before, current)) {
@@ -119,7 +119,7 @@ public final class IndexChunker implements Chunker {
         current = before;
         if (offset == page.keys().size() && !isLastPage()) {
             readPage(before, matching.deletesRows() ? page.last() : List.of());
-        } else if (offset == page.keys().size() && needsAnotherPass()) {
+        } else if (offset == page.keys().size() && needsAnotherIndexScan()) {
             long rowsOfPass = rowsInPass;
             readPage(before, List.of());
             rowsInPassBefore = rowsOfPass;
@@ -132,12 +132,12 @@ public final class IndexChunker implements Chunker {
                 && page.keys().get(end).equals(page.keys().get(end - 1))) {
             end++;
         }
-        List<Key> keys = page.keys().subList(offset, end);
+        List<RowKey> keys = page.keys().subList(offset, end);
         String at = matching.deletesRows() || keys.isEmpty()
                 ? before.doneTo()
                 : keys.get(keys.size() - 1).encode();
-        Position after = before.afterChunk(at, keys.size());
-        if (end == page.keys().size() && isLastPage() && !needsAnotherPass()) {
+        JobPosition after = before.afterChunk(at, keys.size());
+        if (end == page.keys().size() && isLastPage() && !needsAnotherIndexScan()) {
             after = after.asFinished();
         }
         offsetAfterLastChunk = end;
@@ -146,12 +146,12 @@ public final class IndexChunker implements Chunker {
     }
 
     @Override
-    public void forgetPosition() {
+    public void discardCachedPosition() {
         lastChunk = null;
         current = null;
     }
 
-    private static boolean isSamePosition(Position one, Position other) {
+    private static boolean isSamePosition(JobPosition one, JobPosition other) {
         return one.seen() == other.seen() && Objects.equals(one.doneTo(), other.doneTo());
     }
 
@@ -163,7 +163,7 @@ public final class IndexChunker implements Chunker {
      * Returns whether a delete must read the index once more. The passes end when they stop getting shorter, which
      * happens if new rows match as fast as rows are deleted, or if a trigger prevents the deletion.
      */
-    private boolean needsAnotherPass() {
+    private boolean needsAnotherIndexScan() {
         return matching.deletesRows() && !isFirstPage && rowsInPass < rowsInPassBefore;
     }
 
@@ -173,12 +173,12 @@ public final class IndexChunker implements Chunker {
     }
 
     @Override
-    public @Nullable ChunkRows remainingRows(Position position) {
+    public @Nullable ChunkRows remainingRows(JobPosition position) {
         return matching.deletesRows() ? null : KeysetChunker.remainingRange(position);
     }
 
     @Override
     public String formatPosition(String place) {
-        return Key.decode(place).toString();
+        return RowKey.decode(place).toString();
     }
 }

@@ -1,10 +1,10 @@
 package dev.freno.client.change.chunk;
 
 import dev.freno.client.change.checkpoint.CheckpointStore;
+import dev.freno.client.change.checkpoint.JobPosition;
 import dev.freno.client.change.checkpoint.KeyList;
-import dev.freno.client.change.checkpoint.Position;
 import dev.freno.client.change.sql.ChunkRows;
-import dev.freno.client.change.sql.Key;
+import dev.freno.client.change.sql.RowKey;
 import dev.freno.client.change.sql.SessionSource.TransactionPurpose;
 import dev.freno.client.change.sql.TransactionRunner;
 import java.sql.Connection;
@@ -23,7 +23,7 @@ public final class KeyListChunker implements Chunker {
     private final long rows;
 
     private int openPart = -1;
-    private List<Key> openKeys = List.of();
+    private List<RowKey> openKeys = List.of();
     private long rowsLeft;
 
     /**
@@ -40,11 +40,11 @@ public final class KeyListChunker implements Chunker {
     }
 
     /** Reads the unprocessed keys of a key list, from a position up to the end of the list's current part. */
-    public static List<Key> readNextKeys(Connection connection, CheckpointStore store, KeyList list, Position position)
-            throws SQLException {
-        List<Key> keys =
-                Key.decodeLines(store.readKeyListPart(connection, list.name(), positionComponent(position, 0)));
-        return keys.subList(positionComponent(position, 1), keys.size());
+    public static List<RowKey> readNextKeys(
+            Connection connection, CheckpointStore store, KeyList list, JobPosition position) throws SQLException {
+        List<RowKey> keys =
+                RowKey.decodeLines(store.readKeyListPart(connection, list.name(), parsePositionPart(position, 0)));
+        return keys.subList(parsePositionPart(position, 1), keys.size());
     }
 
     /**
@@ -52,34 +52,34 @@ public final class KeyListChunker implements Chunker {
      *
      * @param half 0 for the number of the list's part, 1 for the index of the key in that part
      */
-    private static int positionComponent(Position position, int half) {
+    private static int parsePositionPart(JobPosition position, int half) {
         String at = position.doneTo();
-        return at == null ? 0 : Integer.parseInt(Key.decode(at).parts().get(half));
+        return at == null ? 0 : Integer.parseInt(RowKey.decode(at).parts().get(half));
     }
 
     @Override
-    public Position startPosition() {
-        return rows == 0 ? Position.ofEmptyJob() : Position.atStart("", rows);
+    public JobPosition startPosition() {
+        return rows == 0 ? JobPosition.ofEmptyJob() : JobPosition.atStart("", rows);
     }
 
     @Override
-    public Position resumePosition(Position earlier) {
+    public JobPosition resumePosition(JobPosition earlier) {
         rowsLeft = rows - earlier.seen();
         return earlier;
     }
 
     @Override
-    public Chunk nextChunk(Position before, int size) throws SQLException {
-        int part = positionComponent(before, 0);
-        int first = positionComponent(before, 1);
+    public Chunk nextChunk(JobPosition before, int size) throws SQLException {
+        int part = parsePositionPart(before, 0);
+        int first = parsePositionPart(before, 1);
         if (part != openPart) {
-            openKeys = Key.decodeLines(transactions.read(
+            openKeys = RowKey.decodeLines(transactions.runReadOnly(
                     TransactionPurpose.CHANGE, connection -> store.readKeyListPart(connection, list.name(), part)));
             openPart = part;
         }
         int end = Math.min(openKeys.size(), first + size);
         boolean isEndOfPart = end == openKeys.size();
-        Position after = before.afterChunk(isEndOfPart ? (part + 1) + ",0" : part + "," + end, end - first);
+        JobPosition after = before.afterChunk(isEndOfPart ? (part + 1) + ",0" : part + "," + end, end - first);
         return new Chunk(
                 new ChunkRows.ByKeys(openKeys.subList(first, end)),
                 end - first,

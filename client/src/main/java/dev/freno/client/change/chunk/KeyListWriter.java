@@ -3,7 +3,7 @@ package dev.freno.client.change.chunk;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.ChangePlan.MatchingChange;
 import dev.freno.client.change.sql.ChunkRows;
-import dev.freno.client.change.sql.Key;
+import dev.freno.client.change.sql.RowKey;
 import dev.freno.client.change.sql.SessionSource.TransactionPurpose;
 import dev.freno.client.change.sql.TransactionRunner;
 import java.math.BigInteger;
@@ -55,14 +55,15 @@ public final class KeyListWriter implements ChunkWriter {
     }
 
     @Override
-    public Result write(Connection connection, Request request) throws SQLException {
-        List<Key> locked = selector.lockRows(connection, "TRUE", request.rows());
+    public Result writeChunk(Connection connection, Request request) throws SQLException {
+        List<RowKey> locked = selector.lockRows(connection, "TRUE", request.rows());
         // Use the longer timeout of a search, because the condition and the checksum can scan whole tables.
         transactions.applyTimeouts(TransactionPurpose.SEARCH);
-        List<Key> chosen = selector.filterLockedRows(connection, matching.where(), locked);
-        Set<Key> matches = new HashSet<>(chosen);
-        List<Key> others = locked.stream().filter(key -> !matches.contains(key)).toList();
-        List<Key> unverifiedKeys = matching.analysis().isStable()
+        List<RowKey> chosen = selector.filterLockedRows(connection, matching.where(), locked);
+        Set<RowKey> matches = new HashSet<>(chosen);
+        List<RowKey> others =
+                locked.stream().filter(key -> !matches.contains(key)).toList();
+        List<RowKey> unverifiedKeys = matching.analysis().isUnaffectedByJob()
                 ? List.of()
                 : selector.filterLockedRows(connection, matching.analysis().stableCondition(), others);
         BigInteger checksum = request.checksum();
@@ -90,7 +91,7 @@ public final class KeyListWriter implements ChunkWriter {
             transactions.applyTimeouts(TransactionPurpose.CHANGE);
         }
         // An incomplete chunk is repeated, so report its skipped rows only when the chunk is complete.
-        List<Key> reported = result.isComplete() ? unverifiedKeys : List.of();
+        List<RowKey> reported = result.isComplete() ? unverifiedKeys : List.of();
         return new Result(
                 result.changed(),
                 result.tables(),

@@ -1,8 +1,8 @@
 package dev.freno.client.change.chunk;
 
-import dev.freno.client.change.checkpoint.Position;
+import dev.freno.client.change.checkpoint.JobPosition;
 import dev.freno.client.change.sql.ChunkRows;
-import dev.freno.client.change.sql.Key;
+import dev.freno.client.change.sql.RowKey;
 import dev.freno.client.change.sql.SessionSource.TransactionPurpose;
 import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.TableKey;
@@ -54,7 +54,7 @@ public final class KeysetChunker implements Chunker {
      * @param rows the estimated number of rows in the chunk
      * @param maxRows the maximum number of rows in the chunk
      */
-    private record ChunkEnd(Key last, long rows, long maxRows) {}
+    private record ChunkEnd(RowKey last, long rows, long maxRows) {}
 
     public KeysetChunker(TransactionRunner transactions, TableKey key, boolean canStartOver) {
         if (!key.supportsKeysetPagination()) {
@@ -68,19 +68,19 @@ public final class KeysetChunker implements Chunker {
     }
 
     @Override
-    public Position startPosition() throws SQLException {
-        return transactions.read(TransactionPurpose.CHANGE, connection -> {
-            Key last = key.queryLastKey(connection);
+    public JobPosition startPosition() throws SQLException {
+        return transactions.runReadOnly(TransactionPurpose.CHANGE, connection -> {
+            RowKey last = key.queryLastKey(connection);
             return last == null
-                    ? Position.ofEmptyJob()
-                    : Position.atStart(last.encode(), key.estimatedRows(connection));
+                    ? JobPosition.ofEmptyJob()
+                    : JobPosition.atStart(last.encode(), key.estimatedRows(connection));
         });
     }
 
     /** Resumes up to the table's current last key, so that rows inserted while the job was stopped are included. */
     @Override
-    public Position resumePosition(Position earlier) throws SQLException {
-        Position fresh = startPosition();
+    public JobPosition resumePosition(JobPosition earlier) throws SQLException {
+        JobPosition fresh = startPosition();
         if (fresh.finished()) {
             return earlier.asFinished();
         }
@@ -90,10 +90,10 @@ public final class KeysetChunker implements Chunker {
     }
 
     @Override
-    public Chunk nextChunk(Position before, int rows) throws SQLException {
+    public Chunk nextChunk(JobPosition before, int rows) throws SQLException {
         ChunkRows.Range ahead = remainingRange(before);
         ChunkEnd end = findChunkEnd(ahead.after(), ahead.upTo(), rows);
-        Position after = before.afterChunk(end.last().encode(), end.rows());
+        JobPosition after = before.afterChunk(end.last().encode(), end.rows());
         if (end.last().equals(ahead.upTo())) {
             String resumed = resumedAt;
             after = resumed == null || resumed.equals(before.end())
@@ -103,26 +103,28 @@ public final class KeysetChunker implements Chunker {
         return new Chunk(new ChunkRows.Range(ahead.after(), end.last()), end.maxRows(), after);
     }
 
-    static ChunkRows.Range remainingRange(Position position) {
+    static ChunkRows.Range remainingRange(JobPosition position) {
         String at = position.doneTo();
-        return new ChunkRows.Range(at == null ? null : Key.decode(at), Key.decode(position.end()));
+        return new ChunkRows.Range(at == null ? null : RowKey.decode(at), RowKey.decode(position.end()));
     }
 
-    private ChunkEnd findChunkEnd(@Nullable Key after, Key last, int rows) throws SQLException {
+    private ChunkEnd findChunkEnd(@Nullable RowKey after, RowKey last, int rows) throws SQLException {
         chunkCount++;
         if (after != null && calculatedEndsLeft > 0) {
             calculatedEndsLeft--;
             BigInteger width = BigInteger.valueOf(Math.max(1, (long) (rows / keyDensity)));
             BigInteger guess = integerValue(after).add(width);
             if (guess.compareTo(integerValue(last)) < 0) {
-                return new ChunkEnd(new Key(List.of(guess.toString())), rows, width.longValueExact());
+                return new ChunkEnd(new RowKey(List.of(guess.toString())), rows, width.longValueExact());
             }
         }
-        return transactions.read(TransactionPurpose.CHANGE, connection -> queryChunkEnd(connection, after, last, rows));
+        return transactions.runReadOnly(
+                TransactionPurpose.CHANGE, connection -> queryChunkEnd(connection, after, last, rows));
     }
 
-    private ChunkEnd queryChunkEnd(Connection connection, @Nullable Key after, Key last, int rows) throws SQLException {
-        Key next = key.queryKeyAtOffset(connection, after, last, rows);
+    private ChunkEnd queryChunkEnd(Connection connection, @Nullable RowKey after, RowKey last, int rows)
+            throws SQLException {
+        RowKey next = key.queryKeyAtOffset(connection, after, last, rows);
         if (next == null) {
             long rest = key.countRows(connection, new ChunkRows.Range(after, last));
             return new ChunkEnd(last, rest, rest);
@@ -134,17 +136,17 @@ public final class KeysetChunker implements Chunker {
         return new ChunkEnd(next, rows, rows);
     }
 
-    private static BigInteger integerValue(Key key) {
+    private static BigInteger integerValue(RowKey key) {
         return new BigInteger(key.parts().get(0));
     }
 
     @Override
-    public @Nullable ChunkRows remainingRows(Position position) {
+    public @Nullable ChunkRows remainingRows(JobPosition position) {
         return resumedAt == null ? remainingRange(position) : null;
     }
 
     @Override
     public String formatPosition(String place) {
-        return Key.decode(place).toString();
+        return RowKey.decode(place).toString();
     }
 }

@@ -1,15 +1,15 @@
 package dev.freno.client.change.chunk;
 
+import dev.freno.client.change.family.ChildTableTree;
 import dev.freno.client.change.family.ChildrenFirstDeleter;
-import dev.freno.client.change.family.TableTree;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.ChangePlan.MatchingChange;
+import dev.freno.client.change.plan.DoneMarkerFinder;
 import dev.freno.client.change.plan.MoveConstraints;
-import dev.freno.client.change.plan.UpdateMarker;
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.ForeignKey;
-import dev.freno.client.change.sql.Key;
+import dev.freno.client.change.sql.RowKey;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.Sql.Condition;
 import dev.freno.client.change.sql.TableRowCount;
@@ -54,7 +54,7 @@ public final class LockingWriter implements ChunkWriter {
         this.selector = selector;
         this.statements = new StatementWriter(plan, matching.statementsWithoutCondition());
         this.refusalIfStillMatching = refusalIfStillMatching;
-        TableTree family = matching.childTables();
+        ChildTableTree family = matching.childTables();
         this.families = family == null
                 ? null
                 : new ChildrenFirstDeleter(
@@ -63,14 +63,14 @@ public final class LockingWriter implements ChunkWriter {
 
     @Override
     public boolean needsRepeatableRead() {
-        TableTree family = matching.childTables();
-        return !selector.canLock() || (family != null && !family.canLockAll());
+        ChildTableTree family = matching.childTables();
+        return !selector.canLock() || (family != null && !family.canLockAllTables());
     }
 
     @Override
-    public Result write(Connection connection, Request request) throws SQLException {
+    public Result writeChunk(Connection connection, Request request) throws SQLException {
         long began = System.nanoTime();
-        List<Key> keys = selector.lockMatching(connection, request.rows());
+        List<RowKey> keys = selector.lockMatching(connection, request.rows());
         long searchNanos = System.nanoTime() - began;
         Result result = changeLockedRows(connection, keys, request.size());
         return new Result(
@@ -88,9 +88,9 @@ public final class LockingWriter implements ChunkWriter {
      *
      * @param size the maximum number of rows that one transaction may delete, including child rows
      */
-    public Result changeLockedRows(Connection connection, List<Key> keys, int size) throws SQLException {
+    public Result changeLockedRows(Connection connection, List<RowKey> keys, int size) throws SQLException {
         if (keys.isEmpty()) {
-            return Result.of(0, plan.zeroCounts(), 0);
+            return Result.of(0, plan.initialTableRowCounts(), 0);
         }
         if (families != null) {
             return deleteWithChildren(connection, families, keys, size);
@@ -102,7 +102,7 @@ public final class LockingWriter implements ChunkWriter {
             requireNoCascadingChildren(connection, move, rows);
             deletedBefore = dialect.rowsDeletedBySession(connection);
         }
-        Result result = statements.write(connection, new Request(rows, Long.MAX_VALUE, keys.size(), null));
+        Result result = statements.writeChunk(connection, new Request(rows, Long.MAX_VALUE, keys.size(), null));
         long affected = result.tables().get(result.tables().size() - 1).rows();
         // Fail if the statement changed more rows than there are keys. On PostgreSQL, a table that inherits from the
         // job's table can contain rows with the same primary key values.
@@ -121,14 +121,14 @@ public final class LockingWriter implements ChunkWriter {
             verifyMovedRowCount(connection, keys.size(), affected, deleted - (result.changed() - keys.size()));
         }
         if (!refusalIfStillMatching.isEmpty()
-                && !selector.filterLockedRows(connection, UpdateMarker.doneMarkerCondition(plan), keys)
+                && !selector.filterLockedRows(connection, DoneMarkerFinder.doneMarkerCondition(plan), keys)
                         .isEmpty()) {
             throw new IllegalArgumentException(refusalIfStillMatching);
         }
         return new Result(result.changed(), result.tables(), result.nanos(), kept, List.of(), null, true);
     }
 
-    private Result deleteWithChildren(Connection connection, ChildrenFirstDeleter deleter, List<Key> keys, int size)
+    private Result deleteWithChildren(Connection connection, ChildrenFirstDeleter deleter, List<RowKey> keys, int size)
             throws SQLException {
         long began = System.nanoTime();
         ChildrenFirstDeleter.DeletedRows deleted = deleter.delete(connection, keys, size);
@@ -136,7 +136,7 @@ public final class LockingWriter implements ChunkWriter {
         deleted.rowsByTable()
                 .forEach((table, rows) -> counts.add(
                         counts.isEmpty()
-                                ? plan.toTableCount(0, rows)
+                                ? plan.toTableRowCount(0, rows)
                                 : new TableRowCount(table, TableRowCount.Action.DELETED, rows)));
         return new Result(
                 counts.get(0).rows(), counts, System.nanoTime() - began, 0, List.of(), null, deleted.isFinished());

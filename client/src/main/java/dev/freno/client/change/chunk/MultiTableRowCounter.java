@@ -2,11 +2,11 @@ package dev.freno.client.change.chunk;
 
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.Dialect;
-import dev.freno.client.change.sql.Query;
+import dev.freno.client.change.sql.ParsedQuery;
 import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.TableKey;
 import dev.freno.client.change.sql.TableRowCount;
-import dev.freno.client.change.sql.UniqueKey;
+import dev.freno.client.change.sql.UniqueKeyFinder;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -37,13 +37,13 @@ final class MultiTableRowCounter {
 
     MultiTableRowCounter(Connection connection, SqlTemplate statement) throws SQLException {
         Dialect dialect = Dialect.of(connection);
-        Query query = new Query(statement, 0);
-        List<Query.FromItem> targets = query.changedTables();
+        ParsedQuery query = new ParsedQuery(statement, 0);
+        List<ParsedQuery.FromItem> targets = query.changedTables();
         List<String> tables = new ArrayList<>();
         List<String> counts = new ArrayList<>();
         List<String> others = new ArrayList<>();
-        for (Query.FromItem target : targets) {
-            List<String> key = UniqueKey.findColumns(connection, dialect, target.table());
+        for (ParsedQuery.FromItem target : targets) {
+            List<String> key = UniqueKeyFinder.findColumns(connection, dialect, target.table());
             String name = target.table().replace("`", "");
             if (key.isEmpty()
                     || targets.stream()
@@ -58,7 +58,7 @@ final class MultiTableRowCounter {
                         .collect(Collectors.joining(", ", "COUNT(DISTINCT ", ")")));
             }
         }
-        this.action = query.hasVerb("DELETE") ? TableRowCount.Action.DELETED : TableRowCount.Action.UPDATED;
+        this.action = query.startsWithKeyword("DELETE") ? TableRowCount.Action.DELETED : TableRowCount.Action.UPDATED;
         this.countedTables = List.copyOf(tables);
         this.select = statement.of("SELECT " + String.join(", ", counts) + " FROM " + query.fromClause() + " WHERE "
                 + query.whereCondition() + " FOR UPDATE");
@@ -71,7 +71,7 @@ final class MultiTableRowCounter {
         if (countedTables.isEmpty()) {
             return counts;
         }
-        try (PreparedStatement statement = key.prepareForChunk(connection, "", select, rows);
+        try (PreparedStatement statement = key.prepareChunkStatement(connection, "", select, rows);
                 ResultSet row = statement.executeQuery()) {
             row.next();
             for (int i = 0; i < countedTables.size(); i++) {

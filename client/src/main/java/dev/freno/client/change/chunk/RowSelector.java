@@ -3,7 +3,7 @@ package dev.freno.client.change.chunk;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.ChangePlan.MatchingChange;
 import dev.freno.client.change.sql.ChunkRows;
-import dev.freno.client.change.sql.Key;
+import dev.freno.client.change.sql.RowKey;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.Sql.Condition;
 import java.sql.Connection;
@@ -46,36 +46,37 @@ public final class RowSelector {
     }
 
     /** Locks the candidate rows that match the job's condition until the transaction ends, and returns their keys. */
-    public List<Key> lockMatching(Connection connection, ChunkRows candidates) throws SQLException {
+    public List<RowKey> lockMatching(Connection connection, ChunkRows candidates) throws SQLException {
         if (!canLock || !matching.analysis().readsOtherRows()) {
             return lockRows(connection, matching.where(), candidates);
         }
         // PostgreSQL writes each row lock to the row itself, so lock only rows that seem to match. On MySQL, lock all
         // candidates before any plain read, because the first read fixes the snapshot of the whole transaction.
         boolean isPostgres = plan.statements().get(0).syntax.isPostgres;
-        List<Key> locked = isPostgres && !(candidates instanceof ChunkRows.ByKeys)
+        List<RowKey> locked = isPostgres && !(candidates instanceof ChunkRows.ByKeys)
                 ? lockRows(connection, matching.where(), candidates)
                 : lockRows(connection, "TRUE", candidates);
         return filterLockedRows(connection, matching.where(), locked);
     }
 
     /** Locks the candidate rows that match a condition, and returns their keys. */
-    public List<Key> lockRows(Connection connection, String condition, ChunkRows candidates) throws SQLException {
+    public List<RowKey> lockRows(Connection connection, String condition, ChunkRows candidates) throws SQLException {
         return selectKeys(connection, condition, candidates, canLock ? " FOR UPDATE" : "");
     }
 
     /** Returns the keys of those already locked rows that match a condition. */
-    public List<Key> filterLockedRows(Connection connection, String condition, List<Key> locked) throws SQLException {
+    public List<RowKey> filterLockedRows(Connection connection, String condition, List<RowKey> locked)
+            throws SQLException {
         return locked.isEmpty() ? locked : selectKeys(connection, condition, new ChunkRows.ByKeys(locked), "");
     }
 
-    private List<Key> selectKeys(Connection connection, String condition, ChunkRows candidates, String lock)
+    private List<RowKey> selectKeys(Connection connection, String condition, ChunkRows candidates, String lock)
             throws SQLException {
         Condition rows = plan.key().of(matching.alias()).chunkCondition(candidates);
         // The explicit LIMIT overrides MySQL's sql_select_limit, which would silently truncate the result.
         String select =
                 plan.selectKeysSql("(" + condition + ") AND " + rows.sql()) + " LIMIT " + Integer.MAX_VALUE + lock;
-        List<Key> keys = new ArrayList<>();
+        List<RowKey> keys = new ArrayList<>();
         try (PreparedStatement statement =
                         Sql.prepare(connection, select, rows.values().toArray());
                 ResultSet row = statement.executeQuery()) {

@@ -3,7 +3,7 @@ package dev.freno.client.change.chunk;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.SingleTableChange;
 import dev.freno.client.change.sql.ChunkRows;
-import dev.freno.client.change.sql.Query;
+import dev.freno.client.change.sql.ParsedQuery;
 import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.TableRowCount;
@@ -55,7 +55,7 @@ public final class StatementWriter implements ChunkWriter {
     }
 
     @Override
-    public Result write(Connection connection, Request request) throws SQLException {
+    public Result writeChunk(Connection connection, Request request) throws SQLException {
         long began = System.nanoTime();
         List<TableRowCount> counts = new ArrayList<>();
         for (int i = 0; i < statements.size(); i++) {
@@ -78,7 +78,7 @@ public final class StatementWriter implements ChunkWriter {
                 throw new IllegalStateException("rolled back: of " + changed + " rows that would be deleted, only "
                         + copied + " were copied. The others are in the new table already, or it does not accept them");
             }
-            counts.add(plan.toTableCount(i, changed));
+            counts.add(plan.toTableRowCount(i, changed));
         }
         return Result.of(counts.get(0).rows(), counts, System.nanoTime() - began);
     }
@@ -91,14 +91,14 @@ public final class StatementWriter implements ChunkWriter {
         if (!targetCounts.containsKey(statement)) {
             SqlTemplate sql = statements.get(statement);
             boolean hasSeveralTargets = (sql.isTokenAt(0, "DELETE") || sql.isTokenAt(0, "UPDATE"))
-                    && new Query(sql, 0).changedTables().size() > 1;
+                    && new ParsedQuery(sql, 0).changedTables().size() > 1;
             targetCounts.put(statement, hasSeveralTargets ? new MultiTableRowCounter(connection, sql) : null);
         }
         return targetCounts.get(statement);
     }
 
     private int execute(Connection connection, SqlTemplate statement, ChunkRows rows) throws SQLException {
-        try (PreparedStatement prepared = plan.key().prepareForChunk(connection, "", statement, rows)) {
+        try (PreparedStatement prepared = plan.key().prepareChunkStatement(connection, "", statement, rows)) {
             if (!prepared.execute()) {
                 int changed = prepared.getUpdateCount();
                 if (plan.isDelete() && !statement.isTokenAt(0, "DELETE") && !statement.syntax.isPostgres) {

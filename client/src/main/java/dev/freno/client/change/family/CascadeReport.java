@@ -72,7 +72,7 @@ public final class CascadeReport {
      * @param maxRowsPerParent the highest number of rows reached from one parent row
      */
     private record ChildRowCount(long parents, long rows, long maxRowsPerParent) {
-        boolean hasReachedLimit() {
+        boolean hasReachedCountLimit() {
             return rows >= MAX_COUNTED_CHILDREN;
         }
     }
@@ -83,7 +83,7 @@ public final class CascadeReport {
      *
      * @param parents null if the job has no single condition; the child tables are then named without counts
      */
-    public List<String> describe(@Nullable ParentRows parents) throws SQLException {
+    public List<String> describeCascades(@Nullable ParentRows parents) throws SQLException {
         long deadline = System.nanoTime() + COUNTING_TIME.toNanos();
         List<List<ForeignKey>> chains = foreignKeyChains();
         List<@Nullable ChildRowCount> samples = new ArrayList<>();
@@ -104,7 +104,7 @@ public final class CascadeReport {
             if (!isChildrenFirst || last.onDelete() == ReferentialAction.SET_NULL) {
                 isComplete &= sample != null
                         && sample.parents() < MAX_SAMPLED_PARENTS
-                        && !sample.hasReachedLimit()
+                        && !sample.hasReachedCountLimit()
                         && !isLowerBound;
                 if (sample != null && sample.maxRowsPerParent() > 0) {
                     cascadeCounts.add(sample);
@@ -119,7 +119,8 @@ public final class CascadeReport {
                 ? ""
                 : " --children-first deletes child rows in chunks.";
         if (largest > TYPICAL_CHUNK_ROWS) {
-            boolean isCut = !undercounted.isEmpty() || cascadeCounts.stream().anyMatch(ChildRowCount::hasReachedLimit);
+            boolean isCut =
+                    !undercounted.isEmpty() || cascadeCounts.stream().anyMatch(ChildRowCount::hasReachedCountLimit);
             lines.add("Warning: deleting one row of " + displayName(table) + " can change " + number(largest)
                     + (isCut ? " or more" : "") + " other rows in one transaction, which freno cannot throttle."
                     + advice);
@@ -226,7 +227,7 @@ public final class CascadeReport {
         if (sample == null) {
             return "an unknown number of rows";
         }
-        if (sample.hasReachedLimit()) {
+        if (sample.hasReachedCountLimit()) {
             return "at least " + number(sample.rows()) + " rows";
         }
         String rows =
@@ -263,6 +264,6 @@ public final class CascadeReport {
     }
 
     private String displayName(String quoted) throws SQLException {
-        return TableTree.displayName(transactions.connection(), quoted);
+        return ChildTableTree.displayName(transactions.connection(), quoted);
     }
 }

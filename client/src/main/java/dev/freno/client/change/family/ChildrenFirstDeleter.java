@@ -1,10 +1,10 @@
 package dev.freno.client.change.family;
 
-import dev.freno.client.change.family.TableTree.ChildReference;
+import dev.freno.client.change.family.ChildTableTree.ChildReference;
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.Dialect;
-import dev.freno.client.change.sql.Key;
 import dev.freno.client.change.sql.PostgreSqlDialect;
+import dev.freno.client.change.sql.RowKey;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.Sql.Condition;
 import dev.freno.client.change.sql.SqlFailure;
@@ -46,7 +46,7 @@ public final class ChildrenFirstDeleter {
     private static final String FOREIGN_KEY_VIOLATION = "23503";
 
     private final Dialect dialect;
-    private final TableTree root;
+    private final ChildTableTree root;
     private final TableKey key;
     private final String from;
     private final String alias;
@@ -69,7 +69,7 @@ public final class ChildrenFirstDeleter {
      * @param where the job's condition
      */
     public ChildrenFirstDeleter(
-            Dialect dialect, TableTree root, TableKey key, String from, String alias, String where) {
+            Dialect dialect, ChildTableTree root, TableKey key, String from, String alias, String where) {
         this.where = where;
         this.dialect = dialect;
         this.root = root;
@@ -93,14 +93,14 @@ public final class ChildrenFirstDeleter {
      * @param references for each foreign key to the table, the row's referenced values; null if one of these values is
      *     NULL
      */
-    private record ParentRow(@Nullable Key key, List<@Nullable Key> references) {}
+    private record ParentRow(@Nullable RowKey key, List<@Nullable RowKey> references) {}
 
     /**
      * One planned {@code DELETE} statement.
      *
      * @param parents the rows that the statement must delete; empty for a table without child tables
      */
-    private record PlannedDelete(TableTree table, Condition rows, List<ParentRow> parents) {}
+    private record PlannedDelete(ChildTableTree table, Condition rows, List<ParentRow> parents) {}
 
     /** Some parent rows, and the {@code DELETE} statements for all their descendants, in the order of execution. */
     private static final class Batch {
@@ -125,7 +125,7 @@ public final class ChildrenFirstDeleter {
      * @throws SQLTransientException if another session has interfered; the caller rolls back and retries
      * @throws IllegalStateException if several consecutive transactions have failed in that way
      */
-    public DeletedRows delete(Connection connection, List<Key> parents, int chunkSize) throws SQLException {
+    public DeletedRows delete(Connection connection, List<RowKey> parents, int chunkSize) throws SQLException {
         Map<String, Long> counts = new LinkedHashMap<>();
         root.tables().forEach(table -> counts.put(table.name(), 0L));
         try {
@@ -136,7 +136,7 @@ public final class ChildrenFirstDeleter {
             // If the account cannot lock parent rows, another session can insert a child just before its parent is
             // deleted.
             if (FOREIGN_KEY_VIOLATION.equals(failed.getSQLState())
-                    && !root.canLockAll()
+                    && !root.canLockAllTables()
                     && ++conflicts < MAX_CONSECUTIVE_CONFLICTS) {
                 throw new SQLTransientException(
                         "another session has added a child row", SqlFailure.SERIALIZATION_FAILURE, failed);
@@ -145,7 +145,7 @@ public final class ChildrenFirstDeleter {
         }
     }
 
-    private SQLTransientException countConflict(String reason) {
+    private SQLTransientException recordConflict(String reason) {
         if (++conflicts >= MAX_CONSECUTIVE_CONFLICTS) {
             throw new IllegalStateException("rolled back " + conflicts + " times in a row, because " + reason
                     + ". A trigger or a foreign key may cause that when a child row is deleted. Run the job without"
@@ -166,9 +166,9 @@ public final class ChildrenFirstDeleter {
             this.counts = counts;
         }
 
-        DeletedRows run(List<Key> keys) throws SQLException {
-            List<ParentRow> parents = readFirstParents(keys, parentsThatShouldFit(root));
-            Batch batch = largestBatch(root, parents);
+        DeletedRows run(List<RowKey> keys) throws SQLException {
+            List<ParentRow> parents = readFirstParents(keys, estimateParentsPerChunk(root));
+            Batch batch = largestBatchWithinBudget(root, parents);
             if (batch != null) {
                 execute(batch.deletions);
                 deleteParents(batch.parents);
@@ -177,16 +177,16 @@ public final class ChildrenFirstDeleter {
             ParentRow parent = parents.get(0);
             // Roll back only if the parent row matches the condition before its children are deleted, and not
             // afterwards. A row from a saved key list may have stopped matching earlier, and is deleted anyway.
-            boolean hasMatched = matches(parent);
+            boolean hasMatched = matchesCondition(parent);
             deleteSomeDescendants(root, parent);
-            if (hasMatched && !matches(parent)) {
-                throw countConflict("the row " + parent.key() + " of " + root.name()
+            if (hasMatched && !matchesCondition(parent)) {
+                throw recordConflict("the row " + parent.key() + " of " + root.name()
                         + " stopped matching the condition while its children were deleted");
             }
             return new DeletedRows(counts, false);
         }
 
-        private int parentsThatShouldFit(TableTree table) {
+        private int estimateParentsPerChunk(ChildTableTree table) {
             return (int) Math.max(1, rowBudget / rowsPerParentByTable.getOrDefault(table.name(), 1.0));
         }
 
@@ -194,21 +194,22 @@ public final class ChildrenFirstDeleter {
          * Reads the first parent rows in key order. If a transaction has deleted only some children of a parent, the
          * next transaction thus continues with the same parent.
          */
-        private List<ParentRow> readFirstParents(List<Key> keys, int limit) throws SQLException {
+        private List<ParentRow> readFirstParents(List<RowKey> keys, int limit) throws SQLException {
             TableKey aliased = key.of("p.");
             Condition rows = aliased.chunkCondition(new ChunkRows.ByKeys(keys));
-            String sql = "SELECT " + aliased.selectList() + ", " + references(root, "p.") + " FROM " + key.table()
+            String sql = "SELECT " + aliased.selectList() + ", " + referencedColumnsSql(root, "p.") + " FROM "
+                    + key.table()
                     + " p WHERE " + rows.sql() + " ORDER BY " + String.join(", ", aliased.columnNames()) + " LIMIT "
                     + limit;
             List<ParentRow> parents = readParentRows(
                     root, sql + root.lockClause(), rows, key.columnNames().size());
             if (parents.isEmpty()) {
-                throw countConflict("the rows of " + root.name() + " were not found again");
+                throw recordConflict("the rows of " + root.name() + " were not found again");
             }
             return parents;
         }
 
-        private boolean matches(ParentRow parent) throws SQLException {
+        private boolean matchesCondition(ParentRow parent) throws SQLException {
             Condition row = key.of(alias).chunkCondition(keysOf(List.of(parent)));
             return Sql.countUpTo(connection, from, new Condition("(" + where + ")", List.of()).and(row), 1) > 0;
         }
@@ -217,20 +218,20 @@ public final class ChildrenFirstDeleter {
          * Locks rows of a child table, so that no other session adds children to these rows or gives them another
          * parent.
          */
-        private List<ParentRow> lockRows(TableTree table, Condition rows, long limit) throws SQLException {
-            String sql = "SELECT " + references(table, "") + " FROM " + table.fromClause() + " WHERE " + rows.sql()
-                    + " LIMIT " + limit + table.lockClause();
+        private List<ParentRow> lockRows(ChildTableTree table, Condition rows, long limit) throws SQLException {
+            String sql = "SELECT " + referencedColumnsSql(table, "") + " FROM " + table.fromClause() + " WHERE "
+                    + rows.sql() + " LIMIT " + limit + table.lockClause();
             return readParentRows(table, sql, rows, 0);
         }
 
-        private List<ParentRow> readParentRows(TableTree table, String sql, Condition rows, int keyColumns)
+        private List<ParentRow> readParentRows(ChildTableTree table, String sql, Condition rows, int keyColumns)
                 throws SQLException {
             List<ParentRow> parents = new ArrayList<>();
             try (PreparedStatement statement =
                             Sql.prepare(connection, sql, rows.values().toArray());
                     ResultSet row = statement.executeQuery()) {
                 while (row.next()) {
-                    List<@Nullable Key> references = new ArrayList<>();
+                    List<@Nullable RowKey> references = new ArrayList<>();
                     int position = keyColumns + 1;
                     for (ChildReference link : table.childReferences()) {
                         references.add(TableKey.readValues(row, position, link.parentColumns()));
@@ -246,7 +247,8 @@ public final class ChildrenFirstDeleter {
          * Returns a batch of the first parent rows that fit into the transaction with their descendants; null if not
          * even one parent fits.
          */
-        private @Nullable Batch largestBatch(TableTree table, List<ParentRow> parents) throws SQLException {
+        private @Nullable Batch largestBatchWithinBudget(ChildTableTree table, List<ParentRow> parents)
+                throws SQLException {
             for (int size = parents.size(); size > 0; size /= 2) {
                 Batch batch = new Batch(parents.subList(0, size), rowBudget);
                 addDescendants(table, batch.parents, batch);
@@ -263,9 +265,9 @@ public final class ChildrenFirstDeleter {
          * Adds the {@code DELETE} statements for the descendants of some rows to a batch. Stops as soon as the batch
          * exceeds its row budget.
          */
-        private void addDescendants(TableTree table, List<ParentRow> parents, Batch batch) throws SQLException {
+        private void addDescendants(ChildTableTree table, List<ParentRow> parents, Batch batch) throws SQLException {
             for (int i = 0; i < table.childReferences().size() && batch.remainingRows >= 0; i++) {
-                TableTree child = table.childReferences().get(i).child();
+                ChildTableTree child = table.childReferences().get(i).child();
                 Condition children = childRowsCondition(table, i, parents);
                 if (children == null) {
                     continue;
@@ -287,7 +289,7 @@ public final class ChildrenFirstDeleter {
         }
 
         /** Deletes some descendants of a parent row that has too many descendants for one transaction. */
-        private void deleteSomeDescendants(TableTree table, ParentRow parent) throws SQLException {
+        private void deleteSomeDescendants(ChildTableTree table, ParentRow parent) throws SQLException {
             for (int i = 0; i < table.childReferences().size(); i++) {
                 Condition children = childRowsCondition(table, i, List.of(parent));
                 if (children != null
@@ -296,24 +298,24 @@ public final class ChildrenFirstDeleter {
                     return;
                 }
             }
-            throw countConflict("no child row of " + table.name() + " could be deleted");
+            throw recordConflict("no child row of " + table.name() + " could be deleted");
         }
 
         /** Deletes up to a chunk of the selected rows and their descendants. Returns whether any row was found. */
-        private boolean deleteSomeWithDescendants(TableTree table, Condition rows) throws SQLException {
+        private boolean deleteSomeWithDescendants(ChildTableTree table, Condition rows) throws SQLException {
             if (table.childReferences().isEmpty()) {
-                return deleteUpToBudget(table, rows) > 0;
+                return deleteUpToRowLimit(table, rows) > 0;
             }
-            List<ParentRow> parents = lockRows(table, rows, parentsThatShouldFit(table));
+            List<ParentRow> parents = lockRows(table, rows, estimateParentsPerChunk(table));
             if (parents.isEmpty()) {
                 return false;
             }
             if (parents.stream().anyMatch(ChildrenFirstDeleter::hasOnlyNullKeys)) {
                 // A row whose referenced columns are NULL has no children, and no key that identifies the row. So
                 // delete such rows with a LIMIT instead of by key.
-                return deleteUpToBudget(table, rows.and(nullKeysCondition(table))) > 0;
+                return deleteUpToRowLimit(table, rows.and(nullKeysCondition(table))) > 0;
             }
-            Batch batch = largestBatch(table, parents);
+            Batch batch = largestBatchWithinBudget(table, parents);
             if (batch == null) {
                 deleteSomeDescendants(table, parents.get(0));
             } else {
@@ -324,7 +326,7 @@ public final class ChildrenFirstDeleter {
             return true;
         }
 
-        private int deleteUpToBudget(TableTree table, Condition rows) throws SQLException {
+        private int deleteUpToRowLimit(ChildTableTree table, Condition rows) throws SQLException {
             // PostgreSQL has no DELETE … LIMIT. A ctid is unique only within a partition, so tableoid is compared too.
             String sql = dialect instanceof PostgreSqlDialect
                     ? "WITH freno_rows AS (SELECT tableoid AS part, ctid AS address FROM " + table.fromClause()
@@ -338,11 +340,11 @@ public final class ChildrenFirstDeleter {
 
         private void execute(List<PlannedDelete> deletions) throws SQLException {
             for (PlannedDelete deletion : deletions) {
-                TableTree table = deletion.table();
+                ChildTableTree table = deletion.table();
                 Condition rows = deletion.rows();
                 if (delete(table, "DELETE FROM " + table.fromClause() + " WHERE " + rows.sql(), rows)
                         < deletion.parents().size()) {
-                    requireDeleted(table, deletion.parents());
+                    verifyParentsDeleted(table, deletion.parents());
                 }
             }
         }
@@ -352,13 +354,13 @@ public final class ChildrenFirstDeleter {
          * roll back to restore that row's children. The affected-row count cannot show this, because a row with two
          * foreign keys may already have been deleted through the other foreign key.
          */
-        private void requireDeleted(TableTree table, List<ParentRow> parents) throws SQLException {
+        private void verifyParentsDeleted(ChildTableTree table, List<ParentRow> parents) throws SQLException {
             List<ParentRow> rowsWithKeys =
                     parents.stream().filter(parent -> !hasOnlyNullKeys(parent)).toList();
             if (!rowsWithKeys.isEmpty()
                     && Sql.countUpTo(connection, table.fromClause(), referencedKeysCondition(table, rowsWithKeys), 1)
                             > 0) {
-                throw countConflict("a row of " + table.name() + " stayed after its children were deleted");
+                throw recordConflict("a row of " + table.name() + " stayed after its children were deleted");
             }
         }
 
@@ -366,11 +368,11 @@ public final class ChildrenFirstDeleter {
             Condition rows = key.chunkCondition(keysOf(parents));
             String sql = "DELETE FROM " + key.table() + " WHERE " + rows.sql();
             if (delete(root, sql, rows) < parents.size()) {
-                throw countConflict("a row of " + root.name() + " stayed after its children were deleted");
+                throw recordConflict("a row of " + root.name() + " stayed after its children were deleted");
             }
         }
 
-        private int delete(TableTree table, String sql, Condition rows) throws SQLException {
+        private int delete(ChildTableTree table, String sql, Condition rows) throws SQLException {
             int deleted = Sql.execute(connection, sql, rows.values().toArray());
             counts.merge(table.name(), (long) deleted, Long::sum);
             return deleted;
@@ -381,8 +383,8 @@ public final class ChildrenFirstDeleter {
      * Builds the condition for the child rows that refer to these parents through one foreign key; null if no row can
      * refer to them.
      */
-    private @Nullable Condition childRowsCondition(TableTree table, int link, List<ParentRow> parents) {
-        List<Key> references = parents.stream()
+    private @Nullable Condition childRowsCondition(ChildTableTree table, int link, List<ParentRow> parents) {
+        List<RowKey> references = parents.stream()
                 .map(parent -> parent.references().get(link))
                 .filter(Objects::nonNull)
                 .distinct()
@@ -396,14 +398,14 @@ public final class ChildrenFirstDeleter {
      * Builds a condition that selects rows by the unique columns that their children refer to, so the table needs no
      * primary key.
      */
-    private Condition referencedKeysCondition(TableTree table, List<ParentRow> rows) {
+    private Condition referencedKeysCondition(ChildTableTree table, List<ParentRow> rows) {
         List<Condition> alternatives = new ArrayList<>();
         List<ParentRow> remaining = new ArrayList<>(rows);
         for (int i = 0; i < table.childReferences().size(); i++) {
             int link = i;
-            Set<Key> references = new LinkedHashSet<>();
+            Set<RowKey> references = new LinkedHashSet<>();
             remaining.removeIf(row -> {
-                Key reference = row.references().get(link);
+                RowKey reference = row.references().get(link);
                 if (reference != null) {
                     references.add(reference);
                 }
@@ -426,10 +428,10 @@ public final class ChildrenFirstDeleter {
     }
 
     /** Builds the condition for the rows that no child can refer to, because each referenced key contains a NULL. */
-    private Condition nullKeysCondition(TableTree table) {
+    private Condition nullKeysCondition(ChildTableTree table) {
         String sql = table.childReferences().stream()
                 .map(link -> link.parentColumns().stream()
-                        .map(column -> dialect.isNull(column.name()))
+                        .map(column -> dialect.isNullSql(column.name()))
                         .collect(Collectors.joining(" OR ", "(", ")")))
                 .distinct()
                 .collect(Collectors.joining(" AND ", "(", ")"));
@@ -437,7 +439,7 @@ public final class ChildrenFirstDeleter {
     }
 
     /** Builds the select list for all columns of a table that foreign keys refer to. */
-    private static String references(TableTree table, String alias) {
+    private static String referencedColumnsSql(ChildTableTree table, String alias) {
         return table.childReferences().stream()
                 .flatMap(link -> link.parentColumns().stream())
                 .map(column -> column.withAlias(alias))

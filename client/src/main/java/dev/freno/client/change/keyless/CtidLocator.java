@@ -2,7 +2,7 @@ package dev.freno.client.change.keyless;
 
 import dev.freno.client.change.sql.ChunkRows.ByCondition;
 import dev.freno.client.change.sql.Dialect;
-import dev.freno.client.change.sql.Key;
+import dev.freno.client.change.sql.RowKey;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.Sql.Condition;
 import dev.freno.client.change.sql.TableKey.Column;
@@ -62,11 +62,11 @@ final class CtidLocator implements RowLocator {
         this.dialect = dialect;
         this.matching = matching;
         this.partitions = Sql.queryRows(connection, PARTITIONS_QUERY, table).stream()
-                .map(CtidLocator::partition)
+                .map(CtidLocator::parsePartition)
                 .toList();
     }
 
-    private static Partition partition(Map<String, String> row) {
+    private static Partition parsePartition(Map<String, String> row) {
         if (!"r".equals(row.get("relkind"))) {
             throw new IllegalArgumentException(row.get("name")
                     + " has no key, and is no ordinary table, so its rows have no ctid by which freno could find them");
@@ -80,7 +80,7 @@ final class CtidLocator implements RowLocator {
     }
 
     @Override
-    public String scanEnd(Connection connection) throws SQLException {
+    public String findScanEnd(Connection connection) throws SQLException {
         long pages = partitions.stream().mapToLong(Partition::pages).max().orElse(0);
         return pages == 0 || connection.getMetaData().getDatabaseMajorVersion() < TID_RANGE_SCAN_VERSION
                 ? ""
@@ -115,13 +115,14 @@ final class CtidLocator implements RowLocator {
      * partitions. {@code IS TRUE} keeps the planner from turning that second comparison into a join.
      */
     @Override
-    public ByCondition rowsAt(List<List<@Nullable String>> locations) {
-        List<Key> pairs = locations.stream()
-                .map(location -> new Key(
+    public ByCondition rowsAtLocations(List<List<@Nullable String>> locations) {
+        List<RowKey> pairs = locations.stream()
+                .map(location -> new RowKey(
                         List.of(Objects.requireNonNull(location.get(0)), Objects.requireNonNull(location.get(1)))))
                 .toList();
-        List<Key> ctids =
-                pairs.stream().map(pair -> new Key(pair.parts().subList(1, 2))).toList();
+        List<RowKey> ctids = pairs.stream()
+                .map(pair -> new RowKey(pair.parts().subList(1, 2)))
+                .toList();
         return new ByCondition(
                 alias -> {
                     Condition exact =
@@ -133,10 +134,11 @@ final class CtidLocator implements RowLocator {
     }
 
     @Override
-    public RowSelection selectUpTo(Connection connection, ByCondition rows, int size) throws SQLException {
+    public RowSelection selectRowsUpToLimit(Connection connection, ByCondition rows, int size) throws SQLException {
         List<List<@Nullable String>> found = matching.readColumns(connection, locationColumns(), rows, size + 1);
         return found.isEmpty()
                 ? new RowSelection(null, true)
-                : new RowSelection(rowsAt(found.subList(0, Math.min(size, found.size()))), found.size() <= size);
+                : new RowSelection(
+                        rowsAtLocations(found.subList(0, Math.min(size, found.size()))), found.size() <= size);
     }
 }

@@ -4,7 +4,7 @@ import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.ChunkRows.ByCondition;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.Index;
-import dev.freno.client.change.sql.Key;
+import dev.freno.client.change.sql.RowKey;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.Sql.Condition;
 import dev.freno.client.change.sql.TableKey;
@@ -48,25 +48,25 @@ final class IndexLocator implements RowLocator {
     }
 
     @Override
-    public String scanEnd(Connection connection) throws SQLException {
+    public String findScanEnd(Connection connection) throws SQLException {
         return indexes.isEmpty()
                 ? ""
-                : IndexScan.begin(connection, table, indexes.get(0)).encoded();
+                : IndexScan.begin(connection, table, indexes.get(0)).encodeForCheckpoint();
     }
 
     @Override
     public @Nullable Range nextRange(Connection connection, @Nullable String after, String end, int size)
             throws SQLException {
         IndexScan pass = IndexScan.decode(end, table, indexes);
-        Key last = pass == null ? null : pass.highestValue();
+        RowKey last = pass == null ? null : pass.highestValue();
         if (pass == null || last == null) {
             return null;
         }
         // Aim for three quarters of the chunk size. The index is not unique, so the range also includes all further
         // rows that have the same index value as the range's last row.
         int rows = Math.max(1, size * 3 / 4);
-        Key from = after == null ? null : Key.decode(after);
-        Key next = pass.key().queryKeyAtOffset(connection, from, last, rows);
+        RowKey from = after == null ? null : RowKey.decode(after);
+        RowKey next = pass.key().queryKeyAtOffset(connection, from, last, rows);
         ChunkRows.Range range = new ChunkRows.Range(from, next == null ? last : next);
         return new Range(
                 new ByCondition(alias -> pass.key().of(alias).chunkCondition(range), 0),
@@ -81,19 +81,19 @@ final class IndexLocator implements RowLocator {
     }
 
     @Override
-    public ByCondition rowsAt(List<List<@Nullable String>> locations) {
-        return new ByCondition(alias -> condition(alias, locations), 0);
+    public ByCondition rowsAtLocations(List<List<@Nullable String>> locations) {
+        return new ByCondition(alias -> indexValuesCondition(alias, locations), 0);
     }
 
     /**
      * Builds the condition for the rows with these index values, with one list of values for each combination of NULL
      * columns.
      */
-    private Condition condition(String alias, List<List<@Nullable String>> locations) {
+    private Condition indexValuesCondition(String alias, List<List<@Nullable String>> locations) {
         List<Column> columns = locationColumns().stream()
                 .map(column -> column.withAlias(alias))
                 .toList();
-        Map<List<Column>, List<Key>> valuesByNonNullColumns = new LinkedHashMap<>();
+        Map<List<Column>, List<RowKey>> valuesByNonNullColumns = new LinkedHashMap<>();
         for (List<@Nullable String> location : locations) {
             List<Column> nonNullColumns = new ArrayList<>();
             List<String> values = new ArrayList<>();
@@ -106,7 +106,7 @@ final class IndexLocator implements RowLocator {
             }
             valuesByNonNullColumns
                     .computeIfAbsent(nonNullColumns, key -> new ArrayList<>())
-                    .add(new Key(values));
+                    .add(new RowKey(values));
         }
         List<Condition> alternatives = new ArrayList<>();
         valuesByNonNullColumns.forEach((nonNullColumns, keys) -> {
@@ -122,11 +122,11 @@ final class IndexLocator implements RowLocator {
     }
 
     @Override
-    public RowSelection selectUpTo(Connection connection, ByCondition rows, int size) throws SQLException {
+    public RowSelection selectRowsUpToLimit(Connection connection, ByCondition rows, int size) throws SQLException {
         if (movedColumns.isEmpty()) {
             return new RowSelection(new ByCondition(rows.condition(), size), false);
         }
-        long count = Sql.countUpTo(connection, matching.from(), matching.conditionWithin(rows), size + 1L);
+        long count = Sql.countUpTo(connection, matching.from(), matching.conditionForRange(rows), size + 1L);
         return count <= size
                 ? new RowSelection(count == 0 ? null : rows, true)
                 : new RowSelection(selectByRowHash(connection, rows, size), false);
@@ -139,7 +139,7 @@ final class IndexLocator implements RowLocator {
     private @Nullable ByCondition selectByRowHash(Connection connection, ByCondition rows, int size)
             throws SQLException {
         String hash = rowHashExpression(matching.alias());
-        Condition all = matching.conditionWithin(rows);
+        Condition all = matching.conditionForRange(rows);
         List<String> first = Sql.queryColumn(
                 connection,
                 "SELECT " + hash + " FROM " + matching.from() + " WHERE " + all.sql() + " LIMIT " + size,
@@ -147,7 +147,7 @@ final class IndexLocator implements RowLocator {
         if (first.isEmpty()) {
             return null;
         }
-        Condition withDuplicates = matching.conditionWithin(withHashes(rows, first, 0));
+        Condition withDuplicates = matching.conditionForRange(restrictToRowHashes(rows, first, 0));
         List<String> chosen = new ArrayList<>();
         long remainingRows = size;
         for (Map<String, String> group : Sql.queryRows(
@@ -161,14 +161,16 @@ final class IndexLocator implements RowLocator {
                 remainingRows -= duplicates;
             }
         }
-        return chosen.isEmpty() ? withHashes(rows, first.subList(0, 1), size) : withHashes(rows, chosen, 0);
+        return chosen.isEmpty()
+                ? restrictToRowHashes(rows, first.subList(0, 1), size)
+                : restrictToRowHashes(rows, chosen, 0);
     }
 
     /**
      * Restricts rows to those with certain content hashes. The hashes are hexadecimal strings from the server, so they
      * are safe as SQL literals.
      */
-    private ByCondition withHashes(ByCondition rows, List<String> hashes, int limit) {
+    private ByCondition restrictToRowHashes(ByCondition rows, List<String> hashes, int limit) {
         String list = hashes.stream().distinct().collect(Collectors.joining("', '", " IN ('", "')"));
         return new ByCondition(
                 alias -> rows.condition().apply(alias).and(new Condition(rowHashExpression(alias) + list, List.of())),

@@ -1,7 +1,7 @@
 package dev.freno.client.change.keyless;
 
 import dev.freno.client.change.sql.Index;
-import dev.freno.client.change.sql.Key;
+import dev.freno.client.change.sql.RowKey;
 import dev.freno.client.change.sql.TableKey;
 import dev.freno.client.change.sql.TableKey.Column;
 import java.sql.Connection;
@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param highestValue the highest value when the job began; null if no row had a value in all of the columns
  */
-record IndexScan(TableKey key, @Nullable Key highestValue) {
+record IndexScan(TableKey key, @Nullable RowKey highestValue) {
     private static final String SEPARATOR = ":";
 
     /** Returns the indexes that support range scans, the most selective first. */
     static List<Index> usableIndexes(List<Index> indexes) {
         return indexes.stream()
                 .filter(index -> !index.paginationColumns().isEmpty())
-                .sorted(Comparator.comparingLong(Index::distinctValues)
+                .sorted(Comparator.comparingLong(Index::estimatedDistinctValues)
                         .thenComparingInt(index -> index.paginationColumns().size())
                         .reversed())
                 .toList();
@@ -39,19 +39,20 @@ record IndexScan(TableKey key, @Nullable Key highestValue) {
     /**
      * Encodes the index's columns and their highest value for the checkpoint, such as {@code item,clock:39,1700000000}.
      */
-    String encoded() {
-        return new Key(key.columnNames()).encode() + (highestValue == null ? "" : SEPARATOR + highestValue.encode());
+    String encodeForCheckpoint() {
+        return new RowKey(key.columnNames()).encode() + (highestValue == null ? "" : SEPARATOR + highestValue.encode());
     }
 
     /** Decodes a scan from the checkpoint. Returns null if the index with the stored columns has been dropped. */
     static @Nullable IndexScan decode(String text, TableKey table, List<Index> indexes) {
         String[] halves = text.split(SEPARATOR, -1);
-        List<String> names = Key.decode(halves[0]).parts();
+        List<String> names = RowKey.decode(halves[0]).parts();
         for (Index index : indexes) {
             List<Column> columns =
                     index.paginationColumns().stream().limit(names.size()).toList();
             if (table.withIndexColumns(columns).columnNames().equals(names)) {
-                return new IndexScan(table.withIndexColumns(columns), halves.length > 1 ? Key.decode(halves[1]) : null);
+                return new IndexScan(
+                        table.withIndexColumns(columns), halves.length > 1 ? RowKey.decode(halves[1]) : null);
             }
         }
         return null;

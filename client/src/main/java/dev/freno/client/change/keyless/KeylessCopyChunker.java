@@ -1,10 +1,10 @@
 package dev.freno.client.change.keyless;
 
-import dev.freno.client.change.checkpoint.Position;
+import dev.freno.client.change.checkpoint.JobPosition;
 import dev.freno.client.change.chunk.Chunker;
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.Index;
-import dev.freno.client.change.sql.Key;
+import dev.freno.client.change.sql.RowKey;
 import dev.freno.client.change.sql.SessionSource.TransactionPurpose;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.Sql.Condition;
@@ -40,15 +40,15 @@ final class KeylessCopyChunker implements Chunker {
     }
 
     @Override
-    public Position startPosition() throws SQLException {
-        return transactions.read(TransactionPurpose.SEARCH, this::chooseIndex);
+    public JobPosition startPosition() throws SQLException {
+        return transactions.runReadOnly(TransactionPurpose.SEARCH, this::chooseIndex);
     }
 
-    private Position chooseIndex(Connection connection) throws SQLException {
+    private JobPosition chooseIndex(Connection connection) throws SQLException {
         for (Index index : indexes) {
             IndexScan pass = IndexScan.begin(connection, table, index);
-            if (hasFewRowsPerValue(connection, pass.key())) {
-                return Position.atStart(pass.encoded(), table.estimatedRows(connection));
+            if (hasFewRowsPerIndexValue(connection, pass.key())) {
+                return JobPosition.atStart(pass.encodeForCheckpoint(), table.estimatedRows(connection));
             }
         }
         throw new IllegalArgumentException(
@@ -58,7 +58,7 @@ final class KeylessCopyChunker implements Chunker {
     }
 
     @Override
-    public Position resumePosition(Position earlier) {
+    public JobPosition resumePosition(JobPosition earlier) {
         return earlier;
     }
 
@@ -66,23 +66,23 @@ final class KeylessCopyChunker implements Chunker {
         return table.table().replace("`", "");
     }
 
-    private boolean hasFewRowsPerValue(Connection connection, TableKey key) throws SQLException {
+    private boolean hasFewRowsPerIndexValue(Connection connection, TableKey key) throws SQLException {
         String largeGroup = "SELECT 1 FROM " + table.table() + " GROUP BY " + String.join(", ", key.columnNames())
                 + " HAVING COUNT(*) > " + MAX_ROWS_PER_INDEX_VALUE + " LIMIT 1";
-        return Sql.countUpTo(connection, table.table(), anyColumnIsNull(key), MAX_ROWS_PER_INDEX_VALUE + 1L)
+        return Sql.countUpTo(connection, table.table(), anyColumnNullCondition(key), MAX_ROWS_PER_INDEX_VALUE + 1L)
                         <= MAX_ROWS_PER_INDEX_VALUE
                 && Sql.queryString(connection, largeGroup).isEmpty();
     }
 
-    private Condition anyColumnIsNull(TableKey key) {
+    private Condition anyColumnNullCondition(TableKey key) {
         return new Condition(
                 key.columnNames().stream()
-                        .map(transactions.dialect()::isNull)
+                        .map(transactions.dialect()::isNullSql)
                         .collect(Collectors.joining(" OR ", "(", ")")),
                 List.of());
     }
 
-    private IndexScan decodeScan(Position position) {
+    private IndexScan decodeScan(JobPosition position) {
         IndexScan pass = IndexScan.decode(position.end(), table, indexes);
         if (pass == null) {
             throw new IllegalStateException("the index of " + tableName() + " along which this copy has begun is gone."
@@ -92,7 +92,7 @@ final class KeylessCopyChunker implements Chunker {
     }
 
     @Override
-    public String userNotice(Position position) {
+    public String userNotice(JobPosition position) {
         String columns =
                 String.join(", ", decodeScan(position).key().columnNames()).replace("`", "");
         return tableName() + " has no primary key, so the copy goes along the index on (" + columns
@@ -101,25 +101,26 @@ final class KeylessCopyChunker implements Chunker {
     }
 
     @Override
-    public Chunk nextChunk(Position before, int rows) throws SQLException {
-        return transactions.read(TransactionPurpose.CHANGE, connection -> next(connection, before, rows));
+    public Chunk nextChunk(JobPosition before, int rows) throws SQLException {
+        return transactions.runReadOnly(
+                TransactionPurpose.CHANGE, connection -> findNextChunk(connection, before, rows));
     }
 
-    private Chunk next(Connection connection, Position before, int rows) throws SQLException {
+    private Chunk findNextChunk(Connection connection, JobPosition before, int rows) throws SQLException {
         IndexScan pass = decodeScan(before);
         TableKey key = pass.key();
-        Key last = pass.highestValue();
+        RowKey last = pass.highestValue();
         String at = before.doneTo();
-        Key after = at == null ? null : Key.decode(at);
+        RowKey after = at == null ? null : RowKey.decode(at);
         if (last == null || last.equals(after)) {
-            ChunkRows nulls = new ChunkRows.ByCondition(alias -> anyColumnIsNull(key.of(alias)), 0);
+            ChunkRows nulls = new ChunkRows.ByCondition(alias -> anyColumnNullCondition(key.of(alias)), 0);
             long size = key.countRows(connection, nulls);
             return new Chunk(nulls, size, before.afterChunk(at, size).asFinished());
         }
         // A range includes all rows with its last index value and can exceed the chunk size, so it is halved until it
         // fits.
         for (int offset = rows; ; offset /= 2) {
-            Key next = key.queryKeyAtOffset(connection, after, last, offset);
+            RowKey next = key.queryKeyAtOffset(connection, after, last, offset);
             ChunkRows.Range range = new ChunkRows.Range(after, next == null ? last : next);
             long size = key.countRows(connection, range);
             if (size <= rows || offset == 1) {
@@ -132,6 +133,6 @@ final class KeylessCopyChunker implements Chunker {
 
     @Override
     public String formatPosition(String place) {
-        return Key.decode(place).toString();
+        return RowKey.decode(place).toString();
     }
 }

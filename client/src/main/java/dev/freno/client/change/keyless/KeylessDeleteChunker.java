@@ -1,8 +1,8 @@
 package dev.freno.client.change.keyless;
 
-import dev.freno.client.change.checkpoint.Position;
+import dev.freno.client.change.checkpoint.JobPosition;
 import dev.freno.client.change.chunk.Chunker;
-import dev.freno.client.change.sql.Key;
+import dev.freno.client.change.sql.RowKey;
 import dev.freno.client.change.sql.SessionSource.TransactionPurpose;
 import dev.freno.client.change.sql.TransactionRunner;
 import java.sql.SQLException;
@@ -85,14 +85,14 @@ final class KeylessDeleteChunker implements Chunker {
      * @param failedSearches how many earlier searches have listed rows that were not deleted afterwards
      */
     private record SearchProgress(long searchId, int processedLocations, long deletedBefore, int failedSearches) {
-        Position applyTo(Position position) {
+        JobPosition storeInPosition(JobPosition position) {
             return position.withRange(
                     null,
                     SEARCH_PHASE_PREFIX + searchId + " " + processedLocations + " " + deletedBefore + " "
                             + failedSearches);
         }
 
-        static SearchProgress of(Position position) {
+        static SearchProgress of(JobPosition position) {
             String[] parts = position.end().split(" ", -1);
             return new SearchProgress(
                     Long.parseLong(parts[1]),
@@ -103,36 +103,40 @@ final class KeylessDeleteChunker implements Chunker {
     }
 
     @Override
-    public Position startPosition() throws SQLException {
-        String end = scansTableFirst ? transactions.read(TransactionPurpose.CHANGE, locator::scanEnd) : "";
-        return end.isEmpty() ? searchMatchingRows(Position.atStart("", 0), 0) : Position.atStart(end, estimatedRows);
+    public JobPosition startPosition() throws SQLException {
+        String end = scansTableFirst ? transactions.runReadOnly(TransactionPurpose.CHANGE, locator::findScanEnd) : "";
+        return end.isEmpty()
+                ? searchMatchingRows(JobPosition.atStart("", 0), 0)
+                : JobPosition.atStart(end, estimatedRows);
     }
 
     /**
      * Resumes the table scan at the checkpoint. The final search finds earlier rows that have begun to match meanwhile.
      */
     @Override
-    public Position resumePosition(Position earlier) throws SQLException {
+    public JobPosition resumePosition(JobPosition earlier) throws SQLException {
         return earlier.end().startsWith(SEARCH_PHASE_PREFIX) ? searchMatchingRows(earlier, 0) : earlier;
     }
 
     @Override
-    public Chunk nextChunk(Position before, int rows) throws SQLException {
+    public Chunk nextChunk(JobPosition before, int rows) throws SQLException {
         if (before.end().startsWith(SEARCH_PHASE_PREFIX)) {
             return nextChunkOfSearchResult(before, rows);
         }
-        RowLocator.Range range = transactions.read(
+        RowLocator.Range range = transactions.runReadOnly(
                 TransactionPurpose.CHANGE,
                 connection -> locator.nextRange(connection, before.doneTo(), before.end(), rows));
         if (range == null) {
             return new Chunk(null, 0, searchMatchingRows(before, 0));
         }
-        Position after = before.afterChunk(range.last(), range.size());
+        JobPosition after = before.afterChunk(range.last(), range.size());
         return new Chunk(
-                range.rows(), range.size(), range.isLast() ? new SearchProgress(0, 0, 0, 0).applyTo(after) : after);
+                range.rows(),
+                range.size(),
+                range.isLast() ? new SearchProgress(0, 0, 0, 0).storeInPosition(after) : after);
     }
 
-    private Chunk nextChunkOfSearchResult(Position before, int rows) throws SQLException {
+    private Chunk nextChunkOfSearchResult(JobPosition before, int rows) throws SQLException {
         SearchProgress progress = SearchProgress.of(before);
         if (progress.searchId() != listing.id()) {
             return new Chunk(null, 0, searchMatchingRows(before, progress.failedSearches()));
@@ -145,13 +149,13 @@ final class KeylessDeleteChunker implements Chunker {
             SearchProgress next =
                     new SearchProgress(listing.id(), end, progress.deletedBefore(), progress.failedSearches());
             return new Chunk(
-                    locator.rowsAt(listing.locations().subList(progress.processedLocations(), end)),
+                    locator.rowsAtLocations(listing.locations().subList(progress.processedLocations(), end)),
                     size,
-                    next.applyTo(before.afterChunk(null, size)));
+                    next.storeInPosition(before.afterChunk(null, size)));
         }
         long deleted = before.changed() - progress.deletedBefore();
         if (listing.isComplete() && deleted >= listing.rows()) {
-            Position after =
+            JobPosition after =
                     hasSearchedAgain ? before.asFinished() : searchMatchingRows(before, progress.failedSearches());
             hasSearchedAgain = true;
             return new Chunk(null, 0, after);
@@ -160,14 +164,14 @@ final class KeylessDeleteChunker implements Chunker {
         return new Chunk(null, 0, searchMatchingRows(before, progress.failedSearches() + (hasSearchFailed ? 1 : 0)));
     }
 
-    private Position searchMatchingRows(Position before, int failedSearches) throws SQLException {
-        List<List<@Nullable String>> rows = transactions.read(
+    private JobPosition searchMatchingRows(JobPosition before, int failedSearches) throws SQLException {
+        List<List<@Nullable String>> rows = transactions.runReadOnly(
                 TransactionPurpose.SEARCH,
                 connection -> matching.readColumns(
                         connection, locator.locationColumns(), MatchingRows.WHOLE_TABLE, MAX_LISTED_ROWS));
         long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
         listing = new SearchResult(id, List.copyOf(new LinkedHashSet<>(rows)), rows.size());
-        Position after = new SearchProgress(id, 0, before.changed(), failedSearches).applyTo(before);
+        JobPosition after = new SearchProgress(id, 0, before.changed(), failedSearches).storeInPosition(before);
         if (rows.isEmpty()) {
             return after.asFinished();
         }
@@ -180,6 +184,6 @@ final class KeylessDeleteChunker implements Chunker {
 
     @Override
     public String formatPosition(String place) {
-        return Key.decode(place).toString();
+        return RowKey.decode(place).toString();
     }
 }

@@ -40,25 +40,27 @@ final class KeylessWriter implements ChunkWriter {
     }
 
     @Override
-    public Result write(Connection connection, Request request) throws SQLException {
+    public Result writeChunk(Connection connection, Request request) throws SQLException {
         long began = System.nanoTime();
-        RowLocator.RowSelection portion = locator.selectUpTo(connection, (ByCondition) request.rows(), request.size());
+        RowLocator.RowSelection portion =
+                locator.selectRowsUpToLimit(connection, (ByCondition) request.rows(), request.size());
         ByCondition chosen = portion.rows();
         if (chosen == null) {
-            return Result.of(0, plan.zeroCounts(), System.nanoTime() - began);
+            return Result.of(0, plan.initialTableRowCounts(), System.nanoTime() - began);
         }
         Request exact = new Request(chosen, Long.MAX_VALUE, request.size(), null);
-        Result result = matching.move() == null ? statements.write(connection, exact) : move(connection, exact);
+        Result result =
+                matching.move() == null ? statements.writeChunk(connection, exact) : moveRows(connection, exact);
         // Also count a range as complete if no row was deleted. Otherwise a trigger that cancels all deletes would
         // cause an endless loop. The job reports the remaining rows at its end.
         boolean isComplete = portion.coversAllMatches() || result.changed() == 0 || result.changed() < chosen.limit();
         return new Result(result.changed(), result.tables(), System.nanoTime() - began, 0, List.of(), null, isComplete);
     }
 
-    private Result move(Connection connection, Request request) throws SQLException {
+    private Result moveRows(Connection connection, Request request) throws SQLException {
         String table = plan.key().table();
         long deletedBefore = dialect.rowsDeletedBySession(connection);
-        Result result = statements.write(connection, request);
+        Result result = statements.writeChunk(connection, request);
         long copied = result.changed();
         long deleted = result.tables().get(result.tables().size() - 1).rows();
         if (deleted != copied) {

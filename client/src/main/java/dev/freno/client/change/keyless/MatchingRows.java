@@ -25,7 +25,7 @@ record MatchingRows(String from, String alias, String where) {
     static final ChunkRows.ByCondition WHOLE_TABLE = new ChunkRows.ByCondition(alias -> Condition.TRUE, 0);
 
     /** Combines the job's condition with the condition of a range or of a list of locations. */
-    Condition conditionWithin(ChunkRows.ByCondition rows) {
+    Condition conditionForRange(ChunkRows.ByCondition rows) {
         return new Condition("(" + where + ")", List.of()).and(rows.condition().apply(alias));
     }
 
@@ -35,7 +35,7 @@ record MatchingRows(String from, String alias, String where) {
      */
     List<List<@Nullable String>> readColumns(
             Connection connection, List<Column> columns, ChunkRows.ByCondition rows, int limit) throws SQLException {
-        Condition condition = conditionWithin(rows);
+        Condition condition = conditionForRange(rows);
         String sql = "SELECT 1"
                 + columns.stream()
                         .map(column -> ", " + column.withAlias(alias).selectExpression())

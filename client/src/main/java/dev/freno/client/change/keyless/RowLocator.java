@@ -32,7 +32,7 @@ interface RowLocator {
     record RowSelection(@Nullable ByCondition rows, boolean coversAllMatches) {}
 
     /** Returns the end of the table scan for the checkpoint, as a text without spaces; empty if the scan is skipped. */
-    String scanEnd(Connection connection) throws SQLException;
+    String findScanEnd(Connection connection) throws SQLException;
 
     /**
      * Returns the next range of the table scan, with about {@code size} rows.
@@ -46,8 +46,8 @@ interface RowLocator {
     List<Column> locationColumns();
 
     /** Builds the condition for the rows at these locations. The list must not be empty. */
-    ByCondition rowsAt(List<List<@Nullable String>> locations);
+    ByCondition rowsAtLocations(List<List<@Nullable String>> locations);
 
     /** Narrows a selection of rows down until at most {@code size} of them match the job's condition. */
-    RowSelection selectUpTo(Connection connection, ByCondition rows, int size) throws SQLException;
+    RowSelection selectRowsUpToLimit(Connection connection, ByCondition rows, int size) throws SQLException;
 }

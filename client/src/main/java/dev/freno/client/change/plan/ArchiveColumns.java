@@ -41,7 +41,7 @@ final class ArchiveColumns {
     /**
      * Builds the {@code INSERT … SELECT} that copies all columns to the archive table, without a {@code WHERE} clause.
      */
-    static String copyStatement(Connection connection, Dialect dialect, String table, String archive)
+    static String buildInsertSelect(Connection connection, Dialect dialect, String table, String archive)
             throws SQLException {
         List<String> writable = dialect.writableColumns(connection, archive);
         if (writable.isEmpty()) {
@@ -56,7 +56,7 @@ final class ArchiveColumns {
         }
         // SELECT * omits invisible columns, so the columns from the catalog are added to the list.
         Map<String, ColumnType> types = Sql.readColumnTypes(connection, table);
-        Map<String, ColumnType> archiveTypes = archiveTypes(connection, dialect, archive);
+        Map<String, ColumnType> archiveTypes = readArchiveColumnTypes(connection, dialect, archive);
         List<String> stored = dialect.writableColumns(connection, table);
         Set<String> columns = new LinkedHashSet<>(types.keySet());
         stored.stream()
@@ -80,14 +80,14 @@ final class ArchiveColumns {
                     + unquote(table) + " has. Add it first: nothing was changed");
         }
         String names = String.join(", ", copied);
-        return "INSERT INTO " + dialect.quotedName(connection, archive) + " (" + names + ")"
+        return "INSERT INTO " + dialect.quotedTableName(connection, archive) + " (" + names + ")"
                 + dialect.identityOverrideClause() + " SELECT " + names + " FROM " + table;
     }
 
     /** Returns the archive table's column types; empty if the account has no {@code SELECT} privilege on that table. */
-    private static Map<String, ColumnType> archiveTypes(Connection connection, Dialect dialect, String archive)
-            throws SQLException {
-        String name = dialect.quotedName(connection, archive);
+    private static Map<String, ColumnType> readArchiveColumnTypes(
+            Connection connection, Dialect dialect, String archive) throws SQLException {
+        String name = dialect.quotedTableName(connection, archive);
         return Sql.isStatementAllowed(connection, "SELECT * FROM " + name + " LIMIT 0")
                 ? Sql.readColumnTypes(connection, name)
                 : Map.of();

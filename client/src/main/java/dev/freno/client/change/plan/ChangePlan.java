@@ -1,6 +1,6 @@
 package dev.freno.client.change.plan;
 
-import dev.freno.client.change.family.TableTree;
+import dev.freno.client.change.family.ChildTableTree;
 import dev.freno.client.change.plan.SideEffects.TableChange;
 import dev.freno.client.change.sql.Catalog;
 import dev.freno.client.change.sql.Catalog.TriggerEvent;
@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The execution plan of a {@link Task}: the statements to run for each chunk, and what they read and change.
+ * The execution plan of a {@link ChangeTask}: the statements to run for each chunk, and what they read and change.
  *
  * <p>Immutable.
  *
@@ -58,7 +58,7 @@ public record ChangePlan(
             boolean isIdempotent,
             boolean hasChildren,
             @Nullable MoveConstraints move,
-            @Nullable TableTree childTables) {
+            @Nullable ChildTableTree childTables) {
 
         /** Whether the job deletes or moves the matching rows, as opposed to updating them. */
         public boolean deletesRows() {
@@ -71,25 +71,25 @@ public record ChangePlan(
      *
      * @throws IllegalArgumentException if the task cannot be done in chunks
      */
-    public static ChangePlan of(Connection connection, Dialect dialect, Task task) throws SQLException {
+    public static ChangePlan of(Connection connection, Dialect dialect, ChangeTask task) throws SQLException {
         ChangePlan plan = planTask(connection, dialect, task);
         if (!plan.key.isUnique()) {
-            new KeylessCheck(connection, dialect, plan).check();
+            new KeylessTableCheck(connection, dialect, plan).check();
         }
         return plan;
     }
 
-    private static ChangePlan planTask(Connection connection, Dialect dialect, Task task) throws SQLException {
-        if (task instanceof Task.Statements statementsTask) {
+    private static ChangePlan planTask(Connection connection, Dialect dialect, ChangeTask task) throws SQLException {
+        if (task instanceof ChangeTask.Statements statementsTask) {
             return StatementPlanner.plan(connection, dialect, statementsTask);
         }
-        if (task instanceof Task.Update update) {
+        if (task instanceof ChangeTask.Update update) {
             TableKey key = TableKey.of(connection, dialect, update.table());
             String change = "UPDATE " + key.table() + " SET " + SqlTemplate.validateCondition(connection, update.set());
             SingleTableChange rows = new SingleTableChange(change, key.table(), "", update.where(), update.set());
             return of(connection, dialect, key, List.of(), List.of(key.table()), rows);
         }
-        Task.Delete delete = (Task.Delete) task;
+        ChangeTask.Delete delete = (ChangeTask.Delete) task;
         TableKey key = TableKey.of(connection, dialect, delete.table());
         String table = key.table();
         String archive = delete.archive();
@@ -97,9 +97,14 @@ public record ChangePlan(
         if (archive == null) {
             return of(connection, dialect, key, List.of(), List.of(table), rows);
         }
-        String copy = ArchiveColumns.copyStatement(connection, dialect, table, archive);
+        String copy = ArchiveColumns.buildInsertSelect(connection, dialect, table, archive);
         return of(
-                connection, dialect, key, List.of(copy), List.of(dialect.quotedName(connection, archive), table), rows);
+                connection,
+                dialect,
+                key,
+                List.of(copy),
+                List.of(dialect.quotedTableName(connection, archive), table),
+                rows);
     }
 
     /**
@@ -140,16 +145,16 @@ public record ChangePlan(
                 && TableReads.of(catalog, condition.of(set)).hiddenFunction().isEmpty();
         if (set != null) {
             new StatementCheck(connection, dialect, key).refuseKeyUpdate(statements.get(0));
-            ReadWriteOverlap overlap = new ReadWriteOverlap(dependencies);
+            ReadWriteConflictCheck overlap = new ReadWriteConflictCheck(dependencies);
             overlap.addWrites(chosen.get(0));
             overlap.addFunctionReads(set);
-            for (String read : tablesOfNewValues(connection, dialect, chosen.get(0), key)) {
+            for (String read : tablesReadBySetClause(connection, dialect, chosen.get(0), key)) {
                 overlap.addTableRead(read);
             }
             overlap.check();
         } else {
             if (!copies.isEmpty()) {
-                move = new MoveCheck(connection, dialect, dependencies).check(table, rows.from(), condition);
+                move = new ArchiveMoveCheck(connection, dialect, dependencies).check(table, rows.from(), condition);
                 String archive = tables.get(0);
                 effects.add(
                         new TableChange(catalog.partitionRoot(archive), TriggerEvent.INSERT, null, "the job", null));
@@ -158,7 +163,7 @@ public record ChangePlan(
             dependencies.refuseTriggersOnSetNull(table, effects);
         }
         ConditionAnalysis analysis = dependencies.analyseCondition(key, rows.alias(), condition, effects);
-        boolean isIdempotent = analysis.isStable()
+        boolean isIdempotent = analysis.isUnaffectedByJob()
                 && (set == null
                         || (hasKnownValues
                                 && !readsWhatItAssigns(condition.of("UPDATE t SET " + set), assigned)
@@ -196,7 +201,7 @@ public record ChangePlan(
             return this;
         }
         MatchingChange rows = ChildrenFirstCheck.requirePlainDelete(this);
-        TableTree family = TableTree.read(connection, dialect, key.table());
+        ChildTableTree family = ChildTableTree.read(connection, dialect, key.table());
         SqlTemplate condition = SqlTemplate.of(connection, rows.where());
         new ChildrenFirstCheck(catalog, key, dialect.writableColumns(connection, key.table()), condition).check(family);
         ConditionAnalysis analysis = dependencies.analyseCondition(
@@ -212,7 +217,7 @@ public record ChangePlan(
                         rows.statementsWithoutCondition(),
                         Set.of(),
                         analysis,
-                        analysis.isStable(),
+                        analysis.isUnaffectedByJob(),
                         true,
                         null,
                         family));
@@ -222,7 +227,7 @@ public record ChangePlan(
      * Returns the tables that the subqueries of an {@code UPDATE} read to compute the new values. Omits a subquery
      * whose result is unaffected by earlier chunks, such as one that reads only the row being updated.
      */
-    private static List<String> tablesOfNewValues(
+    private static List<String> tablesReadBySetClause(
             Connection connection, Dialect dialect, SqlTemplate update, TableKey key) throws SQLException {
         JoinAnalysis joins = JoinAnalysis.of(connection, dialect, update, key);
         List<String> tables = new ArrayList<>();
@@ -254,8 +259,9 @@ public record ChangePlan(
     }
 
     /** Refuses a move (copy and delete) if deleting a row changes other rows of the same table, as a trigger can. */
-    public static void checkCopies(Connection connection, Dialect dialect, String table) throws SQLException {
-        new MoveCheck(connection, dialect, new DependencyAnalyzer(connection, dialect)).refuseChangesToOwnTable(table);
+    public static void refuseUnsafeMove(Connection connection, Dialect dialect, String table) throws SQLException {
+        new ArchiveMoveCheck(connection, dialect, new DependencyAnalyzer(connection, dialect))
+                .refuseChangesToOwnTable(table);
     }
 
     /** Explains why the job must list the keys of all matching rows before its first change; empty if it need not. */
@@ -302,7 +308,7 @@ public record ChangePlan(
     }
 
     /** Labels the number of rows that a statement has changed with that statement's table and action. */
-    public TableRowCount toTableCount(int statement, long rows) {
+    public TableRowCount toTableRowCount(int statement, long rows) {
         SqlTemplate sql = statements.get(statement);
         int verb = sql.findKeyword(0, "INSERT", "REPLACE", "UPDATE", "DELETE", "MERGE");
         TableRowCount.Action action = TableRowCount.Action.UPDATED;
@@ -316,19 +322,19 @@ public record ChangePlan(
     }
 
     /** Returns a row count of zero for each table that the job changes. */
-    public List<TableRowCount> zeroCounts() {
+    public List<TableRowCount> initialTableRowCounts() {
         return TableRowCount.sum(
                 List.of(),
                 IntStream.range(0, statements.size())
                         .filter(i -> !statements.get(i).isTokenAt(0, "SET"))
-                        .mapToObj(i -> toTableCount(i, 0))
+                        .mapToObj(i -> toTableRowCount(i, 0))
                         .toList());
     }
 
     /**
      * Selects the columns whose values show whether the job has processed a row, such as an update's assigned columns.
      */
-    public List<String> progressColumns(List<String> columns) {
+    public List<String> columnsShowingProgress(List<String> columns) {
         if (matching == null && statements.stream().anyMatch(ChangePlan::selectsAllColumns)) {
             return columns;
         }

@@ -1,6 +1,6 @@
 package dev.freno.client.change.plan;
 
-import dev.freno.client.change.family.TableTree;
+import dev.freno.client.change.family.ChildTableTree;
 import dev.freno.client.change.plan.SideEffects.TableChange;
 import dev.freno.client.change.sql.Catalog;
 import dev.freno.client.change.sql.Catalog.TriggerEvent;
@@ -65,7 +65,7 @@ final class ChildrenFirstCheck {
                     + " has no primary key, by which freno could find a parent again. Add one first");
         }
         if (rows.analysis().isNondeterministic()) {
-            throw refusal("the condition depends on chance");
+            throw refusalException("the condition depends on chance");
         }
         return rows;
     }
@@ -75,26 +75,27 @@ final class ChildrenFirstCheck {
      *
      * @throws IllegalArgumentException if the job is unsafe; the message suggests an alternative
      */
-    void check(TableTree root) throws SQLException {
-        List<TableTree> descendants = root.tables().subList(1, root.tables().size());
+    void check(ChildTableTree root) throws SQLException {
+        List<ChildTableTree> descendants =
+                root.tables().subList(1, root.tables().size());
         for (String text : Conjuncts.of(condition)) {
             SqlTemplate conjunct = condition.of(text);
             TableReads reads = TableReads.of(catalog, conjunct);
             boolean staysTrueAfterDeletes = reads.areAllTablesKnown()
                     && reads.tables().stream().allMatch(read -> read.use() != null)
                     && isAntiJoin(conjunct);
-            for (TableTree child : descendants) {
-                if (!staysTrueAfterDeletes && reads.mayRead(catalog.partitionRoot(child.table()))) {
-                    throw refusal("the condition " + (reads.areAllTablesKnown() ? "reads " : "may read ") + child.name()
-                            + ", whose rows the job deletes");
+            for (ChildTableTree child : descendants) {
+                if (!staysTrueAfterDeletes && reads.mayReadTable(catalog.partitionRoot(child.table()))) {
+                    throw refusalException("the condition " + (reads.areAllTablesKnown() ? "reads " : "may read ")
+                            + child.name() + ", whose rows the job deletes");
                 }
             }
         }
         TableReads reads = TableReads.of(catalog, condition);
-        for (TableTree child : descendants) {
+        for (ChildTableTree child : descendants) {
             checkSideEffects(child, reads);
         }
-        for (TableTree table : root.tables()) {
+        for (ChildTableTree table : root.tables()) {
             for (Catalog.Routine trigger : catalog.triggers(table.table(), TriggerEvent.DELETE)) {
                 String problem = findTriggerProblem(table, trigger);
                 if (!problem.isEmpty()) {
@@ -111,8 +112,9 @@ final class ChildrenFirstCheck {
      * example, the trigger may read child rows that are already deleted, or raise an error after earlier transactions
      * have committed the deletion of some children.
      */
-    private String findTriggerProblem(TableTree table, Catalog.Routine trigger) throws SQLException {
-        List<TableTree> descendants = table.tables().subList(1, table.tables().size());
+    private String findTriggerProblem(ChildTableTree table, Catalog.Routine trigger) throws SQLException {
+        List<ChildTableTree> descendants =
+                table.tables().subList(1, table.tables().size());
         String source = sourceWithCalledRoutines(trigger);
         if (source == null) {
             return descendants.isEmpty() ? "" : "may need the child rows, and the account may not read its source";
@@ -126,7 +128,7 @@ final class ChildrenFirstCheck {
         SqlTextSearch.findWrites(withoutDeletes).forEach(write -> names.add(write.table()));
         for (String name : names) {
             for (String used : catalog.tablesNamed(name)) {
-                for (TableTree child : descendants) {
+                for (ChildTableTree child : descendants) {
                     if (catalog.partitionRoot(used).equals(catalog.partitionRoot(child.table()))) {
                         return "uses " + child.name() + ", whose rows would be gone before the trigger runs";
                     }
@@ -188,7 +190,7 @@ final class ChildrenFirstCheck {
      * Refuses the job if deleting a child row changes what the condition reads, as a trigger does that keeps a counter
      * in the parent.
      */
-    private void checkSideEffects(TableTree child, TableReads reads) throws SQLException {
+    private void checkSideEffects(ChildTableTree child, TableReads reads) throws SQLException {
         String rootTable = catalog.partitionRoot(key.table());
         Set<String> triggerWords = new HashSet<>();
         for (Catalog.Routine trigger : catalog.triggers(child.table(), TriggerEvent.DELETE)) {
@@ -201,16 +203,16 @@ final class ChildrenFirstCheck {
             if (changed == null || (effect.event() == TriggerEvent.DELETE && !effect.isCausedByTrigger())) {
                 continue;
             }
-            if (reads.mayRead(changed)
+            if (reads.mayReadTable(changed)
                     || (changed.equals(rootTable)
                             && !Collections.disjoint(columns == null ? triggerWords : columns, testedColumns))) {
-                throw refusal(effect.cause() + " can change what the condition reads when a row of " + child.name()
-                        + " is deleted");
+                throw refusalException(effect.cause() + " can change what the condition reads when a row of "
+                        + child.name() + " is deleted");
             }
         }
     }
 
-    private static IllegalArgumentException refusal(String cause) {
+    private static IllegalArgumentException refusalException(String cause) {
         return new IllegalArgumentException("--children-first is not possible: " + cause
                 + ". A parent could stop matching when its family is half deleted. First mark the parents in a column,"
                 + " or write their keys into a table, and use that in the condition");

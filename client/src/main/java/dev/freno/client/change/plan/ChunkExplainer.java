@@ -48,7 +48,7 @@ final class ChunkExplainer {
      *
      * @param chunk the index of one {@code {chunk}} that is replaced by {@code TRUE} instead; -1 for none
      */
-    boolean readsRows(SqlTemplate statement, int chunk) throws SQLException {
+    boolean queryPlanReadsRows(SqlTemplate statement, int chunk) throws SQLException {
         AtomicInteger next = new AtomicInteger();
         // Include the key columns in the replacement for {chunk}, so that EXPLAIN fails if a key column is ambiguous or
         // unknown.

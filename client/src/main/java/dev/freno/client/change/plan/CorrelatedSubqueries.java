@@ -61,7 +61,7 @@ final class CorrelatedSubqueries {
      * key.
      */
     boolean readsOnlyOuterRow(TableReference use, List<String> key) {
-        boolean isSame = isJoinedTo(use, key, key) || isInSubqueryOn(use, key, key);
+        boolean isSame = isJoinedToOuterRow(use, key, key) || matchesInSubqueryPattern(use, key, key);
         if (isSame
                 && condition.tableReferences().stream()
                                 .filter(other -> alias(other).equals(alias(use)))
@@ -76,19 +76,19 @@ final class CorrelatedSubqueries {
      * Whether a subquery reads only the rows that refer to the tested row through a foreign key. The {@code IN} form
      * requires {@code CASCADE}: {@code SET NULL} would add a NULL to the list, and make {@code NOT IN} true for no row.
      */
-    boolean readsOwnChildren(@Nullable TableReference use, @Nullable ForeignKey key) {
+    boolean readsChildrenOfOuterRow(@Nullable TableReference use, @Nullable ForeignKey key) {
         return use != null
                 && key != null
-                && (isJoinedTo(use, key.columns(), key.parentColumns())
+                && (isJoinedToOuterRow(use, key.columns(), key.parentColumns())
                         || (key.onDelete() == ForeignKey.ReferentialAction.CASCADE
-                                && isInSubqueryOn(use, key.columns(), key.parentColumns())));
+                                && matchesInSubqueryPattern(use, key.columns(), key.parentColumns())));
     }
 
     /**
      * Whether a subquery is correlated with the outer row by equalities on the given columns, as in {@code WHERE
      * orders.cart_id = carts.id}. The equalities can be in the {@code WHERE} or {@code ON} clause.
      */
-    boolean isJoinedTo(TableReference use, List<String> columns, List<String> rowColumns) {
+    boolean isJoinedToOuterRow(TableReference use, List<String> columns, List<String> rowColumns) {
         if (subqueryHasKeyword(use, UNSUPPORTED_KEYWORDS)) {
             return false;
         }
@@ -120,7 +120,7 @@ final class CorrelatedSubqueries {
      * Whether the condition is an {@code IN} or {@code NOT IN} subquery on the given columns, such as {@code id NOT IN
      * (SELECT cart_id FROM orders)}.
      */
-    boolean isInSubqueryOn(TableReference use, List<String> columns, List<String> rowColumns) {
+    boolean matchesInSubqueryPattern(TableReference use, List<String> columns, List<String> rowColumns) {
         int open = condition.tokens.get(use.enclosingQueryStart()).group();
         boolean isOuterSide = !subqueryHasKeyword(use, Set.of("LEFT"))
                 || use.at() < findKeywordInSubquery(use, use.enclosingQueryStart(), Set.of("LEFT"));
@@ -155,7 +155,7 @@ final class CorrelatedSubqueries {
                 || KEYWORDS_AFTER_WHERE.contains(next)
                 || UNSUPPORTED_KEYWORDS.contains(next)
                 || Set.of("ON", "USING", "USE", "FORCE", "IGNORE", "").contains(next);
-        return SqlTextSearch.normalizeName(isKeyword ? use.qualifiedNameAt() : use.nextWord());
+        return SqlTextSearch.normalizeName(isKeyword ? use.name() : use.nextWord());
     }
 
     private static String normalizeSql(String sql) {

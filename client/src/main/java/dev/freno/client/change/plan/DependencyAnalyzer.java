@@ -75,12 +75,12 @@ public final class DependencyAnalyzer {
         for (String text : Conjuncts.of(condition)) {
             SqlTemplate conjunct = condition.of(text);
             TableReads reads = TableReads.of(catalog, conjunct);
-            String cause = explainSubqueryOverlap(
+            String cause = describeSubqueryConflict(
                     key, rootTable, new CorrelatedSubqueries(conjunct, outerName), reads, effects);
-            cause = cause.isEmpty() ? explainOwnTableOverlap(key.table(), rootTable, text, effects) : cause;
+            cause = cause.isEmpty() ? describeSameTableConflict(key.table(), rootTable, text, effects) : cause;
             reason = reason.isEmpty() ? cause : reason;
             readsOtherRows |= !reads.isEmpty();
-            readsOwnTable |= reads.mayRead(rootTable);
+            readsOwnTable |= reads.mayReadTable(rootTable);
             usesChance |= reads.isNondeterministic();
             (cause.isEmpty() && !reads.isNondeterministic() ? stable : unstable).add("(" + text + ")");
         }
@@ -98,7 +98,8 @@ public final class DependencyAnalyzer {
                         .anyMatch(read -> read.rootTable().equals(rootTable) && !isSameTable(read.table(), key.table()))
                 || effects.stream()
                         .map(TableChange::rootTable)
-                        .anyMatch(changed -> changed == null || changed.equals(rootTable) || reads.mayRead(changed));
+                        .anyMatch(
+                                changed -> changed == null || changed.equals(rootTable) || reads.mayReadTable(changed));
         return new ConditionAnalysis(
                 reason,
                 stablePart,
@@ -113,7 +114,7 @@ public final class DependencyAnalyzer {
      * Explains how the job can change the data that the subqueries of one {@code AND} term read; empty if the job
      * cannot.
      */
-    private String explainSubqueryOverlap(
+    private String describeSubqueryConflict(
             TableKey key,
             String rootTable,
             CorrelatedSubqueries correlation,
@@ -122,9 +123,9 @@ public final class DependencyAnalyzer {
         if (!reads.hiddenFunction().isEmpty()) {
             return "the condition calls " + reads.hiddenFunction() + "(), which can read any table";
         }
-        if (!reads.hiddenViews().isEmpty()) {
+        if (!reads.unreadableViews().isEmpty()) {
             return "the account may not see what the view "
-                    + displayName(reads.hiddenViews().get(0)) + " reads";
+                    + displayName(reads.unreadableViews().get(0)) + " reads";
         }
         for (Read read : reads.tables()) {
             SqlTemplate.TableReference use = read.use();
@@ -137,7 +138,7 @@ public final class DependencyAnalyzer {
             for (TableChange effect : read.rootTable().equals(rootTable) ? List.<TableChange>of() : effects) {
                 boolean overlaps =
                         effect.rootTable() == null || effect.rootTable().equals(read.rootTable());
-                if (overlaps && !correlation.readsOwnChildren(read.use(), effect.foreignKey())) {
+                if (overlaps && !correlation.readsChildrenOfOuterRow(read.use(), effect.foreignKey())) {
                     return "the condition reads " + displayName(read.table()) + ", which " + effect.cause()
                             + " can change";
                 }
@@ -150,7 +151,8 @@ public final class DependencyAnalyzer {
      * Explains how a cascade or trigger of one row can change whether another row of the table matches; empty if none
      * can.
      */
-    private String explainOwnTableOverlap(String table, String rootTable, String conjunct, List<TableChange> effects) {
+    private String describeSameTableConflict(
+            String table, String rootTable, String conjunct, List<TableChange> effects) {
         for (TableChange effect : effects) {
             // On MySQL, a trigger cannot change the table of the statement that fires the trigger.
             boolean isOnTable = effect.rootTable() == null ? isPostgres : rootTable.equals(effect.rootTable());
@@ -170,13 +172,13 @@ public final class DependencyAnalyzer {
         if (!reads.hiddenFunction().isEmpty()) {
             List<String> all = catalog.tablesInSameSchema(key.table());
             if (all.size() > MAX_CHECKSUMMED_TABLES
-                    || !catalog.grantToSeeAllTables(key.table()).isEmpty()) {
+                    || !catalog.missingGrantSql(key.table()).isEmpty()) {
                 return List.of();
             }
             all.stream().filter(table -> !table.matches(".*\\bfreno_jobs`?")).forEach(names::add);
         }
         reads.tables().forEach(read -> names.add(read.table()));
-        names.addAll(reads.hiddenViews());
+        names.addAll(reads.unreadableViews());
         Set<String> words = SqlTextSearch.findWords(condition + " " + String.join(" ", key.columnNames()));
         boolean namesAllReadColumns = reads.areAllTablesKnown()
                 && reads.tables().stream().allMatch(read -> read.use() != null)
@@ -239,7 +241,7 @@ public final class DependencyAnalyzer {
 
     /** Normalises a table name, so that {@code orders} and {@code shop.orders} compare as equal. */
     public String normalizedName(String table) throws SQLException {
-        String name = dialect.quotedName(connection, table);
+        String name = dialect.quotedTableName(connection, table);
         return isPostgres || name.contains("`.`") ? name : "`" + connection.getCatalog() + "`." + name;
     }
 

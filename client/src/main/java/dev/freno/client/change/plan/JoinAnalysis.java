@@ -1,15 +1,15 @@
 package dev.freno.client.change.plan;
 
 import dev.freno.client.change.sql.Dialect;
-import dev.freno.client.change.sql.Query;
-import dev.freno.client.change.sql.Query.ColumnEquality;
-import dev.freno.client.change.sql.Query.FromItem;
-import dev.freno.client.change.sql.Query.JoinType;
-import dev.freno.client.change.sql.Query.TokenRange;
+import dev.freno.client.change.sql.ParsedQuery;
+import dev.freno.client.change.sql.ParsedQuery.ColumnEquality;
+import dev.freno.client.change.sql.ParsedQuery.FromItem;
+import dev.freno.client.change.sql.ParsedQuery.JoinType;
+import dev.freno.client.change.sql.ParsedQuery.TokenRange;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.TableKey;
-import dev.freno.client.change.sql.UniqueKey;
+import dev.freno.client.change.sql.UniqueKeyFinder;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -29,12 +29,13 @@ final class JoinAnalysis {
     private final Connection connection;
     private final Dialect dialect;
     private final DependencyAnalyzer dependencies;
-    private final Query query;
+    private final ParsedQuery query;
     private final SqlTemplate sql;
     private final FromItem chunkedTable;
     private final TableKey key;
 
-    private JoinAnalysis(Connection connection, Dialect dialect, Query query, FromItem chunkedTable, TableKey key) {
+    private JoinAnalysis(
+            Connection connection, Dialect dialect, ParsedQuery query, FromItem chunkedTable, TableKey key) {
         this.connection = connection;
         this.dialect = dialect;
         this.dependencies = new DependencyAnalyzer(connection, dialect);
@@ -54,7 +55,7 @@ final class JoinAnalysis {
         if (!statement.isKeyword(verb, Set.of("DELETE", "UPDATE"))) {
             return null;
         }
-        Query query = new Query(statement, verb);
+        ParsedQuery query = new ParsedQuery(statement, verb);
         List<String> alias =
                 statement.of(statement.tokens.get(chunks.get(0)).aliasPrefix()).qualifiedNameAt(0);
         List<FromItem> drivers = alias.isEmpty()
@@ -74,7 +75,7 @@ final class JoinAnalysis {
      * unique key proves that, as in {@code items.order_id = orders.id}. For a {@code DELETE} with other inner joins, a
      * query checks the data.
      */
-    boolean hasEachTargetInOneChunk() throws SQLException {
+    boolean changesEachRowInOneChunk() throws SQLException {
         List<FromItem> targets = query.changedTables();
         List<String> tables = new ArrayList<>();
         for (FromItem target : targets) {
@@ -84,7 +85,7 @@ final class JoinAnalysis {
         if (areTargetsDistinct && descendantsOfChunkedTable().containsAll(targets)) {
             return true;
         }
-        if (!query.hasVerb("DELETE")
+        if (!query.startsWithKeyword("DELETE")
                 || !key.isUnique()
                 || query.sources.stream().anyMatch(source -> source.join() != JoinType.INNER)) {
             return false;
@@ -94,7 +95,7 @@ final class JoinAnalysis {
                     .filter(i -> tables.get(i).equals(table))
                     .mapToObj(targets::get)
                     .toList();
-            if (!uses.equals(List.of(chunkedTable)) && hasRowOfSeveralChunks(table, uses)) {
+            if (!uses.equals(List.of(chunkedTable)) && hasRowJoinedToSeveralChunks(table, uses)) {
                 return false;
             }
         }
@@ -105,7 +106,7 @@ final class JoinAnalysis {
         List<FromItem> descendants = new ArrayList<>(List.of(chunkedTable));
         for (int i = 0; i < descendants.size(); i++) {
             FromItem parent = descendants.get(i);
-            List<List<String>> parentKeys = UniqueKey.findAll(connection, dialect, parent.table());
+            List<List<String>> parentKeys = UniqueKeyFinder.findAll(connection, dialect, parent.table());
             for (FromItem child : query.sources) {
                 if (!child.table().isEmpty()
                         && !descendants.contains(child)
@@ -130,8 +131,8 @@ final class JoinAnalysis {
      * Queries whether a row to delete joins to several rows of the chunked table. Only MySQL and MariaDB have
      * multi-table deletes.
      */
-    private boolean hasRowOfSeveralChunks(String table, List<FromItem> uses) throws SQLException {
-        List<String> columns = UniqueKey.findColumns(connection, dialect, table);
+    private boolean hasRowJoinedToSeveralChunks(String table, List<FromItem> uses) throws SQLException {
+        List<String> columns = UniqueKeyFinder.findColumns(connection, dialect, table);
         if (columns.isEmpty()) {
             return true;
         }
@@ -166,7 +167,7 @@ final class JoinAnalysis {
         return query.changedTables().equals(List.of(chunkedTable))
                 && dependencies.normalizedName(use.table()).equals(dependencies.normalizedName(key.table()))
                 && (readsOnlyTheChangedRow(use)
-                        || (query.hasVerb("UPDATE")
+                        || (query.startsWithKeyword("UPDATE")
                                 && query.verb == 0
                                 && new SelfJoinCheck(connection, dependencies, query, chunkedTable)
                                         .readsOnlyUnchangedColumns()));
@@ -184,7 +185,7 @@ final class JoinAnalysis {
             return true;
         }
         for (FromItem source : query.sources) {
-            Query inner = query.subquery(source);
+            ParsedQuery inner = query.subquery(source);
             if (inner == null || inner.verb != use.enclosingQueryStart() || !hasNoGroupingOrLimit(inner)) {
                 continue;
             }
@@ -200,7 +201,7 @@ final class JoinAnalysis {
     }
 
     private boolean isLookupOfOwnKey(SqlTemplate.TableReference use) {
-        Query inner = new Query(sql, use.enclosingQueryStart());
+        ParsedQuery inner = new ParsedQuery(sql, use.enclosingQueryStart());
         String column = sql.unquoteIdentifier(key.columnNames().get(0));
         List<String> selected = sql.qualifiedNameAt(inner.verb + 1);
         return key.columnNames().size() == 1
@@ -218,7 +219,7 @@ final class JoinAnalysis {
                 });
     }
 
-    private boolean hasNoGroupingOrLimit(Query inner) {
+    private boolean hasNoGroupingOrLimit(ParsedQuery inner) {
         return inner.tail == inner.end
                 && inner.sources.stream().noneMatch(source -> source.join() == JoinType.OTHER)
                 && IntStream.range(inner.verb, inner.end)
@@ -227,7 +228,7 @@ final class JoinAnalysis {
     }
 
     /** Returns the columns in a subquery's select list that the join equates with a column of the chunked table. */
-    private List<TokenRange> columnsJoinedToKey(FromItem source, Query inner, String driverColumn) {
+    private List<TokenRange> columnsJoinedToKey(FromItem source, ParsedQuery inner, String driverColumn) {
         List<TokenRange> joined = new ArrayList<>();
         for (TokenRange item : inner.splitAtCommas(
                 new TokenRange(inner.verb + 1, inner.findKeyword(inner.verb, inner.where, "FROM")))) {
@@ -265,7 +266,7 @@ final class JoinAnalysis {
         // Rewrite the last subquery first, so that the indexes of earlier tokens stay valid.
         for (int i = query.sources.size() - 1; i >= 0; i--) {
             FromItem source = query.sources.get(i);
-            Query inner = query.subquery(source);
+            ParsedQuery inner = query.subquery(source);
             if (inner == null || !hasIndependentGroups(inner)) {
                 continue;
             }
@@ -274,8 +275,8 @@ final class JoinAnalysis {
                         item.start(),
                         item.start() + 2 * sql.qualifiedNameAt(item.start()).size() - 1);
                 if (isGroupedBy(inner, item, column)) {
-                    limited = sql.of(
-                            new Query(limited, inner.verb).withCondition(chunkMembershipCondition(column, keyColumn)));
+                    limited = sql.of(new ParsedQuery(limited, inner.verb)
+                            .withCondition(chunkMembershipCondition(column, keyColumn)));
                     break;
                 }
             }
@@ -296,7 +297,7 @@ final class JoinAnalysis {
                         + ofChunk;
     }
 
-    private boolean hasIndependentGroups(Query inner) {
+    private boolean hasIndependentGroups(ParsedQuery inner) {
         Set<String> acrossGroups = Set.of(
                 "LIMIT", "OFFSET", "FETCH", "OVER", "ROLLUP", "CUBE", "GROUPING", "UNION", "EXCEPT", "INTERSECT");
         return sql.isTokenAt(inner.tail, "GROUP")
@@ -304,7 +305,7 @@ final class JoinAnalysis {
                 && IntStream.range(inner.verb, inner.end).noneMatch(i -> sql.isKeyword(i, acrossGroups));
     }
 
-    private boolean isGroupedBy(Query inner, TokenRange item, String column) {
+    private boolean isGroupedBy(ParsedQuery inner, TokenRange item, String column) {
         TokenRange groups = new TokenRange(inner.tail + 2, inner.findKeyword(inner.tail, inner.end, "HAVING", "ORDER"));
         return inner.splitAtCommas(groups).stream()
                 .map(group -> sql.textOfRange(group.start(), group.end()))

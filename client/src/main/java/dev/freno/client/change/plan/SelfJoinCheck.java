@@ -1,8 +1,8 @@
 package dev.freno.client.change.plan;
 
 import dev.freno.client.change.sql.ForeignKey;
-import dev.freno.client.change.sql.Query;
-import dev.freno.client.change.sql.Query.FromItem;
+import dev.freno.client.change.sql.ParsedQuery;
+import dev.freno.client.change.sql.ParsedQuery.FromItem;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlTemplate;
 import java.sql.Connection;
@@ -35,11 +35,11 @@ final class SelfJoinCheck {
 
     private final Connection connection;
     private final DependencyAnalyzer dependencies;
-    private final Query update;
+    private final ParsedQuery update;
     private final SqlTemplate sql;
     private final FromItem target;
 
-    SelfJoinCheck(Connection connection, DependencyAnalyzer dependencies, Query update, FromItem target) {
+    SelfJoinCheck(Connection connection, DependencyAnalyzer dependencies, ParsedQuery update, FromItem target) {
         this.connection = connection;
         this.dependencies = dependencies;
         this.update = update;
@@ -54,7 +54,7 @@ final class SelfJoinCheck {
             return false;
         }
         List<FromItem> selfJoins = new ArrayList<>();
-        for (Query query : Query.allOf(sql)) {
+        for (ParsedQuery query : ParsedQuery.findAllQueries(sql)) {
             for (FromItem source : query.sources) {
                 boolean isUpdatedTable = !source.table().isEmpty()
                         && dependencies.normalizedName(source.table()).equals(table);

@@ -70,14 +70,14 @@ final class SideEffects {
     static List<TableChange> of(Catalog catalog, String table, TriggerEvent event, @Nullable Set<String> columns)
             throws SQLException {
         SideEffects search = new SideEffects(catalog, false);
-        search.followTableChange(table, event, columns, "");
+        search.addEffectsOfTableChange(table, event, columns, "");
         return search.effects;
     }
 
     /** Finds the effects of a {@code DELETE} with {@code --children-first}. */
     static List<TableChange> ofChildrenFirstDelete(Catalog catalog, String table) throws SQLException {
         SideEffects search = new SideEffects(catalog, true);
-        search.followTableChange(table, TriggerEvent.DELETE, null, "");
+        search.addEffectsOfTableChange(table, TriggerEvent.DELETE, null, "");
         return search.effects;
     }
 
@@ -86,7 +86,7 @@ final class SideEffects {
      *
      * @param cause the foreign key or trigger that began this chain of changes; empty for the job's own statement
      */
-    private void followTableChange(String table, TriggerEvent event, @Nullable Set<String> columns, String cause)
+    private void addEffectsOfTableChange(String table, TriggerEvent event, @Nullable Set<String> columns, String cause)
             throws SQLException {
         if (!visited.add(catalog.partitionRoot(table) + " " + event + " " + columns)) {
             return;
@@ -110,7 +110,7 @@ final class SideEffects {
             }
         }
         for (Routine trigger : catalog.triggers(table, event)) {
-            followRoutine(trigger, cause.isEmpty() ? TRIGGER_PREFIX + trigger.name() : cause);
+            addEffectsOfRoutine(trigger, cause.isEmpty() ? TRIGGER_PREFIX + trigger.name() : cause);
         }
     }
 
@@ -118,10 +118,10 @@ final class SideEffects {
             String table, TriggerEvent event, @Nullable Set<String> columns, String cause, @Nullable ForeignKey key)
             throws SQLException {
         effects.add(new TableChange(catalog.partitionRoot(table), event, columns, cause, key));
-        followTableChange(table, event, columns, cause);
+        addEffectsOfTableChange(table, event, columns, cause);
     }
 
-    private void followRoutine(Routine routine, String cause) throws SQLException {
+    private void addEffectsOfRoutine(Routine routine, String cause) throws SQLException {
         String source = routine.source();
         if (source == null || SqlTextSearch.usesDynamicSql(source)) {
             effects.add(new TableChange(null, TriggerEvent.UPDATE, null, cause, null));
@@ -135,7 +135,7 @@ final class SideEffects {
             }
         }
         for (Routine called : catalog.routines(SqlTextSearch.findCalledRoutines(source))) {
-            followRoutine(called, cause);
+            addEffectsOfRoutine(called, cause);
         }
     }
 }

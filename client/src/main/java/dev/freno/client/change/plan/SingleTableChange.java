@@ -1,6 +1,6 @@
 package dev.freno.client.change.plan;
 
-import dev.freno.client.change.sql.Query;
+import dev.freno.client.change.sql.ParsedQuery;
 import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.TableKey;
 import java.util.List;
@@ -60,7 +60,7 @@ public record SingleTableChange(
         List<String> aliasedKeyColumns = key.of(alias).columnNames();
         String keys = "(" + String.join(", ", key.columnNames()) + ") IN (SELECT "
                 + String.join(", ", aliasedKeyColumns) + " FROM " + from + " WHERE " + condition + ")";
-        String verb = statement.textOfRange(0, new Query(statement, 0).indexAfterModifiers());
+        String verb = statement.textOfRange(0, new ParsedQuery(statement, 0).indexAfterModifiers());
         return isDelete ? new SingleTableChange(verb + " FROM " + key.table(), key.table(), "", keys, null) : null;
     }
 
@@ -81,10 +81,10 @@ public record SingleTableChange(
     public static boolean isMove(SqlTemplate copy, SqlTemplate delete) {
         return (copy.isTokenAt(0, "INSERT") || copy.isTokenAt(0, "REPLACE"))
                 && delete.isTokenAt(0, "DELETE")
-                && wordsAfterFrom(copy).equals(wordsAfterFrom(delete));
+                && normalizedTextAfterFrom(copy).equals(normalizedTextAfterFrom(delete));
     }
 
-    private static String wordsAfterFrom(SqlTemplate statement) {
+    private static String normalizedTextAfterFrom(SqlTemplate statement) {
         return String.join(" ", statement.normalizedTokens(statement.findKeyword(1, "FROM"), statement.tokens.size()));
     }
 }

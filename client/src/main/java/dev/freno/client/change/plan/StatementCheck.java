@@ -1,7 +1,7 @@
 package dev.freno.client.change.plan;
 
 import dev.freno.client.change.sql.Dialect;
-import dev.freno.client.change.sql.Query;
+import dev.freno.client.change.sql.ParsedQuery;
 import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.SqlTemplate.TableReference;
 import dev.freno.client.change.sql.TableKey;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks that statements with {@code {chunk}} have the same result chunk by chunk as they would have on the whole
  * table. The statements are only explained, never executed. {@link WholeTableClauses}, {@link ChunkExplainer} and
- * {@link ReadWriteOverlap} do parts of this check.
+ * {@link ReadWriteConflictCheck} do parts of this check.
  */
 final class StatementCheck {
     /**
@@ -87,18 +87,18 @@ final class StatementCheck {
         // not refused here, because it collects the keys of all matching rows before the first chunk.
         boolean isMove = statements.size() == 2
                 && SingleTableChange.isMove(statements.get(0), statements.get(1))
-                && new Query(statements.get(1), 0).sources.size() == 1
+                && new ParsedQuery(statements.get(1), 0).sources.size() == 1
                 && !statements.get(1).chunkPlaceholderIndexes().isEmpty()
                 && SingleTableChange.of(statements.get(1), key) != null;
         SingleTableChange rows = null;
         int volatileStatements = 0;
-        ReadWriteOverlap overlap = new ReadWriteOverlap(dependencies);
+        ReadWriteConflictCheck overlap = new ReadWriteConflictCheck(dependencies);
         for (SqlTemplate statement : parts) {
             checkLimitedToChunk(statement);
             Set<TableReference> chunkedReferences = chunkedTableReferences(statement);
             JoinAnalysis joins = JoinAnalysis.of(connection, dialect, statement, key);
             if (joins != null && joins.changesSeveralTables()) {
-                checkSeveralTargets(statement, joins);
+                checkMultiTableChange(statement, joins);
             } else {
                 checkEachRowChangedOnce(statement, chunkedReferences);
             }
@@ -149,26 +149,29 @@ final class StatementCheck {
     private void checkLimitedToChunk(SqlTemplate statement) throws SQLException {
         int chunks = statement.chunkPlaceholderIndexes().size();
         if (chunks == 0) {
-            throw refusal(statement, "without {chunk} this would change all rows at once");
+            throw refusalException(statement, "without {chunk} this would change all rows at once");
         }
         WholeTableClauses.check(statement, key);
         ChunkExplainer explainer = new ChunkExplainer(connection, dialect, key);
-        if (explainer.readsRows(statement, -1)) {
-            throw refusal(statement + rewriteAdvice(statement), "this would change rows outside of the chunk");
+        if (explainer.queryPlanReadsRows(statement, -1)) {
+            throw refusalException(
+                    statement + buildRewriteAdvice(statement), "this would change rows outside of the chunk");
         }
         // Verify by counting that each UNION branch has a {chunk} placeholder. EXPLAIN cannot reveal a branch that
         // reads no table, such as SELECT 0, 'unknown'.
         long unions = IntStream.range(0, statement.tokens.size())
                 .filter(i -> statement.isKeyword(i, Set.of("UNION"))
-                        && enclosesChunk(statement, statement.tokens.get(i).group()))
+                        && containsChunkPlaceholder(
+                                statement, statement.tokens.get(i).group()))
                 .count();
         if (unions >= chunks) {
-            throw refusal(
+            throw refusalException(
                     statement, "a branch of the UNION would be repeated in each chunk. Make it a statement of its own");
         }
         for (int i = 0; chunks > 1 && i < chunks; i++) {
-            if (!explainer.readsRows(statement, i)) {
-                throw refusal(statement, "write {chunk} only once, since related rows can be in different chunks");
+            if (!explainer.queryPlanReadsRows(statement, i)) {
+                throw refusalException(
+                        statement, "write {chunk} only once, since related rows can be in different chunks");
             }
         }
     }
@@ -177,7 +180,7 @@ final class StatementCheck {
      * Whether the parentheses that open at a token contain a {@code {chunk}} placeholder. Always true for the index -1,
      * which stands for the whole statement.
      */
-    private static boolean enclosesChunk(SqlTemplate statement, int open) {
+    private static boolean containsChunkPlaceholder(SqlTemplate statement, int open) {
         return open < 0
                 || statement.chunkPlaceholderIndexes().stream()
                         .anyMatch(chunk -> chunk > open && chunk < statement.findClosingParenthesis(open));
@@ -187,7 +190,7 @@ final class StatementCheck {
      * Builds the advice to move {@code {chunk}} to the outermost {@code WHERE}. A rewritten statement is included only
      * if it passes all checks.
      */
-    private String rewriteAdvice(SqlTemplate statement) throws SQLException {
+    private String buildRewriteAdvice(SqlTemplate statement) throws SQLException {
         int where = statement.findKeyword(0, "WHERE");
         int first = statement.chunkPlaceholderIndexes().get(0);
         if (!isCheckingRewrite
@@ -232,8 +235,9 @@ final class StatementCheck {
             if (own == null) {
                 String other = named.isEmpty() ? "a query" : named.get(0).table();
                 String where = "{chunk} is of " + other + ", but the job goes along " + table;
-                throw refusal(
-                        statement + rewriteAdvice(statement), where + ". Write that table's {chunk}, or add --table");
+                throw refusalException(
+                        statement + buildRewriteAdvice(statement),
+                        where + ". Write that table's {chunk}, or add --table");
             }
             chunkedReferences.add(own);
             int place = own.at();
@@ -241,7 +245,8 @@ final class StatementCheck {
                     .filter(i -> statement.isTokenAt(i + 1, "JOIN") || statement.isTokenAt(i + 1, "OUTER"))
                     .anyMatch(i ->
                             statement.isTokenAt(i, "FULL") || statement.isTokenAt(i, i < place ? "LEFT" : "RIGHT"))) {
-                throw refusal(statement, "write JOIN, since rows that have none in " + table + " would be in no chunk");
+                throw refusalException(
+                        statement, "write JOIN, since rows that have none in " + table + " would be in no chunk");
             }
         }
         return chunkedReferences;
@@ -258,8 +263,8 @@ final class StatementCheck {
                 statement.chunkPlaceholderIndexes().stream().allMatch(chunk -> selectsKeysOfChunk(statement, chunk));
         for (TableReference use : statement.changedTables()) {
             if (isChunkedTable(use) && !chunkedReferences.contains(use)) {
-                throw refusal(
-                        statement + rewriteAdvice(statement),
+                throw refusalException(
+                        statement + buildRewriteAdvice(statement),
                         "the changed rows of " + table + " need their own {chunk}");
             }
             if (isChunkedTable(use) && !statement.isTokenAt(use.enclosingQueryStart(), "DELETE")) {
@@ -269,7 +274,7 @@ final class StatementCheck {
                     && !statement.isTokenAt(use.enclosingQueryStart(), "DELETE")
                     && !selectsKeysOfChunk) {
                 String other = use.table();
-                throw refusal(
+                throw refusalException(
                         statement,
                         "rows of " + other + " can be in several chunks of " + table + ": use --table " + other);
             }
@@ -278,7 +283,7 @@ final class StatementCheck {
             if (statement.isTokenAt(use.at() - 1, "INTO")
                     && !statement.isTokenAt(use.enclosingQueryStart(), "MERGE")
                     && isChunkedTable(use)) {
-                throw refusal(
+                throw refusalException(
                         statement, "this would copy the new rows of " + table + " again. Use another table first");
             }
         }
@@ -287,16 +292,17 @@ final class StatementCheck {
                 && statement.chunkPlaceholderIndexes().stream()
                         .anyMatch(i -> isInFilterSubquery(
                                 statement, statement.tokens.get(i).group()))) {
-            throw refusal(statement, "a row can be copied once for each chunk of " + table + ". Write its own {chunk}");
+            throw refusalException(
+                    statement, "a row can be copied once for each chunk of " + table + ". Write its own {chunk}");
         }
     }
 
-    private void checkSeveralTargets(SqlTemplate statement, JoinAnalysis joins) throws SQLException {
+    private void checkMultiTableChange(SqlTemplate statement, JoinAnalysis joins) throws SQLException {
         if (statement.isTokenAt(0, "UPDATE")) {
             refuseKeyUpdate(statement);
         }
-        if (!joins.hasEachTargetInOneChunk()) {
-            throw refusal(
+        if (!joins.changesEachRowInOneChunk()) {
+            throw refusalException(
                     statement,
                     "a row that this statement changes can be joined to several rows of " + table
                             + ", which would be in different chunks");
@@ -312,7 +318,7 @@ final class StatementCheck {
             String name = column.isEmpty() ? "" : column.get(statement.syntax.isPostgres ? 0 : column.size() - 1);
             if (key.columnNames().stream()
                     .anyMatch(own -> statement.of(own).qualifiedNameAt(0).get(0).equalsIgnoreCase(name))) {
-                throw refusal(
+                throw refusalException(
                         statement, "a row could be changed twice, since the job goes along " + table + " by " + name);
             }
         }
@@ -367,7 +373,7 @@ final class StatementCheck {
                 .anyMatch(i -> statement.isKeyword(i, MYSQL_VOLATILE_FUNCTIONS) && statement.isTokenAt(i + 1, "("));
     }
 
-    static IllegalArgumentException refusal(Object statement, String reason) {
+    static IllegalArgumentException refusalException(Object statement, String reason) {
         return new IllegalArgumentException(reason + ": " + statement);
     }
 }

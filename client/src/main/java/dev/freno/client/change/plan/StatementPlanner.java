@@ -1,7 +1,7 @@
 package dev.freno.client.change.plan;
 
 import dev.freno.client.change.sql.Dialect;
-import dev.freno.client.change.sql.Query;
+import dev.freno.client.change.sql.ParsedQuery;
 import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.TableKey;
@@ -24,7 +24,7 @@ final class StatementPlanner {
      *
      * @throws IllegalArgumentException if the statements would have another result in chunks
      */
-    static ChangePlan plan(Connection connection, Dialect dialect, Task.Statements task) throws SQLException {
+    static ChangePlan plan(Connection connection, Dialect dialect, ChangeTask.Statements task) throws SQLException {
         List<SqlTemplate> statements = new ArrayList<>();
         for (String text : task.text()) {
             statements.addAll(SqlTemplate.of(connection, text).splitStatements());
@@ -34,7 +34,7 @@ final class StatementPlanner {
         }
         for (SqlTemplate statement : statements) {
             if (statement.isTokenAt(0, "SET") && !isHarmlessSetLocal(statement)) {
-                throw StatementCheck.refusal(
+                throw StatementCheck.refusalException(
                         statement, "a job cannot execute this. Write the value into the statement that uses it");
             }
         }
@@ -53,11 +53,11 @@ final class StatementPlanner {
                     ? changedOrChunkedTable(statement, key)
                     : statement.textOfRange(
                             into, into + 2 * statement.qualifiedNameAt(into).size() - 1);
-            tables.add(dialect.quotedName(connection, written));
+            tables.add(dialect.quotedTableName(connection, written));
         }
         boolean deletes = statements.stream().anyMatch(statement -> statement.containsKeyword(Set.of("DELETE")));
         if (deletes && !tables.get(0).equals(key.table())) {
-            ChangePlan.checkCopies(connection, dialect, key.table());
+            ChangePlan.refuseUnsafeMove(connection, dialect, key.table());
         }
         List<String> copies = new ArrayList<>();
         if (statements.size() == 2 && SingleTableChange.isMove(statements.get(0), last)) {
@@ -120,8 +120,8 @@ final class StatementPlanner {
         }
         // Rewrite DELETE FROM t as DELETE t FROM t. MariaDB before 11.1 optimizes IN (SELECT …) into a join only in
         // that multi-table syntax.
-        Query delete = new Query(statement, 0);
-        Query.FromItem target = delete.sources.get(0);
+        ParsedQuery delete = new ParsedQuery(statement, 0);
+        ParsedQuery.FromItem target = delete.sources.get(0);
         boolean isSimple =
                 delete.sources.size() == 1 && target.isBare() && target.alias().isEmpty() && delete.tail == delete.end;
         return isSimple ? statement.of(statement.replaceTokens(1, 1, target.table())) : statement;

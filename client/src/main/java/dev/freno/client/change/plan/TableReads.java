@@ -114,7 +114,7 @@ public final class TableReads {
     /**
      * Returns the views whose definition the account may not read, and which are therefore assumed to read any table.
      */
-    List<String> hiddenViews() {
+    List<String> unreadableViews() {
         return hiddenViews;
     }
 
@@ -129,7 +129,7 @@ public final class TableReads {
     }
 
     /** Whether the expression may read a table, or one of its partitions, given the table's {@link Catalog#partitionRoot}. */
-    public boolean mayRead(String rootTable) {
+    public boolean mayReadTable(String rootTable) {
         return !areAllTablesKnown()
                 || reads.stream().anyMatch(read -> read.rootTable().equals(rootTable));
     }
@@ -138,7 +138,7 @@ public final class TableReads {
      * Returns all words in the bodies of the called functions, in lower case, including the names of the columns that
      * they read.
      */
-    Set<String> wordsOfFunctions() {
+    Set<String> wordsInFunctionBodies() {
         return wordsOfFunctions;
     }
 

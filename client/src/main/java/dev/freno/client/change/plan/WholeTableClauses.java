@@ -1,6 +1,6 @@
 package dev.freno.client.change.plan;
 
-import dev.freno.client.change.sql.Query;
+import dev.freno.client.change.sql.ParsedQuery;
 import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.SqlTokenizer.Token;
 import dev.freno.client.change.sql.TableKey;
@@ -41,7 +41,7 @@ final class WholeTableClauses {
     static void check(SqlTemplate statement, TableKey key) {
         List<String> wholeTableKeywords = IntStream.range(0, statement.tokens.size())
                 .filter(i -> needsWholeTable(statement, i)
-                        && isInQueryAroundChunk(statement, i)
+                        && isInQueryEnclosingChunk(statement, i)
                         && !isGroupingByKey(statement, i, key))
                 .mapToObj(i -> statement.tokens.get(i).text().toUpperCase(Locale.ROOT))
                 .toList();
@@ -49,7 +49,7 @@ final class WholeTableClauses {
             String why = LIMIT_KEYWORDS.contains(wholeTableKeywords.get(0))
                     ? " would leave out rows of the chunk. Remove it"
                     : " would return something else for a chunk than for the whole table";
-            throw StatementCheck.refusal(statement, wholeTableKeywords.get(0) + why);
+            throw StatementCheck.refusalException(statement, wholeTableKeywords.get(0) + why);
         }
     }
 
@@ -68,7 +68,7 @@ final class WholeTableClauses {
      * Whether a token belongs to the query that contains {@code {chunk}}, or to an enclosing query. In a statement with
      * {@code WITH}, all queries count, except for the subqueries of the query with {@code {chunk}}.
      */
-    private static boolean isInQueryAroundChunk(SqlTemplate statement, int i) {
+    private static boolean isInQueryEnclosingChunk(SqlTemplate statement, int i) {
         int query = statement.enclosingQueryStart(i);
         int first = statement.enclosingQueryStart(
                 statement.chunkPlaceholderIndexes().get(0));
@@ -104,9 +104,9 @@ final class WholeTableClauses {
                 || statement.containsKeyword(Set.of("ROLLUP", "CUBE", "GROUPING"))) {
             return false;
         }
-        Query query = new Query(statement, statement.enclosingQueryStart(i));
-        Query.TokenRange list =
-                new Query.TokenRange(query.tail + 2, query.findKeyword(query.tail, query.end, "HAVING", "ORDER", "ON"));
+        ParsedQuery query = new ParsedQuery(statement, statement.enclosingQueryStart(i));
+        ParsedQuery.TokenRange list = new ParsedQuery.TokenRange(
+                query.tail + 2, query.findKeyword(query.tail, query.end, "HAVING", "ORDER", "ON"));
         List<String> groups = !statement.isTokenAt(query.tail, "GROUP")
                 ? List.of()
                 : query.splitAtCommas(list).stream()

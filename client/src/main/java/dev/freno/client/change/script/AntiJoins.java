@@ -1,8 +1,8 @@
 package dev.freno.client.change.script;
 
-import dev.freno.client.change.sql.Query;
-import dev.freno.client.change.sql.Query.FromItem;
-import dev.freno.client.change.sql.Query.TokenRange;
+import dev.freno.client.change.sql.ParsedQuery;
+import dev.freno.client.change.sql.ParsedQuery.FromItem;
+import dev.freno.client.change.sql.ParsedQuery.TokenRange;
 import dev.freno.client.change.sql.SqlTemplate;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,18 +19,18 @@ final class AntiJoins {
      * @param key the quoted key columns of the joined table, which are never NULL
      * @return null if the join is no anti-join, or if the statement uses the joined table elsewhere
      */
-    static @Nullable SqlTemplate rewriteLeftJoin(Query query, FromItem source, List<String> key) {
+    static @Nullable SqlTemplate rewriteLeftJoin(ParsedQuery query, FromItem source, List<String> key) {
         SqlTemplate sql = query.sql;
         if (!sql.isTokenAt(source.end(), "ON")
                 || query.sources.stream()
-                        .anyMatch(
-                                other -> other.join() == Query.JoinType.OTHER || sql.isTokenAt(other.end(), "USING"))) {
+                        .anyMatch(other ->
+                                other.join() == ParsedQuery.JoinType.OTHER || sql.isTokenAt(other.end(), "USING"))) {
             return null;
         }
         List<String> neverNull =
                 new ArrayList<>(key.stream().map(sql::unquoteIdentifier).toList());
         query.columnEqualities(source).stream()
-                .map(Query.ColumnEquality::left)
+                .map(ParsedQuery.ColumnEquality::left)
                 .filter(name -> name.size() == 2 && query.isQualifier(name.get(0), source))
                 .forEach(name -> neverNull.add(name.get(1)));
         for (TokenRange part : query.conjuncts(query.where + 1, query.tail)) {
@@ -58,7 +58,7 @@ final class AntiJoins {
      * would otherwise read the whole subquery in each chunk. Like {@code NOT IN}, the new conditions match no row if
      * the subquery returns a NULL.
      */
-    static Query rewriteNotIn(Query query) {
+    static ParsedQuery rewriteNotIn(ParsedQuery query) {
         SqlTemplate sql = query.sql;
         SqlTemplate rewritten = sql;
         List<TokenRange> parts = sql.isPostgres() ? query.conjuncts(query.where + 1, query.tail) : List.of();
@@ -72,7 +72,7 @@ final class AntiJoins {
                     || !sql.isTokenAt(not + 3, "SELECT")) {
                 continue;
             }
-            Query inner = new Query(sql, not + 3);
+            ParsedQuery inner = new ParsedQuery(sql, not + 3);
             if (inner.end == part.end() - 1 && inner.tail == inner.end) {
                 String column = sql.textOfRange(part.start(), not);
                 String none = "NOT EXISTS (SELECT 1 FROM " + sql.textOfRange(not + 2, part.end())
@@ -84,6 +84,6 @@ final class AntiJoins {
                                 + column + " IS NOT NULL OR " + none + "))"));
             }
         }
-        return rewritten.equals(sql) ? query : new Query(rewritten, query.verb);
+        return rewritten.equals(sql) ? query : new ParsedQuery(rewritten, query.verb);
     }
 }

@@ -1,10 +1,10 @@
 package dev.freno.client.change.script;
 
 import dev.freno.client.change.sql.Dialect;
-import dev.freno.client.change.sql.Query;
-import dev.freno.client.change.sql.Query.FromItem;
+import dev.freno.client.change.sql.ParsedQuery;
+import dev.freno.client.change.sql.ParsedQuery.FromItem;
 import dev.freno.client.change.sql.SqlTemplate;
-import dev.freno.client.change.sql.UniqueKey;
+import dev.freno.client.change.sql.UniqueKeyFinder;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -33,11 +33,11 @@ final class CopyBeforeDeleteCheck {
      */
     @Nullable UnsafeDelete checkStatement(Connection connection, SqlTemplate statement) throws SQLException {
         Dialect dialect = Dialect.of(connection);
-        Query query = StatementSplitter.findMainQuery(statement);
-        if (query == null || query.hasVerb("UPDATE")) {
+        ParsedQuery query = StatementSplitter.findMainQuery(statement);
+        if (query == null || query.startsWithKeyword("UPDATE")) {
             return null;
         }
-        if (query.hasVerb("SELECT")) {
+        if (query.startsWithKeyword("SELECT")) {
             String source = query.sources.get(0).table();
             // An INSERT … SELECT of a single column only collects keys for later statements, so it does not count as a
             // copy.
@@ -51,13 +51,13 @@ final class CopyBeforeDeleteCheck {
                             "FROM");
             if (isCopy) {
                 archives.put(
-                        dialect.quotedName(connection, source),
+                        dialect.quotedTableName(connection, source),
                         statement.tableReferences().get(0).table());
             }
             return null;
         }
         for (FromItem target : query.changedTables()) {
-            String archive = archives.get(dialect.quotedName(connection, target.table()));
+            String archive = archives.get(dialect.quotedTableName(connection, target.table()));
             if (archive != null && !readsTable(connection, dialect, statement, archive)) {
                 return new UnsafeDelete(
                         "an earlier statement copies rows of " + target.table() + " to " + archive
@@ -74,7 +74,7 @@ final class CopyBeforeDeleteCheck {
     private static boolean readsTable(Connection connection, Dialect dialect, SqlTemplate statement, String table)
             throws SQLException {
         for (SqlTemplate.TableReference use : statement.tableReferences()) {
-            if (dialect.quotedName(connection, use.table()).equals(dialect.quotedName(connection, table))) {
+            if (dialect.quotedTableName(connection, use.table()).equals(dialect.quotedTableName(connection, table))) {
                 return true;
             }
         }
@@ -82,8 +82,9 @@ final class CopyBeforeDeleteCheck {
     }
 
     private static @Nullable String restrictToCopiedRows(
-            Connection connection, Dialect dialect, Query delete, FromItem target, String archive) throws SQLException {
-        List<String> key = UniqueKey.findColumns(connection, dialect, target.table());
+            Connection connection, Dialect dialect, ParsedQuery delete, FromItem target, String archive)
+            throws SQLException {
+        List<String> key = UniqueKeyFinder.findColumns(connection, dialect, target.table());
         if (key.isEmpty() || !dialect.writableColumns(connection, archive).containsAll(key)) {
             return null;
         }

@@ -1,6 +1,6 @@
 package dev.freno.client.change.script;
 
-import dev.freno.client.change.sql.Query;
+import dev.freno.client.change.sql.ParsedQuery;
 import dev.freno.client.change.sql.SqlTemplate;
 import java.util.ArrayList;
 import java.util.List;
@@ -139,11 +139,11 @@ final class CteInliner {
                         && (sql.isTokenAt(use.at() - 1, "UPDATE") || sql.isTokenAt(use.at() - 2, "DELETE")));
         return !isTarget
                 && sql.qualifiedNameAt(use.at()).size() == 1
-                && use.qualifiedNameAt().equalsIgnoreCase(name);
+                && use.name().equalsIgnoreCase(name);
     }
 
     private static SqlTemplate replaceCteReference(SqlTemplate sql, SqlTemplate.TableReference use, String subquery) {
-        boolean hasAlias = new Query(sql, use.enclosingQueryStart())
+        boolean hasAlias = new ParsedQuery(sql, use.enclosingQueryStart())
                 .sources.stream()
                         .anyMatch(source ->
                                 source.start() == use.at() && !source.alias().isEmpty());
@@ -160,7 +160,7 @@ final class CteInliner {
         if (!onlyCounts || sql.isTokenAt(change.open() + 1, "INSERT")) {
             return sql;
         }
-        Query query = new Query(sql, change.open() + 1);
+        ParsedQuery query = new ParsedQuery(sql, change.open() + 1);
         return sql.of(sql.textOfRange(query.verb, query.findKeyword(query.tail, query.end, "RETURNING")));
     }
 
@@ -177,17 +177,17 @@ final class CteInliner {
             return List.of();
         }
         CteDefinition gone = definitions.get(0);
-        Query delete = new Query(sql, gone.open() + 1);
+        ParsedQuery delete = new ParsedQuery(sql, gone.open() + 1);
         SqlTemplate insert = sql.of(sql.textOfRange(gone.end(), sql.tokens.size()));
-        Query select = insert.isTokenAt(0, "INSERT") ? StatementSplitter.findMainQuery(insert) : null;
+        ParsedQuery select = insert.isTokenAt(0, "INSERT") ? StatementSplitter.findMainQuery(insert) : null;
         if (select == null
                 || select.hasWhere()
                 || !select.fromClause().equals(name(sql, gone))
                 || delete.sources.size() != 1) {
             return List.of();
         }
-        Query.TokenRange list =
-                new Query.TokenRange(select.verb + 1, select.sources.get(0).start() - 1);
+        ParsedQuery.TokenRange list = new ParsedQuery.TokenRange(
+                select.verb + 1, select.sources.get(0).start() - 1);
         String returned = sql.textOfRange(delete.tail + 1, delete.end);
         String selected = insert.textOfRange(list.start(), list.end());
         if (!returned.equals("*") && !selected.equals("*")) {

@@ -1,8 +1,8 @@
 package dev.freno.client.change.script;
 
-import dev.freno.client.change.plan.Task;
+import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.client.change.sql.Dialect;
-import dev.freno.client.change.sql.Query;
+import dev.freno.client.change.sql.ParsedQuery;
 import dev.freno.client.change.sql.SqlTemplate;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -16,20 +16,21 @@ import java.util.Set;
 final class OptionsToSql {
     private final Connection connection;
     private final Dialect dialect;
-    private final Task task;
+    private final ChangeTask task;
     private final String table;
     private final SqlTemplate where;
 
     /** The table's alias, as in {@code --delete-from "rental r"}; empty if there is none. */
     private final String alias;
 
-    OptionsToSql(Connection connection, Task task) throws SQLException {
+    OptionsToSql(Connection connection, ChangeTask task) throws SQLException {
         this.connection = connection;
         this.dialect = Dialect.of(connection);
         this.task = task;
-        String given = task instanceof Task.Update update ? update.table() : ((Task.Delete) task).table();
+        String given = task instanceof ChangeTask.Update update ? update.table() : ((ChangeTask.Delete) task).table();
         this.where = SqlTemplate.of(
-                connection, task instanceof Task.Update update ? update.where() : ((Task.Delete) task).where());
+                connection,
+                task instanceof ChangeTask.Update update ? update.where() : ((ChangeTask.Delete) task).where());
         // A space can separate an alias, but can also be part of an unquoted table name, so look for a table of that
         // name first.
         boolean hasAlias = given.matches("(?is).*\\S\\s+(AS\\s+)?\\w+") && !dialect.hasTable(connection, given);
@@ -50,7 +51,7 @@ final class OptionsToSql {
         SqlTemplate first = where.splitStatements().isEmpty()
                 ? where
                 : where.splitStatements().get(0);
-        Query query = new Query(where.of("DELETE FROM t WHERE " + first), 0);
+        ParsedQuery query = new ParsedQuery(where.of("DELETE FROM t WHERE " + first), 0);
         return where.splitStatements().size() == 1
                 && (where.isTokenAt(end - 1, ";") || query.sql.isKeyword(query.tail, Set.of("ORDER", "LIMIT")));
     }
@@ -59,19 +60,19 @@ final class OptionsToSql {
         if (!hasClausesAfterCondition()) {
             SqlTemplate.validateCondition(connection, where.toString());
         }
-        String quoted = dialect.quotedName(connection, table);
+        String quoted = dialect.quotedTableName(connection, table);
         if (!dialect.hasTable(connection, table)) {
             throw new IllegalArgumentException("there is no table " + table + dialect.quotingAdvice(table));
         }
         String source = quoted + (hasAlias() ? " " + alias : "");
         String condition = " WHERE " + where.splitStatements().get(0).withoutCommentsAndIndent();
-        if (task instanceof Task.Update update) {
+        if (task instanceof ChangeTask.Update update) {
             return List.of(where.of(
                     "UPDATE " + source + " SET " + where.of(update.set()).withoutCommentsAndIndent() + condition));
         }
         String target = hasAlias() && !where.isPostgres() ? alias + " " : "";
         SqlTemplate delete = where.of("DELETE " + target + "FROM " + source + condition);
-        String archive = ((Task.Delete) task).archive();
+        String archive = ((ChangeTask.Delete) task).archive();
         if (archive == null) {
             return List.of(delete);
         }
@@ -80,7 +81,7 @@ final class OptionsToSql {
         }
         String columns = String.join(", ", dialect.writableColumns(connection, table));
         return List.of(
-                where.of("INSERT INTO " + dialect.quotedName(connection, archive) + " (" + columns + ")"
+                where.of("INSERT INTO " + dialect.quotedTableName(connection, archive) + " (" + columns + ")"
                         + dialect.identityOverrideClause() + " SELECT " + columns + " FROM " + source + condition),
                 delete);
     }

@@ -1,13 +1,13 @@
 package dev.freno.client.change.script;
 
-import dev.freno.client.change.plan.Task;
+import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.client.change.sql.Dialect;
-import dev.freno.client.change.sql.Query;
-import dev.freno.client.change.sql.Query.FromItem;
+import dev.freno.client.change.sql.ParsedQuery;
+import dev.freno.client.change.sql.ParsedQuery.FromItem;
 import dev.freno.client.change.sql.SessionSource;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlTemplate;
-import dev.freno.client.change.sql.UniqueKey;
+import dev.freno.client.change.sql.UniqueKeyFinder;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -18,7 +18,7 @@ final class RowLimit {
     private RowLimit() {}
 
     /** Returns whether any statement of a task matches more rows than the limit, summed over its target tables. */
-    static boolean isExceeded(Task task, SessionSource sessions, long limit) throws SQLException {
+    static boolean isExceeded(ChangeTask task, SessionSource sessions, long limit) throws SQLException {
         try (Connection connection = sessions.open()) {
             connection.setAutoCommit(false);
             sessions.prepareTransaction(connection, SessionSource.TransactionPurpose.SEARCH);
@@ -38,18 +38,21 @@ final class RowLimit {
     }
 
     /** Builds the queries that select the matching rows: for each statement, one query per target table. */
-    private static List<List<String>> buildMatchingRowQueries(Connection connection, Task task) throws SQLException {
+    private static List<List<String>> buildMatchingRowQueries(Connection connection, ChangeTask task)
+            throws SQLException {
         Dialect dialect = Dialect.of(connection);
-        if (!(task instanceof Task.Statements)) {
-            String table = task instanceof Task.Update update ? update.table() : ((Task.Delete) task).table();
-            String where = task instanceof Task.Update update ? update.where() : ((Task.Delete) task).where();
-            return List.of(List.of("SELECT 1 AS one FROM " + dialect.quotedName(connection, table) + " WHERE ("
+        if (!(task instanceof ChangeTask.Statements)) {
+            String table =
+                    task instanceof ChangeTask.Update update ? update.table() : ((ChangeTask.Delete) task).table();
+            String where =
+                    task instanceof ChangeTask.Update update ? update.where() : ((ChangeTask.Delete) task).where();
+            return List.of(List.of("SELECT 1 AS one FROM " + dialect.quotedTableName(connection, table) + " WHERE ("
                     + SqlTemplate.validateCondition(connection, where) + ")"));
         }
         List<List<String>> selects = new ArrayList<>();
         for (String text : task.text()) {
             for (SqlTemplate part : SqlTemplate.of(connection, text).splitStatements()) {
-                if (StatementGuards.changesRows(part)) {
+                if (StatementSafetyChecks.changesRows(part)) {
                     selects.add(buildMatchingRowQueries(
                             connection, dialect, part.of(part.replacePlaceholders(alias -> "TRUE"))));
                 }
@@ -60,20 +63,20 @@ final class RowLimit {
 
     private static List<String> buildMatchingRowQueries(Connection connection, Dialect dialect, SqlTemplate statement)
             throws SQLException {
-        Query query = StatementSplitter.findMainQuery(CteInliner.inline(statement));
+        ParsedQuery query = StatementSplitter.findMainQuery(CteInliner.inline(statement));
         if (query == null
                 || query.sql.isTokenAt(query.tail, "UNION")
-                || (!query.hasVerb("SELECT") && query.changedTables().isEmpty())) {
-            throw new Refusal(
+                || (!query.startsWithKeyword("SELECT") && query.changedTables().isEmpty())) {
+            throw new SqlRefusedException(
                     ScriptStatements.formatRefusal("--at-most cannot count the rows of this", statement), List.of());
         }
         String rows = " FROM " + query.fromClause() + (query.hasWhere() ? " WHERE " + query.whereCondition() : "");
-        if (query.hasVerb("SELECT") || query.sources.size() == 1) {
+        if (query.startsWithKeyword("SELECT") || query.sources.size() == 1) {
             return List.of("SELECT 1 AS one" + rows);
         }
         List<String> selects = new ArrayList<>();
         for (FromItem target : query.changedTables()) {
-            List<String> key = UniqueKey.findColumns(connection, dialect, target.table()).stream()
+            List<String> key = UniqueKeyFinder.findColumns(connection, dialect, target.table()).stream()
                     .map(column -> target.qualifier() + "." + column)
                     .toList();
             selects.add(

@@ -1,6 +1,6 @@
 package dev.freno.client.change.script;
 
-import dev.freno.client.change.plan.Task;
+import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.client.change.sql.SessionSource;
 import dev.freno.client.change.sql.SqlTemplate;
 import java.sql.SQLException;
@@ -34,7 +34,8 @@ public record Script(List<Job> jobs, List<String> notices, List<String> firstVal
      * @param sql the job's statements, abbreviated for messages
      * @param warnings warnings for the user, such as a table scan in every chunk
      */
-    public record Job(Task task, List<SqlTemplate> settings, String identity, String sql, List<String> warnings) {}
+    public record Job(
+            ChangeTask task, List<SqlTemplate> settings, String identity, String sql, List<String> warnings) {}
 
     /**
      * Validates the whole input without changing any row. If the input is refused, any suggested replacement is
@@ -42,31 +43,31 @@ public record Script(List<Job> jobs, List<String> notices, List<String> firstVal
      *
      * @param input the command's options, or statements with or without {@code {chunk}}; each text can hold several
      *     statements
-     * @throws Refusal if the input cannot run in chunks
+     * @throws SqlRefusedException if the input cannot run in chunks
      * @throws SQLException if the database rejects a statement as written
      */
-    public static Script validate(Task input, SessionSource sessions) throws SQLException {
+    public static Script validate(ChangeTask input, SessionSource sessions) throws SQLException {
         return validate(input, false, sessions);
     }
 
     /** Validates the whole input without changing any row, optionally for {@code --children-first}. */
-    public static Script validate(Task input, boolean childrenFirst, SessionSource sessions) throws SQLException {
+    public static Script validate(ChangeTask input, boolean childrenFirst, SessionSource sessions) throws SQLException {
         try {
             return new ScriptPlanner(sessions, childrenFirst, false).plan(input);
-        } catch (Refusal refusal) {
+        } catch (SqlRefusedException refusal) {
             throw withValidatedAdvice(refusal, childrenFirst, sessions);
         }
     }
 
-    private static Refusal withValidatedAdvice(Refusal refusal, boolean childrenFirst, SessionSource sessions)
-            throws SQLException {
+    private static SqlRefusedException withValidatedAdvice(
+            SqlRefusedException refusal, boolean childrenFirst, SessionSource sessions) throws SQLException {
         Set<String> causes = new LinkedHashSet<>(List.of(String.valueOf(refusal.getMessage())));
         List<String> advice = refusal.advice();
         for (int round = 0; round < MAX_ADVICE_ROUNDS && !advice.isEmpty(); round++) {
             try {
-                new ScriptPlanner(sessions, childrenFirst, true).plan(new Task.Statements(null, advice));
-                return new Refusal(String.join("\n", causes), advice);
-            } catch (Refusal next) {
+                new ScriptPlanner(sessions, childrenFirst, true).plan(new ChangeTask.Statements(null, advice));
+                return new SqlRefusedException(String.join("\n", causes), advice);
+            } catch (SqlRefusedException next) {
                 causes.add(String.valueOf(next.getMessage()));
                 advice = next.advice().equals(advice) ? List.of() : next.advice();
             } catch (SQLException refused) {
@@ -75,6 +76,6 @@ public record Script(List<Job> jobs, List<String> notices, List<String> firstVal
                 break;
             }
         }
-        return new Refusal(String.join("\n", causes), List.of());
+        return new SqlRefusedException(String.join("\n", causes), List.of());
     }
 }

@@ -2,12 +2,12 @@ package dev.freno.client.change.script;
 
 import dev.freno.client.change.checkpoint.JobsTable;
 import dev.freno.client.change.plan.ChangePlan;
+import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.client.change.plan.ChildrenWithoutCopy;
-import dev.freno.client.change.plan.Task;
-import dev.freno.client.change.plan.UpdateMarker;
+import dev.freno.client.change.plan.DoneMarkerFinder;
 import dev.freno.client.change.script.Script.Job;
 import dev.freno.client.change.sql.Dialect;
-import dev.freno.client.change.sql.Query;
+import dev.freno.client.change.sql.ParsedQuery;
 import dev.freno.client.change.sql.SessionSource;
 import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.client.change.sql.SqlTemplate;
@@ -62,17 +62,17 @@ final class ScriptPlanner {
         this.sessions = sessions;
     }
 
-    Script plan(Task input) throws SQLException {
+    Script plan(ChangeTask input) throws SQLException {
         try {
-            if (input instanceof Task.Statements given) {
+            if (input instanceof ChangeTask.Statements given) {
                 planStatements(given);
             } else {
                 planOptions(input);
             }
-        } catch (Refusal refusal) {
+        } catch (SqlRefusedException refusal) {
             throw refusal;
         } catch (IllegalArgumentException unreadable) {
-            throw new Refusal(String.valueOf(unreadable.getMessage()), List.of());
+            throw new SqlRefusedException(String.valueOf(unreadable.getMessage()), List.of());
         } finally {
             disconnect();
         }
@@ -112,13 +112,13 @@ final class ScriptPlanner {
         }
     }
 
-    private void planOptions(Task input) throws SQLException {
+    private void planOptions(ChangeTask input) throws SQLException {
         OptionsToSql form = new OptionsToSql(connection(), input);
         List<SqlTemplate> plain = form.asStatements();
         statements = plain;
         SqlTemplate last = plain.get(plain.size() - 1);
         if (form.hasClausesAfterCondition()) {
-            throw new Refusal(
+            throw new SqlRefusedException(
                     "--where takes only a condition, without ORDER BY, LIMIT or a semicolon", toSqlStrings(plain));
         }
         if (form.hasAlias()) {
@@ -129,11 +129,11 @@ final class ScriptPlanner {
         jobs.add(new Job(input, List.of(), "", abbreviateStatements(plain), warnings(plan, last)));
     }
 
-    private void planStatements(Task.Statements input) throws SQLException {
+    private void planStatements(ChangeTask.Statements input) throws SQLException {
         statements = ScriptStatements.parse(SqlTokenizer.of(connection()), input.text());
-        ScriptStatements.applyGuards(statements);
-        if (statements.stream().noneMatch(StatementGuards::changesRows)) {
-            throw new Refusal("there is no DELETE, UPDATE or INSERT … SELECT to run", List.of());
+        ScriptStatements.checkAllStatements(statements);
+        if (statements.stream().noneMatch(StatementSafetyChecks::changesRows)) {
+            throw new SqlRefusedException("there is no DELETE, UPDATE or INSERT … SELECT to run", List.of());
         }
         if (statements.stream()
                 .anyMatch(statement -> !statement.chunkPlaceholderIndexes().isEmpty())) {
@@ -141,14 +141,15 @@ final class ScriptPlanner {
             return;
         }
         if (input.table() != null) {
-            throw new Refusal("--table is only for statements with " + SqlTemplate.CHUNK, toSqlStrings(statements));
+            throw new SqlRefusedException(
+                    "--table is only for statements with " + SqlTemplate.CHUNK, toSqlStrings(statements));
         }
         List<SqlTemplate> pending = new ArrayList<>();
         int next = 0;
         while (next < statements.size()) {
             SqlTemplate statement = statements.get(next);
-            int end = next + (startsMove(next) ? 2 : 1);
-            if (StatementGuards.changesRows(statement)) {
+            int end = next + (startsCopyAndDelete(next) ? 2 : 1);
+            if (StatementSafetyChecks.changesRows(statement)) {
                 planJob(next, end, List.copyOf(pending));
                 pending.clear();
             } else if (!ScriptStatements.isBegin(statement)) {
@@ -158,9 +159,9 @@ final class ScriptPlanner {
         }
     }
 
-    private boolean startsMove(int first) {
+    private boolean startsCopyAndDelete(int first) {
         return first + 1 < statements.size()
-                && StatementSplitter.isMove(
+                && StatementSplitter.isCopyAndDelete(
                         CteInliner.inline(statements.get(first)), CteInliner.inline(statements.get(first + 1)));
     }
 
@@ -170,11 +171,11 @@ final class ScriptPlanner {
         SqlTemplate first = CteInliner.inline(statements.get(start));
         SqlTemplate last = CteInliner.inline(statements.get(end - 1));
         StatementSplitter splitter = new StatementSplitter(connection(), childrenFirst);
-        Task task = null;
+        ChangeTask task = null;
         List<String> warnings = List.of();
         try {
             requireVariablesAreSet(start, end);
-            List<Task> splits =
+            List<ChangeTask> splits =
                     end - start == 2 ? List.of(splitter.createMoveTask(first, last)) : splitter.candidateTasks(last);
             task = splits.get(0);
             StatementSplitter.PlannedTask split = splitter.planFirstAcceptedTask(splits);
@@ -187,11 +188,11 @@ final class ScriptPlanner {
             if (!purgedTables.contains(unqualifiedName(children.childTable()))) {
                 throw children;
             }
-        } catch (Refusal refusal) {
+        } catch (SqlRefusedException refusal) {
             throw refusal;
         } catch (IllegalArgumentException refused) {
             List<String> alternative = splitter.suggestAlternative(last);
-            throw new Refusal(
+            throw new SqlRefusedException(
                     ScriptStatements.formatRefusal(messageWithoutStatement(refused), statements.get(start)),
                     alternative.isEmpty() ? List.of() : replaceStatements(start, end, alternative));
         } catch (SQLException refused) {
@@ -200,13 +201,15 @@ final class ScriptPlanner {
         if (end - start == 1) {
             CopyBeforeDeleteCheck.UnsafeDelete remedy = copies.checkStatement(connection(), last);
             if (remedy != null) {
-                throw new Refusal(
+                throw new SqlRefusedException(
                         ScriptStatements.formatRefusal(remedy.cause(), statements.get(start)),
                         remedy.delete() == null ? List.of() : replaceStatements(start, end, List.of(remedy.delete())));
             }
         }
         if (last.isTokenAt(0, "DELETE")) {
-            new Query(last, 0).changedTables().forEach(target -> purgedTables.add(unqualifiedName(target.table())));
+            new ParsedQuery(last, 0)
+                    .changedTables()
+                    .forEach(target -> purgedTables.add(unqualifiedName(target.table())));
         }
         jobs.add(new Job(
                 Objects.requireNonNull(task),
@@ -220,22 +223,23 @@ final class ScriptPlanner {
      * Plans all statements with {@code {chunk}} as one job, which runs all of the statements in each chunk's
      * transaction.
      */
-    private void planChunkPlaceholderJob(Task.Statements input) throws SQLException {
+    private void planChunkPlaceholderJob(ChangeTask.Statements input) throws SQLException {
         List<SqlTemplate> changes =
-                statements.stream().filter(StatementGuards::changesRows).toList();
+                statements.stream().filter(StatementSafetyChecks::changesRows).toList();
         List<String> plain =
                 statements.stream().map(ScriptPlanner::withoutChunkPlaceholders).toList();
         // Pass SET LOCAL statements on to the job unchanged, as release 1.2.0 did, so that the job keeps its checkpoint
         // name.
         boolean isAsGiven = statements.stream()
-                .allMatch(statement -> StatementGuards.changesRows(statement)
+                .allMatch(statement -> StatementSafetyChecks.changesRows(statement)
                         || (statement.isPostgres()
                                 && statement.isTokenAt(0, "SET")
                                 && statement.isTokenAt(1, "LOCAL")));
         int first = statements.indexOf(changes.get(0));
         int end = statements.indexOf(changes.get(changes.size() - 1)) + 1;
         if (!isAsGiven && end - first > changes.size()) {
-            throw new Refusal("statements with {chunk} run in one transaction, with nothing between them", plain);
+            throw new SqlRefusedException(
+                    "statements with {chunk} run in one transaction, with nothing between them", plain);
         }
         List<SqlTemplate> newSettings = isAsGiven
                 ? List.of()
@@ -244,9 +248,9 @@ final class ScriptPlanner {
                         .toList();
         applySettings(newSettings);
         boolean hasByteOrderMark = input.text().get(0).startsWith("\uFEFF");
-        Task task = isAsGiven && !hasByteOrderMark
+        ChangeTask task = isAsGiven && !hasByteOrderMark
                 ? input
-                : new Task.Statements(input.table(), toSqlStrings(isAsGiven ? statements : changes));
+                : new ChangeTask.Statements(input.table(), toSqlStrings(isAsGiven ? statements : changes));
         requireVariablesAreSet(first, end);
         try {
             ChangePlan plan = new StatementSplitter(connection(), childrenFirst).planTask(task);
@@ -254,13 +258,13 @@ final class ScriptPlanner {
             String identity = isAsGiven ? "" : hashStatementsUpTo(statements.size()) + " " + input.table();
             jobs.add(new Job(task, newSettings, identity, abbreviateStatements(changes), warnings(plan, last)));
         } catch (IllegalArgumentException refused) {
-            throw new Refusal(messageWithoutStatement(refused), plain);
+            throw new SqlRefusedException(messageWithoutStatement(refused), plain);
         } catch (SQLException refused) {
             // 42702 means that the key column is ambiguous, because {chunk} has no table alias.
             if (!"42702".equals(refused.getSQLState())) {
                 throw refused;
             }
-            throw new Refusal(SqlFailure.of(refused).message(), plain);
+            throw new SqlRefusedException(SqlFailure.of(refused).message(), plain);
         }
     }
 
@@ -281,7 +285,7 @@ final class ScriptPlanner {
     /** Returns the warnings for a job given as options or with {@code {chunk}}, whose SQL freno does not rewrite. */
     private List<String> warnings(ChangePlan plan, SqlTemplate plain) throws SQLException {
         List<String> warnings = new ArrayList<>(new TableScanCheck(connection()).warnings(plan, plain));
-        if (StatementGuards.containsBatchLimit(plain)) {
+        if (StatementSafetyChecks.containsBatchLimit(plain)) {
             warnings.add("the LIMIT applies to the whole job, which ends after that many rows. If it is left from a"
                     + " loop, remove it");
         }
@@ -296,14 +300,14 @@ final class ScriptPlanner {
     private void requireCheckpoint(ChangePlan plan) throws SQLException {
         // An UPDATE such as SET state = 'new' WHERE state = 'old' can run without a checkpoint, because the updated
         // rows no longer match its condition.
-        boolean mayBeAccepted = !UpdateMarker.doneMarkerCondition(plan).isEmpty();
+        boolean mayBeAccepted = !DoneMarkerFinder.doneMarkerCondition(plan).isEmpty();
         if (plan.isDelete() || plan.isIdempotent() || !(isAdvice || (!jobs.isEmpty() && !mayBeAccepted))) {
             return;
         }
         String obstacle = JobsTable.findAccessProblem(
                 connection(), Dialect.of(connection()), plan.key().table());
         if (!obstacle.isEmpty()) {
-            throw new Refusal("this job needs a checkpoint, but " + obstacle, List.of());
+            throw new SqlRefusedException("this job needs a checkpoint, but " + obstacle, List.of());
         }
     }
 

@@ -105,7 +105,7 @@ public final class ScriptRun {
 
     /** Returns the current job's session settings as SQL statements, each terminated by a semicolon. */
     public String settingsAsScript() {
-        return settings.asScript();
+        return settings.toSqlScript();
     }
 
     /** Deletes the saved values of the script's variables, so that the next run computes new values. */

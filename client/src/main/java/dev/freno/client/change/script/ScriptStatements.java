@@ -1,6 +1,6 @@
 package dev.freno.client.change.script;
 
-import dev.freno.client.change.script.StatementGuards.Objection;
+import dev.freno.client.change.script.StatementSafetyChecks.Objection;
 import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.SqlTokenizer;
 import java.util.ArrayList;
@@ -37,9 +37,9 @@ final class ScriptStatements {
     /**
      * Checks all statements of a script at once, so that a single suggested script can fix every problem.
      *
-     * @throws Refusal if a statement is refused; the suggested replacement is not validated yet
+     * @throws SqlRefusedException if a statement is refused; the suggested replacement is not validated yet
      */
-    static void applyGuards(List<SqlTemplate> statements) {
+    static void checkAllStatements(List<SqlTemplate> statements) {
         List<String> causes = new ArrayList<>();
         List<String> advice = new ArrayList<>();
         boolean hasRemedy = true;
@@ -62,7 +62,7 @@ final class ScriptStatements {
             advice.add("COMMIT");
         }
         if (!causes.isEmpty()) {
-            throw new Refusal(String.join("\n", causes), hasRemedy ? advice : List.of());
+            throw new SqlRefusedException(String.join("\n", causes), hasRemedy ? advice : List.of());
         }
     }
 
@@ -76,12 +76,12 @@ final class ScriptStatements {
         if (SessionSettings.isSetting(statement)) {
             return SessionSettings.checkSetting(statement);
         }
-        if (!StatementGuards.changesRows(statement)) {
-            return StatementGuards.checkOtherStatement(statement);
+        if (!StatementSafetyChecks.changesRows(statement)) {
+            return StatementSafetyChecks.checkOtherStatement(statement);
         }
         return statement.chunkPlaceholderIndexes().isEmpty()
-                ? StatementGuards.checkDataChange(CteInliner.inline(statement))
-                : StatementGuards.checkSessionState(statement);
+                ? StatementSafetyChecks.checkDataChange(CteInliner.inline(statement))
+                : StatementSafetyChecks.checkSessionState(statement);
     }
 
     /** Formats the reason for a refusal, followed by the abbreviated statement on a new line. */

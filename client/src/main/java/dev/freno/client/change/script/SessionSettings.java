@@ -1,7 +1,7 @@
 package dev.freno.client.change.script;
 
-import dev.freno.client.change.script.StatementGuards.Objection;
-import dev.freno.client.change.sql.Query.TokenRange;
+import dev.freno.client.change.script.StatementSafetyChecks.Objection;
+import dev.freno.client.change.sql.ParsedQuery.TokenRange;
 import dev.freno.client.change.sql.SessionSource;
 import dev.freno.client.change.sql.SqlTemplate;
 import java.sql.Connection;
@@ -135,7 +135,7 @@ final class SessionSettings {
                 return new Objection("freno cannot apply this setting to each chunk of a job", null);
             }
         }
-        return StatementGuards.checkSessionState(setting);
+        return StatementSafetyChecks.checkSessionState(setting);
     }
 
     private static String withoutAssignment(SqlTemplate setting, TokenRange item) {
@@ -190,7 +190,7 @@ final class SessionSettings {
         int into = statement.findKeyword(0, "INTO");
         List<String> variables = new ArrayList<>();
         for (int i = 1; i < statement.tokens.size(); i++) {
-            String variable = UserVariables.variableAt(statement, i);
+            String variable = UserVariables.variableAtToken(statement, i);
             boolean isSelected = statement.isTokenAt(0, "SELECT")
                     && (i == into + 1
                             || (i > into
@@ -257,7 +257,7 @@ final class SessionSettings {
         }
         return splitAssignments(statement).stream()
                 .filter(item ->
-                        UserVariables.variableAt(statement, item.start()).isEmpty())
+                        UserVariables.variableAtToken(statement, item.start()).isEmpty())
                 .map(item -> "SET " + statement.textOfRange(item.start(), item.end()))
                 .toList();
     }
@@ -289,7 +289,7 @@ final class SessionSettings {
         return new SessionSettings(all, isPostgres).applyTo(sessions).open();
     }
 
-    String asScript() {
+    String toSqlScript() {
         return settings.stream().map(setting -> setting.sql() + "; ").collect(Collectors.joining());
     }
 

@@ -1,10 +1,10 @@
 package dev.freno.client.change.script;
 
-import dev.freno.client.change.plan.Task;
-import dev.freno.client.change.sql.Query;
-import dev.freno.client.change.sql.Query.FromItem;
-import dev.freno.client.change.sql.Query.JoinType;
-import dev.freno.client.change.sql.Query.TokenRange;
+import dev.freno.client.change.plan.ChangeTask;
+import dev.freno.client.change.sql.ParsedQuery;
+import dev.freno.client.change.sql.ParsedQuery.FromItem;
+import dev.freno.client.change.sql.ParsedQuery.JoinType;
+import dev.freno.client.change.sql.ParsedQuery.TokenRange;
 import dev.freno.client.change.sql.SqlTemplate;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +39,7 @@ final class SingleTableRewriter {
      * Rewrites a statement so that its joins become an {@code EXISTS} condition on the target table; null if
      * impossible.
      */
-    static @Nullable Query withoutJoin(Query query, FromItem target) {
+    static @Nullable ParsedQuery withoutJoin(ParsedQuery query, FromItem target) {
         String condition = query.sources.size() == 1 ? query.whereCondition() : joinAsCondition(query, target);
         if (condition == null) {
             return null;
@@ -48,7 +48,7 @@ final class SingleTableRewriter {
         String verb = sql.textOfRange(query.verb, query.indexAfterModifiers());
         String table = sql.textOfRange(target.start(), target.end());
         String change;
-        if (query.hasVerb("UPDATE")) {
+        if (query.startsWithKeyword("UPDATE")) {
             TokenRange set = query.assignments();
             change = verb + " " + table + " SET " + sql.textOfRange(set.start(), set.end());
         } else {
@@ -57,23 +57,24 @@ final class SingleTableRewriter {
                     sql.isPostgres() || (target.isBare() && target.alias().isEmpty());
             change = verb + (isShort ? "" : " " + target.qualifier()) + " FROM " + table;
         }
-        return withoutAlias(new Query(sql.of(change + " WHERE " + condition), 0));
+        return withoutAlias(new ParsedQuery(sql.of(change + " WHERE " + condition), 0));
     }
 
     /** Converts a single-table {@code DELETE} or {@code UPDATE} into a task for a job. */
-    static Task toTask(Query query) {
+    static ChangeTask toTask(ParsedQuery query) {
         FromItem target = query.sources.get(0);
         if (!target.isBare() || !target.alias().isEmpty() || query.indexAfterModifiers() > query.verb + 1) {
-            return new Task.Statements(null, List.of(query.withChunkPlaceholder(target)));
+            return new ChangeTask.Statements(null, List.of(query.withChunkPlaceholder(target)));
         }
-        if (query.hasVerb("DELETE")) {
-            return new Task.Delete(target.table(), query.whereCondition(), null);
+        if (query.startsWithKeyword("DELETE")) {
+            return new ChangeTask.Delete(target.table(), query.whereCondition(), null);
         }
         TokenRange set = query.assignments();
-        return new Task.Update(target.table(), query.sql.textOfRange(set.start(), set.end()), query.whereCondition());
+        return new ChangeTask.Update(
+                target.table(), query.sql.textOfRange(set.start(), set.end()), query.whereCondition());
     }
 
-    private static @Nullable String joinAsCondition(Query query, FromItem target) {
+    private static @Nullable String joinAsCondition(ParsedQuery query, FromItem target) {
         SqlTemplate sql = query.sql;
         boolean isUnsupported = query.sources.stream()
                 .anyMatch(source -> source.join() == JoinType.OTHER
@@ -98,7 +99,7 @@ final class SingleTableRewriter {
      *
      * @param conditions receives the join conditions that must move into the subquery's {@code WHERE} clause
      */
-    private static String joinedTablesClause(Query query, FromItem target, List<String> conditions) {
+    private static String joinedTablesClause(ParsedQuery query, FromItem target, List<String> conditions) {
         SqlTemplate sql = query.sql;
         int end = query.sources.get(query.sources.size() - 1).conditionEnd();
         if (sql.isPostgres()) {
@@ -129,7 +130,7 @@ final class SingleTableRewriter {
      * Returns whether a condition certainly reads only the target table. Such a condition stays outside of the
      * {@code EXISTS} subquery, where it can use the target table's indexes.
      */
-    private static boolean readsOnlyTargetTable(Query query, TokenRange condition, FromItem target) {
+    private static boolean readsOnlyTargetTable(ParsedQuery query, TokenRange condition, FromItem target) {
         SqlTemplate sql = query.sql;
         return IntStream.range(condition.start(), condition.end()).allMatch(i -> {
             List<String> name = sql.qualifiedNameAt(i);
@@ -150,7 +151,7 @@ final class SingleTableRewriter {
      * Replaces the alias of a query's only table by the table's name. Returns the query unchanged if the name or the
      * alias means something else in a subquery, or if the alias is used as a whole-row reference.
      */
-    static Query withoutAlias(Query query) {
+    static ParsedQuery withoutAlias(ParsedQuery query) {
         SqlTemplate sql = query.sql;
         FromItem source = query.sources.get(0);
         if (!source.isBare() || source.alias().isEmpty()) {
@@ -158,14 +159,14 @@ final class SingleTableRewriter {
         }
         int nameEnd = source.start() + 2 * sql.qualifiedNameAt(source.start()).size() - 1;
         String table = sql.textOfRange(nameEnd - 1, nameEnd);
-        int deletedAlias = query.hasVerb("DELETE") && !sql.isTokenAt(query.indexAfterModifiers(), "FROM")
+        int deletedAlias = query.startsWithKeyword("DELETE") && !sql.isTokenAt(query.indexAfterModifiers(), "FROM")
                 ? query.indexAfterModifiers()
                 : -1;
         SqlTemplate renamed = sql;
         for (int i = sql.tokens.size() - 1; i > query.verb; i--) {
             List<String> name = sql.isTokenAt(i - 1, ".") ? List.of() : sql.qualifiedNameAt(i);
             boolean isAlias = !name.isEmpty() && query.isQualifier(name.get(0), source);
-            if (sql.isTokenAt(i, "SELECT") && hasQualifier(new Query(sql, i), sql.unquoteIdentifier(table))) {
+            if (sql.isTokenAt(i, "SELECT") && hasQualifier(new ParsedQuery(sql, i), sql.unquoteIdentifier(table))) {
                 return query;
             } else if (i == source.end() - 1) {
                 renamed = sql.of(renamed.replaceTokens(nameEnd, source.end(), ""));
@@ -178,11 +179,11 @@ final class SingleTableRewriter {
                 renamed = sql.of(renamed.replaceTokens(i, i + 1, table));
             }
         }
-        return new Query(renamed, query.verb);
+        return new ParsedQuery(renamed, query.verb);
     }
 
     /** Returns whether a query may use this table name or alias. A parenthesised join is assumed to use any name. */
-    private static boolean hasQualifier(Query query, String name) {
+    private static boolean hasQualifier(ParsedQuery query, String name) {
         return query.sources.stream()
                 .anyMatch(source -> query.isQualifier(name, source)
                         || (source.qualifier().isEmpty() && query.sql.isTokenAt(source.start(), "(")));
@@ -194,7 +195,7 @@ final class SingleTableRewriter {
      *
      * @param identifiers the unquoted, lower-case names of the columns that each identify a row of the table
      */
-    static Query withoutSelfKeySubquery(Query query, Set<String> identifiers) {
+    static ParsedQuery withoutSelfKeySubquery(ParsedQuery query, Set<String> identifiers) {
         SqlTemplate sql = query.sql;
         FromItem target = query.sources.get(0);
         List<String> column = sql.qualifiedNameAt(query.where + 1);
@@ -205,7 +206,7 @@ final class SingleTableRewriter {
                 || !target.isBare()) {
             return query;
         }
-        Query inner = new Query(sql, open + 1);
+        ParsedQuery inner = new ParsedQuery(sql, open + 1);
         List<String> selected = sql.qualifiedNameAt(inner.verb + 1);
         boolean isOfOwnKeys = inner.end == query.tail - 1
                 && inner.tail == inner.end
@@ -221,9 +222,9 @@ final class SingleTableRewriter {
         if (!isOfOwnKeys) {
             return query;
         }
-        Query plain = withoutAlias(new Query(sql.of(sql.textOfRange(inner.verb, inner.end)), 0));
+        ParsedQuery plain = withoutAlias(new ParsedQuery(sql.of(sql.textOfRange(inner.verb, inner.end)), 0));
         return plain.sources.get(0).alias().isEmpty()
-                ? new Query(sql.of(sql.replaceTokens(query.where + 1, query.tail, plain.whereCondition())), 0)
+                ? new ParsedQuery(sql.of(sql.replaceTokens(query.where + 1, query.tail, plain.whereCondition())), 0)
                 : query;
     }
 }

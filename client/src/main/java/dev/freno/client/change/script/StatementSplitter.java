@@ -1,15 +1,15 @@
 package dev.freno.client.change.script;
 
 import dev.freno.client.change.plan.ChangePlan;
-import dev.freno.client.change.plan.Task;
+import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.client.change.sql.Dialect;
-import dev.freno.client.change.sql.Query;
-import dev.freno.client.change.sql.Query.FromItem;
-import dev.freno.client.change.sql.Query.TokenRange;
+import dev.freno.client.change.sql.ParsedQuery;
+import dev.freno.client.change.sql.ParsedQuery.FromItem;
+import dev.freno.client.change.sql.ParsedQuery.TokenRange;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.client.change.sql.SqlTemplate;
-import dev.freno.client.change.sql.UniqueKey;
+import dev.freno.client.change.sql.UniqueKeyFinder;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ final class StatementSplitter {
     private final boolean childrenFirst;
 
     /** A task that can run in chunks, together with its plan. */
-    record PlannedTask(Task task, ChangePlan plan) {}
+    record PlannedTask(ChangeTask task, ChangePlan plan) {}
 
     StatementSplitter(Connection connection, boolean childrenFirst) throws SQLException {
         this.childrenFirst = childrenFirst;
@@ -50,14 +50,14 @@ final class StatementSplitter {
 
     /**
      * Returns the possible ways to run a statement in chunks, best first. The statement's {@code WITH} clause must
-     * already be inlined, and the statement must have passed the {@link StatementGuards}.
+     * already be inlined, and the statement must have passed the {@link StatementSafetyChecks}.
      *
      * @throws IllegalArgumentException if the statement cannot be split into chunks
      * @throws SQLException if the database rejects the statement itself
      */
-    List<Task> candidateTasks(SqlTemplate statement) throws SQLException {
+    List<ChangeTask> candidateTasks(SqlTemplate statement) throws SQLException {
         validate(statement);
-        List<Task> tasks = tasksForValidStatement(statement);
+        List<ChangeTask> tasks = tasksForValidStatement(statement);
         if (tasks.isEmpty()) {
             throw new IllegalArgumentException(
                     "freno finds no table in this statement that it could split into chunks");
@@ -65,24 +65,24 @@ final class StatementSplitter {
         return tasks;
     }
 
-    private List<Task> tasksForValidStatement(SqlTemplate statement) throws SQLException {
+    private List<ChangeTask> tasksForValidStatement(SqlTemplate statement) throws SQLException {
         if (statement.isTokenAt(0, "DELETE") || statement.isTokenAt(0, "UPDATE")) {
-            return tasksForDeleteOrUpdate(withoutAntiJoins(qualifyAssignments(new Query(statement, 0))));
+            return tasksForDeleteOrUpdate(withoutAntiJoins(qualifyAssignments(new ParsedQuery(statement, 0))));
         }
-        Query query = findMainQuery(statement);
+        ParsedQuery query = findMainQuery(statement);
         if (query == null) {
             throw new IllegalArgumentException(
                     "freno splits DELETE, UPDATE and INSERT … SELECT, which read their rows from a table");
         }
-        if (query.hasVerb("SELECT")) {
+        if (query.startsWithKeyword("SELECT")) {
             refuseIfReadingInsertTarget(query);
         }
-        List<Task> tasks = new ArrayList<>(
-                tasksChunkedByEachTable(query, query.hasVerb("SELECT") ? query.sources : query.changedTables()));
+        List<ChangeTask> tasks = new ArrayList<>(candidateTasksPerTable(
+                query, query.startsWithKeyword("SELECT") ? query.sources : query.changedTables()));
         // For INSERT … SELECT … FROM (SELECT … FROM t) c, also try chunks of the inner table t.
-        Query inner = query.hasVerb("SELECT") ? query.subquery(query.sources.get(0)) : null;
+        ParsedQuery inner = query.startsWithKeyword("SELECT") ? query.subquery(query.sources.get(0)) : null;
         while (inner != null && !inner.sources.isEmpty()) {
-            tasks.addAll(tasksChunkedByEachTable(inner, inner.sources));
+            tasks.addAll(candidateTasksPerTable(inner, inner.sources));
             inner = inner.subquery(inner.sources.get(0));
         }
         return tasks;
@@ -92,31 +92,32 @@ final class StatementSplitter {
      * Combines an {@code INSERT … SELECT} and a {@code DELETE} of the same rows into one task, so that each chunk
      * executes both statements in one transaction.
      */
-    Task createMoveTask(SqlTemplate copy, SqlTemplate delete) throws SQLException {
+    ChangeTask createMoveTask(SqlTemplate copy, SqlTemplate delete) throws SQLException {
         validate(copy);
         validate(delete);
-        Query deleted = singleTableQuery(delete);
-        Query copied = singleTableQuery(copy);
+        ParsedQuery deleted = singleTableQuery(delete);
+        ParsedQuery copied = singleTableQuery(copy);
         if (deleted == null || copied == null) {
             throw new IllegalStateException("not a move: " + copy);
         }
         // Give both statements identical text from FROM onwards, because that is how the planner recognises a move.
         FromItem source = deleted.sources.get(0);
         String rows = deleted.sql.textOfRange(source.start(), deleted.tail);
-        copied = new Query(
+        copied = new ParsedQuery(
                 copy.of(copied.sql.replaceTokens(copied.sources.get(0).start(), copied.tail, rows)), copied.verb);
-        return new Task.Statements(
+        return new ChangeTask.Statements(
                 null, List.of(copied.withChunkPlaceholder(source), deleted.withChunkPlaceholder(source)));
     }
 
     /** Returns whether the first statement copies exactly the rows that the second statement deletes. */
-    static boolean isMove(SqlTemplate copy, SqlTemplate delete) {
-        Query copied = copy.isTokenAt(0, "INSERT") || copy.isTokenAt(0, "REPLACE") ? singleTableQuery(copy) : null;
-        Query deleted = delete.isTokenAt(0, "DELETE") ? singleTableQuery(delete) : null;
+    static boolean isCopyAndDelete(SqlTemplate copy, SqlTemplate delete) {
+        ParsedQuery copied =
+                copy.isTokenAt(0, "INSERT") || copy.isTokenAt(0, "REPLACE") ? singleTableQuery(copy) : null;
+        ParsedQuery deleted = delete.isTokenAt(0, "DELETE") ? singleTableQuery(delete) : null;
         return copied != null && deleted != null && rowSelectionTokens(copied).equals(rowSelectionTokens(deleted));
     }
 
-    private static List<String> rowSelectionTokens(Query query) {
+    private static List<String> rowSelectionTokens(ParsedQuery query) {
         List<String> words =
                 new ArrayList<>(query.sql.normalizedTokens(query.sources.get(0).start(), query.where));
         words.addAll(query.hasWhere() ? query.sql.normalizedTokens(query.where + 1, query.tail) : List.of("TRUE"));
@@ -124,12 +125,12 @@ final class StatementSplitter {
     }
 
     /** Returns the main query of a single-table statement, without its alias if possible; null for other statements. */
-    private static @Nullable Query singleTableQuery(SqlTemplate statement) {
-        Query query = findMainQuery(statement);
+    private static @Nullable ParsedQuery singleTableQuery(SqlTemplate statement) {
+        ParsedQuery query = findMainQuery(statement);
         if (query == null || query.sources.size() != 1 || !query.sources.get(0).isBare()) {
             return null;
         }
-        return query.hasVerb("DELETE")
+        return query.startsWithKeyword("DELETE")
                 ? SingleTableRewriter.withoutJoin(query, query.sources.get(0))
                 : SingleTableRewriter.withoutAlias(query);
     }
@@ -139,13 +140,13 @@ final class StatementSplitter {
      * or the {@code DELETE} or {@code UPDATE} in a {@code WITH} statement. Null if there is no such query, as in
      * {@code INSERT … VALUES}.
      */
-    static @Nullable Query findMainQuery(SqlTemplate statement) {
+    static @Nullable ParsedQuery findMainQuery(SqlTemplate statement) {
         boolean isInsert = statement.isTokenAt(0, "INSERT") || statement.isTokenAt(0, "REPLACE");
         Set<String> verbs = isInsert ? Set.of("SELECT") : Set.of("DELETE", "UPDATE");
         int end = isInsert ? statement.findKeyword(0, "VALUES", "SET") : statement.tokens.size();
-        Query query = IntStream.range(0, end)
+        ParsedQuery query = IntStream.range(0, end)
                 .filter(i -> statement.beginsQuery(i) && statement.isKeyword(i, verbs))
-                .mapToObj(i -> new Query(statement, i))
+                .mapToObj(i -> new ParsedQuery(statement, i))
                 .findFirst()
                 .orElse(null);
         return query == null || query.sources.isEmpty() ? null : query;
@@ -164,26 +165,29 @@ final class StatementSplitter {
         }
     }
 
-    private List<Task> tasksForDeleteOrUpdate(Query query) throws SQLException {
+    private List<ChangeTask> tasksForDeleteOrUpdate(ParsedQuery query) throws SQLException {
         List<FromItem> targets = query.changedTables();
         if (query.tail < query.end
                 || targets.stream().anyMatch(target -> target.table().isEmpty())) {
             return List.of();
         }
         if (targets.size() != 1) {
-            return targets.isEmpty() ? List.of() : tasksChunkedByEachTable(query, query.sources);
+            return targets.isEmpty() ? List.of() : candidateTasksPerTable(query, query.sources);
         }
-        List<Task> tasks = new ArrayList<>();
-        Query single = SingleTableRewriter.withoutJoin(query, targets.get(0));
-        if (single != null && (query.sources.size() == 1 || query.hasVerb("DELETE") || assignsFromOwnRow(single))) {
-            Query simple = single.sql.containsKeyword(Set.of("SELECT"))
+        List<ChangeTask> tasks = new ArrayList<>();
+        ParsedQuery single = SingleTableRewriter.withoutJoin(query, targets.get(0));
+        if (single != null
+                && (query.sources.size() == 1
+                        || query.startsWithKeyword("DELETE")
+                        || assignsWithoutJoinedTables(single))) {
+            ParsedQuery simple = single.sql.containsKeyword(Set.of("SELECT"))
                     ? AntiJoins.rewriteNotIn(
                             SingleTableRewriter.withoutSelfKeySubquery(single, rowIdentifierColumns(targets.get(0))))
                     : single;
             tasks.add(SingleTableRewriter.toTask(simple));
         }
         if (query.sources.size() > 1) {
-            tasks.addAll(tasksChunkedByEachTable(query, targets));
+            tasks.addAll(candidateTasksPerTable(query, targets));
         }
         return tasks;
     }
@@ -191,18 +195,19 @@ final class StatementSplitter {
     /**
      * On MySQL, rewrites each {@code LEFT JOIN … WHERE … IS NULL} as {@code NOT EXISTS}, which the planner can analyse.
      */
-    private Query withoutAntiJoins(Query query) throws SQLException {
-        Query result = query;
+    private ParsedQuery withoutAntiJoins(ParsedQuery query) throws SQLException {
+        ParsedQuery result = query;
         for (int i = query.sources.size() - 1;
                 i > 0 && !query.sql.isPostgres() && query.changedTables().size() == 1;
                 i--) {
             FromItem source = result.sources.get(i);
-            if (source.join() == Query.JoinType.LEFT && !result.changedTables().contains(source)) {
+            if (source.join() == ParsedQuery.JoinType.LEFT
+                    && !result.changedTables().contains(source)) {
                 SqlTemplate rewritten = AntiJoins.rewriteLeftJoin(
-                        result, source, UniqueKey.findColumns(connection, dialect, source.table()));
+                        result, source, UniqueKeyFinder.findColumns(connection, dialect, source.table()));
                 // Validate the rewritten statement, because the original may use a column of the removed table without
                 // its alias.
-                result = rewritten != null && isValid(rewritten) ? new Query(rewritten, 0) : result;
+                result = rewritten != null && isValid(rewritten) ? new ParsedQuery(rewritten, 0) : result;
             }
         }
         return result;
@@ -210,7 +215,7 @@ final class StatementSplitter {
 
     private Set<String> rowIdentifierColumns(FromItem table) throws SQLException {
         Set<String> identifiers = new HashSet<>();
-        List<String> key = UniqueKey.findColumns(connection, dialect, table.table());
+        List<String> key = UniqueKeyFinder.findColumns(connection, dialect, table.table());
         if (key.size() == 1) {
             identifiers.add(key.get(0).replaceAll("[`\"]", ""));
         }
@@ -221,7 +226,7 @@ final class StatementSplitter {
     }
 
     /** Returns whether the {@code SET} clause of a multi-table {@code UPDATE} works without the joined tables. */
-    private boolean assignsFromOwnRow(Query withoutJoin) throws SQLException {
+    private boolean assignsWithoutJoinedTables(ParsedQuery withoutJoin) throws SQLException {
         SqlTemplate sql = withoutJoin.sql;
         if (!sql.isPostgres()
                 && withoutJoin.splitAtCommas(withoutJoin.assignments()).size() > 1) {
@@ -242,10 +247,11 @@ final class StatementSplitter {
         }
     }
 
-    private static List<Task> tasksChunkedByEachTable(Query query, List<FromItem> sources) {
+    private static List<ChangeTask> candidateTasksPerTable(ParsedQuery query, List<FromItem> sources) {
         return sources.stream()
                 .filter(source -> !source.table().isEmpty())
-                .<Task>map(source -> new Task.Statements(source.table(), List.of(query.withChunkPlaceholder(source))))
+                .<ChangeTask>map(source ->
+                        new ChangeTask.Statements(source.table(), List.of(query.withChunkPlaceholder(source))))
                 .toList();
     }
 
@@ -253,9 +259,9 @@ final class StatementSplitter {
      * Adds the table's name or alias to each unqualified column in the {@code SET} clause of a multi-table
      * {@code UPDATE}. MySQL resolves such columns itself, but freno's planner needs the qualifier.
      */
-    private Query qualifyAssignments(Query query) throws SQLException {
+    private ParsedQuery qualifyAssignments(ParsedQuery query) throws SQLException {
         SqlTemplate sql = query.sql;
-        if (!query.hasVerb("UPDATE") || sql.isPostgres() || query.sources.size() == 1) {
+        if (!query.startsWithKeyword("UPDATE") || sql.isPostgres() || query.sources.size() == 1) {
             return query;
         }
         SqlTemplate qualified = sql;
@@ -274,7 +280,7 @@ final class StatementSplitter {
                 }
             }
         }
-        return new Query(qualified, 0);
+        return new ParsedQuery(qualified, 0);
     }
 
     /**
@@ -282,15 +288,15 @@ final class StatementSplitter {
      * inserted rows, but each chunk would see the rows of earlier chunks. Reading the target is allowed if the
      * statement only looks up each row's copy by key.
      */
-    private void refuseIfReadingInsertTarget(Query select) throws SQLException {
+    private void refuseIfReadingInsertTarget(ParsedQuery select) throws SQLException {
         SqlTemplate sql = select.sql;
         List<SqlTemplate.TableReference> uses = sql.tableReferences();
         FromItem first = select.sources.get(0);
         for (SqlTemplate.TableReference use : uses.subList(1, uses.size())) {
-            boolean isTarget = use.qualifiedNameAt()
-                            .equalsIgnoreCase(uses.get(0).qualifiedNameAt())
-                    && dialect.quotedName(connection, use.table())
-                            .equals(dialect.quotedName(connection, uses.get(0).table()));
+            boolean isTarget = use.name().equalsIgnoreCase(uses.get(0).name())
+                    && dialect.quotedTableName(connection, use.table())
+                            .equals(dialect.quotedTableName(
+                                    connection, uses.get(0).table()));
             if (isTarget && use.at() != first.start() && !isLookedUpByKey(use, select, first)) {
                 throw new IllegalArgumentException("this statement reads " + use.table()
                         + ", into which it inserts, so each chunk would see the rows of the chunks before it");
@@ -298,14 +304,15 @@ final class StatementSplitter {
         }
     }
 
-    private boolean isLookedUpByKey(SqlTemplate.TableReference use, Query select, FromItem copied) throws SQLException {
+    private boolean isLookedUpByKey(SqlTemplate.TableReference use, ParsedQuery select, FromItem copied)
+            throws SQLException {
         SqlTemplate sql = select.sql;
         List<String> key = copied.table().isEmpty()
                 ? List.of()
-                : UniqueKey.findColumns(connection, dialect, copied.table()).stream()
+                : UniqueKeyFinder.findColumns(connection, dialect, copied.table()).stream()
                         .map(column -> sql.unquoteIdentifier(column))
                         .toList();
-        Query lookup = new Query(sql, use.enclosingQueryStart());
+        ParsedQuery lookup = new ParsedQuery(sql, use.enclosingQueryStart());
         int open = sql.tokens.get(lookup.verb).group();
         FromItem target = lookup.sources.stream()
                 .filter(source -> source.start() == use.at())
@@ -323,7 +330,7 @@ final class StatementSplitter {
                             target,
                             findTargetColumn(key.get(0), select, copied));
         }
-        List<Query.ColumnEquality> equalities = lookup.columnEqualities(target);
+        List<ParsedQuery.ColumnEquality> equalities = lookup.columnEqualities(target);
         for (String column : key) {
             String copy = findTargetColumn(column, select, copied);
             if (equalities.stream()
@@ -336,7 +343,8 @@ final class StatementSplitter {
     }
 
     /** Returns whether a column name refers to the column of the {@code INSERT} target that receives the copied key. */
-    private static boolean isCopiedColumn(Query lookup, List<String> name, FromItem target, @Nullable String copy) {
+    private static boolean isCopiedColumn(
+            ParsedQuery lookup, List<String> name, FromItem target, @Nullable String copy) {
         return !name.isEmpty() && lookup.refersToColumn(name, target, copy == null ? name.get(name.size() - 1) : copy);
     }
 
@@ -346,7 +354,7 @@ final class StatementSplitter {
      * @return empty if no column is filled from that column; null if the target columns cannot be paired with the
      *     selected values, as after several consecutive constants
      */
-    private @Nullable String findTargetColumn(String column, Query select, FromItem copied) throws SQLException {
+    private @Nullable String findTargetColumn(String column, ParsedQuery select, FromItem copied) throws SQLException {
         SqlTemplate sql = select.sql;
         SqlTemplate.TableReference into = sql.tableReferences().get(0);
         int open = into.at() + 2 * sql.qualifiedNameAt(into.at()).size() - 1;
@@ -356,7 +364,7 @@ final class StatementSplitter {
                         .toList()
                 : dialect.writableColumns(connection, into.table());
         List<List<String>> values = new ArrayList<>();
-        for (Query.TokenRange item : select.splitAtCommas(new Query.TokenRange(
+        for (ParsedQuery.TokenRange item : select.splitAtCommas(new ParsedQuery.TokenRange(
                 select.indexAfterModifiers(), select.findKeyword(select.verb, select.where, "FROM")))) {
             if (sql.isTokenAt(item.end() - 1, "*")) {
                 dialect.writableColumns(connection, copied.table())
@@ -381,9 +389,9 @@ final class StatementSplitter {
     }
 
     /** Returns the first task that can be planned. If none can, throws the error of the first task. */
-    PlannedTask planFirstAcceptedTask(List<Task> tasks) throws SQLException {
+    PlannedTask planFirstAcceptedTask(List<ChangeTask> tasks) throws SQLException {
         IllegalArgumentException firstRefusal = null;
-        for (Task task : tasks) {
+        for (ChangeTask task : tasks) {
             try {
                 return new PlannedTask(task, planTask(task));
             } catch (IllegalArgumentException refused) {
@@ -394,7 +402,7 @@ final class StatementSplitter {
     }
 
     /** Plans a task in the same way as the job will, so that a refusal surfaces before any row is changed. */
-    ChangePlan planTask(Task task) throws SQLException {
+    ChangePlan planTask(ChangeTask task) throws SQLException {
         ChangePlan plan = ChangePlan.of(connection, dialect, task);
         return childrenFirst ? plan.withChildrenFirst(connection, dialect) : plan;
     }
@@ -420,14 +428,14 @@ final class StatementSplitter {
         if (!statement.isTokenAt(0, "DELETE")) {
             return null;
         }
-        Query query = new Query(statement, 0);
+        ParsedQuery query = new ParsedQuery(statement, 0);
         List<FromItem> targets = query.changedTables();
         if (targets.size() < 2
                 || targets.stream().map(FromItem::table).distinct().count() > 1) {
             return null;
         }
         String table = targets.get(0).table();
-        List<String> key = UniqueKey.findColumns(connection, dialect, table);
+        List<String> key = UniqueKeyFinder.findColumns(connection, dialect, table);
         return targets.stream()
                 .map(target -> "(" + String.join(", ", key) + ") IN (SELECT * FROM (SELECT DISTINCT "
                         + key.stream()

@@ -3,9 +3,9 @@ package dev.freno.client.change.script;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.Dialect;
-import dev.freno.client.change.sql.Key;
-import dev.freno.client.change.sql.Query;
-import dev.freno.client.change.sql.Query.FromItem;
+import dev.freno.client.change.sql.ParsedQuery;
+import dev.freno.client.change.sql.ParsedQuery.FromItem;
+import dev.freno.client.change.sql.RowKey;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.TableKey;
@@ -62,11 +62,11 @@ final class TableScanCheck {
         }
         Set<String> warnings = new LinkedHashSet<>();
         try {
-            Key last = key.queryLastKey(connection);
-            Key end = last == null ? null : key.queryKeyAtOffset(connection, null, last, CHUNK_ROWS);
+            RowKey last = key.queryLastKey(connection);
+            RowKey end = last == null ? null : key.queryKeyAtOffset(connection, null, last, CHUNK_ROWS);
             for (SqlTemplate statement : end == null ? List.<SqlTemplate>of() : joins) {
-                SqlTemplate select = asSelect(statement);
-                try (PreparedStatement explain = key.prepareForChunk(
+                SqlTemplate select = rewriteAsSelect(statement);
+                try (PreparedStatement explain = key.prepareChunkStatement(
                                 connection,
                                 dialect.explainPrefix(),
                                 select,
@@ -90,14 +90,13 @@ final class TableScanCheck {
      * Converts a MySQL {@code DELETE} or {@code UPDATE} with a subquery on its own table into a {@code SELECT}. MySQL
      * cannot explain the original statement, and the job also selects the rows first.
      */
-    private static SqlTemplate asSelect(SqlTemplate statement) {
+    private static SqlTemplate rewriteAsSelect(SqlTemplate statement) {
         if (statement.isPostgres() || !(statement.isTokenAt(0, "DELETE") || statement.isTokenAt(0, "UPDATE"))) {
             return statement;
         }
-        Query query = new Query(statement, 0);
+        ParsedQuery query = new ParsedQuery(statement, 0);
         boolean readsOwnTable = statement.tableReferences().stream()
-                .anyMatch(use ->
-                        use.at() > query.where && query.isQualifier(use.qualifiedNameAt(), query.sources.get(0)));
+                .anyMatch(use -> use.at() > query.where && query.isQualifier(use.name(), query.sources.get(0)));
         return readsOwnTable
                 ? statement.of("SELECT 1 FROM " + query.fromClause() + " WHERE " + query.whereCondition())
                 : statement;
@@ -130,11 +129,11 @@ final class TableScanCheck {
 
     private void addWarning(SqlTemplate statement, String name, @Nullable SqlTemplate plain, Set<String> warnings)
             throws SQLException {
-        List<Query> queries = Query.allOf(statement);
+        List<ParsedQuery> queries = ParsedQuery.findAllQueries(statement);
         // PostgreSQL appends a suffix such as _1 to partitions and to repeated uses of a table without an alias.
         String unnumbered = name.replaceFirst("_\\d+$", "");
         for (int i = queries.size() - 1; i >= 0; i--) {
-            Query query = queries.get(i);
+            ParsedQuery query = queries.get(i);
             for (FromItem source : query.sources) {
                 boolean isScanned = !source.table().isEmpty()
                         && (query.isQualifier(name, source) || query.isQualifier(unnumbered, source));
@@ -152,7 +151,7 @@ final class TableScanCheck {
         }
     }
 
-    private String speedUpAdvice(Query query, FromItem source, @Nullable SqlTemplate plain) throws SQLException {
+    private String speedUpAdvice(ParsedQuery query, FromItem source, @Nullable SqlTemplate plain) throws SQLException {
         String column = findLookupColumn(query, source);
         if (!column.isEmpty() && !isIndexed(query.sql, source.table(), column)) {
             String table = source.table().replace("`", "");
@@ -162,7 +161,7 @@ final class TableScanCheck {
                             : "ALTER TABLE " + table + " ADD INDEX (" + column + ")");
         }
         if (plain != null && (plain.isTokenAt(0, "DELETE") || plain.isTokenAt(0, "UPDATE"))) {
-            Query whole = new Query(plain, 0);
+            ParsedQuery whole = new ParsedQuery(plain, 0);
             if (!AntiJoins.rewriteNotIn(whole).equals(whole)) {
                 return "freno avoids that if the job is given as a plain statement: " + plain;
             }
@@ -173,9 +172,9 @@ final class TableScanCheck {
     /**
      * Returns the column by which a query looks up rows of a table, spelled as in the query; empty if there is none.
      */
-    private static String findLookupColumn(Query query, FromItem source) {
+    private static String findLookupColumn(ParsedQuery query, FromItem source) {
         SqlTemplate sql = query.sql;
-        for (Query.ColumnEquality equality : query.columnEqualities(source)) {
+        for (ParsedQuery.ColumnEquality equality : query.columnEqualities(source)) {
             List<String> left = equality.left();
             boolean isOwn =
                     left.size() > 1 ? query.isQualifier(left.get(left.size() - 2), source) : query.sources.size() == 1;
@@ -188,7 +187,7 @@ final class TableScanCheck {
         int first = sql.isTokenAt(query.verb + 1, "DISTINCT") ? query.verb + 2 : query.verb + 1;
         List<String> selected = sql.qualifiedNameAt(first);
         int after = first + 2 * selected.size() - 1;
-        boolean isLookedUp = query.hasVerb("SELECT")
+        boolean isLookedUp = query.startsWithKeyword("SELECT")
                 && query.sources.size() == 1
                 && !selected.isEmpty()
                 && !sql.tokens.get(first).isLiteral()

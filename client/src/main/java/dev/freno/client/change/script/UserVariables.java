@@ -20,7 +20,7 @@ final class UserVariables {
      * Returns the user variable that begins at a token, including its {@code @}; empty for any other token, including a
      * system variable such as {@code @@sql_mode}.
      */
-    static String variableAt(SqlTemplate statement, int token) {
+    static String variableAtToken(SqlTemplate statement, int token) {
         if (statement.isPostgres()
                 || !statement.isTokenAt(token, "@")
                 || statement.isTokenAt(token - 1, "@")
@@ -69,7 +69,7 @@ final class UserVariables {
     static void requireVariablesAreSet(Connection connection, SqlTemplate statement, String earlierSettings)
             throws SQLException {
         for (int i = 0; i < statement.tokens.size(); i++) {
-            String variable = variableAt(statement, i);
+            String variable = variableAtToken(statement, i);
             if (!variable.isEmpty()
                     && !Pattern.compile("(?i)" + Pattern.quote(variable) + "(?![\\w$])")
                             .matcher(earlierSettings)

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads foreign keys, triggers, views and stored routines from the database's catalog. MySQL and MariaDB show an
  * account only the objects on which it has privileges, so an empty result proves nothing there; see
- * {@link #grantToSeeAllTables}.
+ * {@link #missingGrantSql}.
  *
  * <p>Uses one connection, outside of transactions. Not thread-safe.
  */
@@ -76,7 +76,7 @@ public interface Catalog {
      * Returns the {@code GRANT} that the account needs to see all foreign keys to a table; empty if no grant is
      * missing.
      */
-    default String grantToSeeAllTables(String table) throws SQLException {
+    default String missingGrantSql(String table) throws SQLException {
         return "";
     }
 }

@@ -15,10 +15,10 @@ public sealed interface ChunkRows {
      * The rows whose key is greater than {@code after} and at most {@code upTo}. If {@code after} is null, there is no
      * lower bound.
      */
-    record Range(@Nullable Key after, Key upTo) implements ChunkRows {}
+    record Range(@Nullable RowKey after, RowKey upTo) implements ChunkRows {}
 
     /** The rows that have one of the listed keys. The list is never empty. */
-    record ByKeys(List<Key> keys) implements ChunkRows {}
+    record ByKeys(List<RowKey> keys) implements ChunkRows {}
 
     /**
      * The rows of a chunk in a table without a unique key, which are selected by a condition.

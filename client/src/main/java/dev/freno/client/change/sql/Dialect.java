@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The SQL that differs between PostgreSQL and MySQL or MariaDB. Methods that only one database needs have a default
- * that does nothing. Table names are accepted both as the user wrote them and as {@link #quotedName} returns them.
+ * that does nothing. Table names are accepted both as the user wrote them and as {@link #quotedTableName} returns them.
  *
  * <p>Immutable.
  */
@@ -21,7 +21,7 @@ public interface Dialect {
     }
 
     /** Returns the name of an existing table, quoted for use in SQL. */
-    String quotedName(Connection connection, String table) throws SQLException;
+    String quotedTableName(Connection connection, String table) throws SQLException;
 
     /** Returns a table's non-generated columns, quoted if necessary; empty if there is no such table. */
     List<String> writableColumns(Connection connection, String table) throws SQLException;
@@ -51,7 +51,7 @@ public interface Dialect {
      * Returns whether the database can use an index for a row comparison such as {@code (a, b) > (?, ?)}. If not, the
      * comparison must be written as {@code a > ? OR (a = ? AND b > ?)}.
      */
-    default boolean indexesRowComparisons() {
+    default boolean canUseIndexForRowComparison() {
         return false;
     }
 
@@ -59,12 +59,12 @@ public interface Dialect {
     boolean sortsNullsFirst();
 
     /** Builds the SQL condition that tests whether a column is {@code NULL}. */
-    default String isNull(String column) {
+    default String isNullSql(String column) {
         return column + " IS NULL";
     }
 
     /** Builds the SQL condition that selects the rows with the given keys, such as {@code id IN (?, ?)}. */
-    Condition keyListCondition(List<Column> columns, List<Key> keys);
+    Condition keyListCondition(List<Column> columns, List<RowKey> keys);
 
     /** Returns an SQL expression that hashes the given columns of a row to an integer, for use in {@code SUM()}. */
     String hashExpression(List<String> columns);
@@ -127,7 +127,7 @@ public interface Dialect {
      * Returns the name of a non-transactional storage engine, such as MyISAM, if the table or a table named in its
      * triggers uses one; otherwise null.
      */
-    default @Nullable String engineWithoutRollback(Connection connection, String table) throws SQLException {
+    default @Nullable String findNonTransactionalEngine(Connection connection, String table) throws SQLException {
         return null;
     }
 
@@ -160,7 +160,7 @@ public interface Dialect {
      * Returns the name of a PostgreSQL publication that would include a newly created table; empty if there is none.
      * Subscribers that lack the new table would stop replicating.
      */
-    default String publicationOfNewTables(Connection connection) throws SQLException {
+    default String findPublicationForNewTables(Connection connection) throws SQLException {
         return "";
     }
 

@@ -28,8 +28,8 @@ public record Index(String name, boolean isPrimary, boolean isUnique, List<Index
      */
     record IndexedColumn(
             Column column, boolean isNullable, boolean isSorted, long distinctValues, String unusableReason) {
-        boolean supportsRanges() {
-            return isSorted && column.supportsKeysetPagination() && unusableReason.isEmpty();
+        boolean supportsRangeScans() {
+            return isSorted && column.isOrdered() && unusableReason.isEmpty();
         }
     }
 
@@ -66,12 +66,12 @@ public record Index(String name, boolean isPrimary, boolean isUnique, List<Index
      * Returns whether the index is unique and {@code NOT NULL}. A nullable unique index allows many rows with
      * {@code NULL}.
      */
-    boolean identifiesRows() {
+    boolean isUniqueAndNotNull() {
         return isUnique && parts.stream().noneMatch(IndexedColumn::isNullable);
     }
 
     /** Whether the index guarantees that no two rows have the same non-null values in these quoted columns. */
-    public boolean makesUnique(List<String> columns) {
+    public boolean guaranteesUniquenessOf(List<String> columns) {
         return isUnique
                 && parts.stream()
                         .allMatch(part -> columns.contains(part.column().name()));
@@ -88,7 +88,7 @@ public record Index(String name, boolean isPrimary, boolean isUnique, List<Index
 
     /** Returns the index's leading columns that support keyset pagination. */
     List<IndexedColumn> paginationParts() {
-        return parts.stream().takeWhile(IndexedColumn::supportsRanges).toList();
+        return parts.stream().takeWhile(IndexedColumn::supportsRangeScans).toList();
     }
 
     /** Returns the names and types of the index's leading columns that support keyset pagination. */
@@ -97,7 +97,7 @@ public record Index(String name, boolean isPrimary, boolean isUnique, List<Index
     }
 
     /** Returns the estimated number of distinct values in the columns used for keyset pagination; 0 if unknown. */
-    public long distinctValues() {
+    public long estimatedDistinctValues() {
         return paginationParts().stream()
                 .mapToLong(IndexedColumn::distinctValues)
                 .max()

@@ -40,7 +40,7 @@ public final class IndexCursor {
      *
      * @param last the sort values of the page's last row, from which the next page continues
      */
-    public record Page(List<Key> keys, List<@Nullable String> last) {}
+    public record Page(List<RowKey> keys, List<@Nullable String> last) {}
 
     /**
      * Creates a cursor over the rows of a table, in the order of an index.
@@ -71,13 +71,13 @@ public final class IndexCursor {
      */
     public Page readPage(Connection connection, Condition condition, List<@Nullable String> after, int size)
             throws SQLException {
-        List<Key> keys = new ArrayList<>();
+        List<RowKey> keys = new ArrayList<>();
         List<@Nullable String> last = new ArrayList<>();
         if (after.isEmpty()) {
             readPage(connection, condition, 0, size, keys, last);
         }
         for (int column = after.size() - 1; column >= 0; column--) {
-            for (Condition range : rangesAfter(after, column)) {
+            for (Condition range : rangesAfterRow(after, column)) {
                 if (keys.size() < size) {
                     readPage(connection, condition.and(range), column, size - keys.size(), keys, last);
                 }
@@ -90,30 +90,30 @@ public final class IndexCursor {
      * Builds the conditions for the rows that sort after a given row because of one sort column. For the column
      * {@code b} of {@code (a, b)}, such a condition is {@code a = ? AND b > ?}.
      */
-    private List<Condition> rangesAfter(List<@Nullable String> row, int column) {
+    private List<Condition> rangesAfterRow(List<@Nullable String> row, int column) {
         Condition same = Condition.TRUE;
         for (int i = 0; i < column; i++) {
             String value = row.get(i);
-            same = same.and(value == null ? nullCheck(i, "IS NULL") : comparison(i, "=", value));
+            same = same.and(value == null ? nullTestCondition(i, "IS NULL") : comparisonCondition(i, "=", value));
         }
         String value = row.get(column);
         if (value == null) {
-            return dialect.sortsNullsFirst() ? List.of(same.and(nullCheck(column, "IS NOT NULL"))) : List.of();
+            return dialect.sortsNullsFirst() ? List.of(same.and(nullTestCondition(column, "IS NOT NULL"))) : List.of();
         }
-        Condition later = same.and(comparison(column, isDescending ? "<" : ">", value));
+        Condition later = same.and(comparisonCondition(column, isDescending ? "<" : ">", value));
         boolean isOfKey = key.columnNames().contains(order.get(column).name());
         return dialect.sortsNullsFirst() || isOfKey
                 ? List.of(later)
-                : List.of(later, same.and(nullCheck(column, "IS NULL")));
+                : List.of(later, same.and(nullTestCondition(column, "IS NULL")));
     }
 
-    private Condition nullCheck(int column, String test) {
+    private Condition nullTestCondition(int column, String test) {
         return new Condition(order.get(column).name() + " " + test, List.of());
     }
 
-    private Condition comparison(int column, String sign, String value) {
+    private Condition comparisonCondition(int column, String sign, String value) {
         return new Condition(
-                order.get(column).comparison(sign),
+                order.get(column).comparisonSql(sign),
                 List.of(new Parameter(order.get(column).sqlType(), value)));
     }
 
@@ -122,7 +122,7 @@ public final class IndexCursor {
             Condition condition,
             int firstSorted,
             int limit,
-            List<Key> keys,
+            List<RowKey> keys,
             List<@Nullable String> last)
             throws SQLException {
         // Alias the result columns. Otherwise PostgreSQL would resolve ORDER BY to the results, which are cast to text,

@@ -193,11 +193,11 @@ final class MySqlCatalog implements Catalog {
      */
     private static List<Routine> routines(List<Map<String, String>> rows) {
         return rows.stream()
-                .map(row -> new Routine(row.getOrDefault("name", ""), nullIfHidden(row.get("source")), false))
+                .map(row -> new Routine(row.getOrDefault("name", ""), nullIfUnreadable(row.get("source")), false))
                 .toList();
     }
 
-    private static @Nullable String nullIfHidden(@Nullable String source) {
+    private static @Nullable String nullIfUnreadable(@Nullable String source) {
         return source == null || source.isEmpty() ? null : source;
     }
 
@@ -208,7 +208,7 @@ final class MySqlCatalog implements Catalog {
 
     @Override
     public @Nullable String viewDefinition(String view) throws SQLException {
-        return nullIfHidden(Sql.queryString(
+        return nullIfUnreadable(Sql.queryString(
                 connection,
                 "SELECT view_definition FROM information_schema.views WHERE table_schema = ? AND table_name = ?",
                 schemaOf(view),
@@ -220,7 +220,7 @@ final class MySqlCatalog implements Catalog {
      * only to accounts with such a privilege, and "access denied" to others.
      */
     @Override
-    public String grantToSeeAllTables(String table) throws SQLException {
+    public String missingGrantSql(String table) throws SQLException {
         try {
             Sql.queryRows(connection, "SHOW CREATE TABLE " + fullName(schemaOf(table), "freno: no such table"));
             return "";

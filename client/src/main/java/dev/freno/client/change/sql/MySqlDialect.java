@@ -50,7 +50,7 @@ final class MySqlDialect implements Dialect {
     }
 
     @Override
-    public String quotedName(Connection connection, String table) {
+    public String quotedTableName(Connection connection, String table) {
         return splitQualifiedName(table).stream().map(MySqlDialect::quoted).collect(Collectors.joining("."));
     }
 
@@ -82,9 +82,9 @@ final class MySqlDialect implements Dialect {
     }
 
     @Override
-    public Condition keyListCondition(List<Column> columns, List<Key> keys) {
+    public Condition keyListCondition(List<Column> columns, List<RowKey> keys) {
         List<Parameter> values = new ArrayList<>();
-        for (Key key : keys) {
+        for (RowKey key : keys) {
             for (int i = 0; i < columns.size(); i++) {
                 values.add(new Parameter(columns.get(i).sqlType(), key.parts().get(i)));
             }
@@ -92,7 +92,9 @@ final class MySqlDialect implements Dialect {
         // Use OR for a composite key, because MariaDB scans the whole table for (a, b) IN ((1, 2), …).
         String one = columns.size() == 1
                 ? "?"
-                : columns.stream().map(column -> column.comparison("=")).collect(Collectors.joining(" AND ", "(", ")"));
+                : columns.stream()
+                        .map(column -> column.comparisonSql("="))
+                        .collect(Collectors.joining(" AND ", "(", ")"));
         String all = String.join(columns.size() == 1 ? ", " : " OR ", Collections.nCopies(keys.size(), one));
         return new Condition(
                 columns.size() == 1 ? columns.get(0).name() + " IN (" + all + ")" : "(" + all + ")", values);
@@ -105,7 +107,7 @@ final class MySqlDialect implements Dialect {
 
     /** {@code IS NULL} would also be true for {@code '0000-00-00'} in a date column that is {@code NOT NULL}. */
     @Override
-    public String isNull(String column) {
+    public String isNullSql(String column) {
         return column + " <=> NULL";
     }
 
@@ -233,7 +235,7 @@ final class MySqlDialect implements Dialect {
     }
 
     @Override
-    public @Nullable String engineWithoutRollback(Connection connection, String table) throws SQLException {
+    public @Nullable String findNonTransactionalEngine(Connection connection, String table) throws SQLException {
         Stream<String> own = queryForTable(
                 connection,
                 "SELECT engine FROM information_schema.tables WHERE table_schema = ? AND table_name = ?",

@@ -72,7 +72,7 @@ final class PostgreSqlCatalog implements Catalog {
 
     @Override
     public String canonicalName(String table) throws SQLException {
-        return dialect.quotedName(connection, table);
+        return dialect.quotedTableName(connection, table);
     }
 
     @Override

@@ -76,7 +76,7 @@ public final class PostgreSqlDialect implements Dialect {
     }
 
     @Override
-    public String quotedName(Connection connection, String table) throws SQLException {
+    public String quotedTableName(Connection connection, String table) throws SQLException {
         return Sql.queryString(connection, "SELECT to_regclass(?)::text", regclassName(table));
     }
 
@@ -95,13 +95,13 @@ public final class PostgreSqlDialect implements Dialect {
     }
 
     @Override
-    public boolean indexesRowComparisons() {
+    public boolean canUseIndexForRowComparison() {
         return true;
     }
 
     /** Binds one array per key column, so that the statement's text does not depend on the number of keys. */
     @Override
-    public Condition keyListCondition(List<Column> columns, List<Key> keys) {
+    public Condition keyListCondition(List<Column> columns, List<RowKey> keys) {
         List<Parameter> arrays = IntStream.range(0, columns.size())
                 .mapToObj(i -> new Parameter(
                         Types.VARCHAR,
@@ -242,7 +242,7 @@ public final class PostgreSqlDialect implements Dialect {
     }
 
     @Override
-    public String publicationOfNewTables(Connection connection) throws SQLException {
+    public String findPublicationForNewTables(Connection connection) throws SQLException {
         return Sql.queryString(
                 connection,
                 "SELECT pubname FROM pg_publication WHERE puballtables"

@@ -66,30 +66,29 @@ public final class Sql {
     }
 
     /** A statement parameter: its value as text, and the JDBC type (see {@link Types}) with which it is bound. */
-    public record Parameter(int sqlType, String queryString) {
+    public record Parameter(int sqlType, String text) {
         String toLiteral(boolean hasEscapes) {
             return switch (sqlType) {
-                case Types.DECIMAL -> queryString;
-                case Types.VARBINARY -> "X'" + queryString + "'";
-                default ->
-                    "'" + (hasEscapes ? queryString.replace("\\", "\\\\") : queryString).replace("'", "''") + "'";
+                case Types.DECIMAL -> text;
+                case Types.VARBINARY -> "X'" + text + "'";
+                default -> "'" + (hasEscapes ? text.replace("\\", "\\\\") : text).replace("'", "''") + "'";
             };
         }
 
         void bind(PreparedStatement statement, int index) throws SQLException {
             switch (sqlType) {
-                case Types.DECIMAL -> statement.setBigDecimal(index, new BigDecimal(queryString));
-                case Types.VARBINARY -> statement.setBytes(index, HEX.parseHex(queryString));
+                case Types.DECIMAL -> statement.setBigDecimal(index, new BigDecimal(text));
+                case Types.VARBINARY -> statement.setBytes(index, HEX.parseHex(text));
                 case Types.TIMESTAMP -> {
-                    if (queryString.contains("-00")) {
+                    if (text.contains("-00")) {
                         // Bind a date with a zero month or day as a number. MySQL rejects such a date as a string, even
                         // if a row contains that date.
-                        statement.setBigDecimal(index, new BigDecimal(queryString.replaceAll("[^\\d.]", "")));
+                        statement.setBigDecimal(index, new BigDecimal(text.replaceAll("[^\\d.]", "")));
                     } else {
-                        statement.setString(index, queryString);
+                        statement.setString(index, text);
                     }
                 }
-                default -> statement.setString(index, queryString);
+                default -> statement.setString(index, text);
             }
         }
     }

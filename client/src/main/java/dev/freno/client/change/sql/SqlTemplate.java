@@ -248,11 +248,10 @@ public final class SqlTemplate {
      * @param table the table's name as written
      * @param at the token index of the name
      * @param enclosingQueryStart the token index of the keyword, such as {@code SELECT}, that begins the query with this reference
-     * @param qualifiedNameAt the unqualified name of the table, without quotes
+     * @param name the unqualified name of the table, without quotes
      * @param nextWord the word after the table's name, which is the alias if the table has one
      */
-    public record TableReference(
-            String table, int at, int enclosingQueryStart, String qualifiedNameAt, String nextWord) {}
+    public record TableReference(String table, int at, int enclosingQueryStart, String name, String nextWord) {}
 
     public List<TableReference> tableReferences() {
         List<TableReference> tables = new ArrayList<>();
@@ -338,7 +337,7 @@ public final class SqlTemplate {
             Stream<TableReference> aliases =
                     here.stream().filter(use -> use.nextWord().equalsIgnoreCase(name));
             Stream<TableReference> names =
-                    here.stream().filter(use -> use.qualifiedNameAt().equalsIgnoreCase(name));
+                    here.stream().filter(use -> use.name().equalsIgnoreCase(name));
             List<TableReference> found = Stream.concat(aliases, names).limit(1).toList();
             if (name.isEmpty() ? !here.isEmpty() : !found.isEmpty()) {
                 return name.isEmpty() ? here : found;

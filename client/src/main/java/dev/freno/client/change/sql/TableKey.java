@@ -35,8 +35,8 @@ public final class TableKey {
      * @param castType the SQL type to which a parameter is cast; empty if no cast is needed
      * @param sqlType the JDBC type with which parameters are bound, from {@link java.sql.Types}
      * @param customOperators the index's own comparison operators, by the standard operator that each replaces; usually empty
-     * @param supportsKeysetPagination whether the index sorts the values in the same order as SQL's comparison operators
-     * @param isSingleIntegerColumn whether the column has an integer type
+     * @param isOrdered whether the index sorts the values in the same order as SQL's comparison operators
+     * @param isWholeNumber whether the column has an integer type
      */
     public record Column(
             String name,
@@ -44,8 +44,8 @@ public final class TableKey {
             String castType,
             int sqlType,
             Map<String, String> customOperators,
-            boolean supportsKeysetPagination,
-            boolean isSingleIntegerColumn) {
+            boolean isOrdered,
+            boolean isWholeNumber) {
 
         /** Returns this column qualified by a table's alias prefix, such as {@code o.}. */
         public Column withAlias(String alias) {
@@ -54,14 +54,7 @@ public final class TableKey {
 
         /** Returns a column with a different name, whose values are read and bound like those of this column. */
         public Column withName(String otherName) {
-            return new Column(
-                    otherName,
-                    selectFormat,
-                    castType,
-                    sqlType,
-                    customOperators,
-                    supportsKeysetPagination,
-                    isSingleIntegerColumn);
+            return new Column(otherName, selectFormat, castType, sqlType, customOperators, isOrdered, isWholeNumber);
         }
 
         /** Returns the SQL expression that selects the column's value in a form that can be read as text. */
@@ -84,7 +77,7 @@ public final class TableKey {
         }
 
         /** Builds a comparison of this column with a parameter, such as {@code id > ?}. */
-        String comparison(String sign) {
+        String comparisonSql(String sign) {
             return name + " " + customOperators.getOrDefault(sign, sign) + " " + placeholder();
         }
     }
@@ -121,12 +114,12 @@ public final class TableKey {
      * @throws IllegalArgumentException if there is no such table, or if the table's primary key cannot be used
      */
     public static TableKey of(Connection connection, Dialect dialect, String table) throws SQLException {
-        String quoted = dialect.quotedName(connection, table);
+        String quoted = dialect.quotedTableName(connection, table);
         Index best = quoted.isEmpty()
                 ? null
                 : Index.readAll(connection, dialect, quoted).stream()
                         .filter(index -> index.isPrimary()
-                                || (index.identifiesRows()
+                                || (index.isUniqueAndNotNull()
                                         && index.unusableReason().isEmpty()))
                         .min(PREFERRED)
                         .orElse(null);
@@ -178,13 +171,13 @@ public final class TableKey {
     }
 
     /** Returns the key's column names in the form that a checkpoint stores, such as {@code tenant, id}. */
-    public String description() {
+    public String columnListText() {
         return isUnique ? String.join(", ", columnNames()) : NO_KEY;
     }
 
     /** Returns the table's key with the columns that a checkpoint recorded, or this key if that key was dropped. */
-    public TableKey findByDescription(Connection connection, String description) throws SQLException {
-        if (description.equals(description())) {
+    public TableKey findByColumnList(Connection connection, String description) throws SQLException {
+        if (description.equals(columnListText())) {
             return this;
         }
         if (description.equals(NO_KEY)) {
@@ -192,9 +185,9 @@ public final class TableKey {
         }
         return Index.readAll(connection, dialect, table).stream()
                 .filter(index ->
-                        index.identifiesRows() && index.unusableReason().isEmpty())
+                        index.isUniqueAndNotNull() && index.unusableReason().isEmpty())
                 .map(index -> ofUniqueIndex(dialect, table, index))
-                .filter(key -> key.description().equals(description))
+                .filter(key -> key.columnListText().equals(description))
                 .findFirst()
                 .orElse(this);
     }
@@ -214,12 +207,12 @@ public final class TableKey {
 
     /** Returns whether the key consists of a single integer column. */
     public boolean isSingleIntegerColumn() {
-        return columns.size() == 1 && columns.get(0).isSingleIntegerColumn();
+        return columns.size() == 1 && columns.get(0).isWholeNumber();
     }
 
     /** Returns whether the key supports keyset pagination, which is not the case for MySQL's {@code ENUM} columns. */
     public boolean supportsKeysetPagination() {
-        return columns.stream().allMatch(Column::supportsKeysetPagination);
+        return columns.stream().allMatch(Column::isOrdered);
     }
 
     /** Builds the SQL condition that selects the rows of a chunk. */
@@ -241,17 +234,17 @@ public final class TableKey {
      *
      * @param values receives the parameter values of the condition, in order
      */
-    private String rangeCondition(@Nullable Key after, Key upTo, List<Parameter> values) {
+    private String rangeCondition(@Nullable RowKey after, RowKey upTo, List<Parameter> values) {
         int first = firstDifferingColumn(after, upTo);
         StringBuilder condition = new StringBuilder("(");
         for (int i = 0; i < first; i++) {
-            condition.append(comparison(i, "=", upTo, values)).append(" AND ");
+            condition.append(comparisonSql(i, "=", upTo, values)).append(" AND ");
         }
         if (after != null) {
-            condition.append(comparison(first, ">", ">", after, values)).append(" AND ");
+            condition.append(comparisonSql(first, ">", ">", after, values)).append(" AND ");
         }
         return condition
-                .append(comparison(first, "<", "<=", upTo, values))
+                .append(comparisonSql(first, "<", "<=", upTo, values))
                 .append(isUnique ? ")" : " AND " + notNullCondition() + ")")
                 .toString();
     }
@@ -260,7 +253,7 @@ public final class TableKey {
         return columns.stream().map(column -> column.name() + " IS NOT NULL").collect(Collectors.joining(" AND "));
     }
 
-    private int firstDifferingColumn(@Nullable Key after, Key upTo) {
+    private int firstDifferingColumn(@Nullable RowKey after, RowKey upTo) {
         int i = 0;
         while (after != null
                 && i < columns.size() - 1
@@ -270,17 +263,17 @@ public final class TableKey {
         return i;
     }
 
-    private String comparison(int column, String sign, Key key, List<Parameter> values) {
+    private String comparisonSql(int column, String sign, RowKey key, List<Parameter> values) {
         values.add(parameterFor(column, key));
-        return columns.get(column).comparison(sign);
+        return columns.get(column).comparisonSql(sign);
     }
 
-    private Parameter parameterFor(int column, Key key) {
+    private Parameter parameterFor(int column, RowKey key) {
         return new Parameter(columns.get(column).sqlType(), key.parts().get(column));
     }
 
     private boolean usesRowComparison() {
-        return dialect.indexesRowComparisons()
+        return dialect.canUseIndexForRowComparison()
                 && columns.stream().allMatch(column -> column.customOperators().isEmpty());
     }
 
@@ -291,9 +284,9 @@ public final class TableKey {
      * @param from the index of the first column to compare
      * @param before the operator for all columns except the last
      */
-    private String comparison(int from, String before, String last, Key key, List<Parameter> values) {
+    private String comparisonSql(int from, String before, String last, RowKey key, List<Parameter> values) {
         if (from == columns.size() - 1) {
-            return comparison(from, last, key, values);
+            return comparisonSql(from, last, key, values);
         }
         if (usesRowComparison()) {
             List<Column> compared = columns.subList(from, columns.size());
@@ -303,8 +296,8 @@ public final class TableKey {
             return "(" + joinColumns(compared, Column::name) + ") " + last + " ("
                     + joinColumns(compared, Column::placeholder) + ")";
         }
-        return "(" + comparison(from, before, key, values) + " OR (" + comparison(from, "=", key, values) + " AND "
-                + comparison(from + 1, before, last, key, values) + "))";
+        return "(" + comparisonSql(from, before, key, values) + " OR (" + comparisonSql(from, "=", key, values)
+                + " AND " + comparisonSql(from + 1, before, last, key, values) + "))";
     }
 
     /**
@@ -314,7 +307,7 @@ public final class TableKey {
      * can treat two different strings as equal; {@code IS TRUE} keeps the planner from using the row comparison for the
      * index.
      */
-    private String indexableRangeCondition(@Nullable Key after, Key upTo, List<Parameter> values) {
+    private String indexableRangeCondition(@Nullable RowKey after, RowKey upTo, List<Parameter> values) {
         String range = rangeCondition(after, upTo, values);
         int i = firstDifferingColumn(after, upTo);
         if (!usesRowComparison() || i == columns.size() - 1) {
@@ -322,18 +315,18 @@ public final class TableKey {
         }
         StringBuilder same = new StringBuilder();
         for (int column = 0; column < i; column++) {
-            same.append(comparison(column, "=", upTo, values)).append(" AND ");
+            same.append(comparisonSql(column, "=", upTo, values)).append(" AND ");
         }
         String beginning = after == null
                 ? ""
-                : comparison(i, "=", after, values) + " AND " + comparison(i + 1, ">", ">", after, values) + " OR "
-                        + comparison(i, ">", after, values) + " AND ";
-        return "(" + range + " IS TRUE AND " + same + "(" + beginning + comparison(i, "<", upTo, values) + " OR "
-                + comparison(i, "=", upTo, values) + " AND " + comparison(i + 1, "<", "<=", upTo, values) + "))";
+                : comparisonSql(i, "=", after, values) + " AND " + comparisonSql(i + 1, ">", ">", after, values)
+                        + " OR " + comparisonSql(i, ">", after, values) + " AND ";
+        return "(" + range + " IS TRUE AND " + same + "(" + beginning + comparisonSql(i, "<", upTo, values) + " OR "
+                + comparisonSql(i, "=", upTo, values) + " AND " + comparisonSql(i + 1, "<", "<=", upTo, values) + "))";
     }
 
     /** Prepares a statement, replacing each {@code {chunk}} placeholder by the condition for the given rows. */
-    public PreparedStatement prepareForChunk(
+    public PreparedStatement prepareChunkStatement(
             Connection connection, String prefix, SqlTemplate statement, ChunkRows rows) throws SQLException {
         List<Parameter> values = new ArrayList<>();
         String sql = statement.replacePlaceholders(alias -> {
@@ -355,14 +348,14 @@ public final class TableKey {
     }
 
     /** Reads a row's key from a result set whose {@code SELECT} list begins with the key columns from {@link #selectList}. */
-    public Key readKey(ResultSet row) throws SQLException {
+    public RowKey readKey(ResultSet row) throws SQLException {
         return Objects.requireNonNull(readValues(row, 1, columns), "a key contains no NULL");
     }
 
     /**
      * Reads consecutive columns of a result set as a key, starting at a column index; null if a value is {@code NULL}.
      */
-    public static @Nullable Key readValues(ResultSet row, int position, List<Column> columns) throws SQLException {
+    public static @Nullable RowKey readValues(ResultSet row, int position, List<Column> columns) throws SQLException {
         List<String> parts = new ArrayList<>();
         for (Column column : columns) {
             String value = column.readValue(row, position + parts.size());
@@ -371,11 +364,11 @@ public final class TableKey {
             }
             parts.add(value);
         }
-        return new Key(parts);
+        return new RowKey(parts);
     }
 
     /** Queries the highest key in the table; null if the table is empty. */
-    public @Nullable Key queryLastKey(Connection connection) throws SQLException {
+    public @Nullable RowKey queryLastKey(Connection connection) throws SQLException {
         return queryFirstKey(
                 connection,
                 (isUnique ? "" : "WHERE " + notNullCondition() + " ") + "ORDER BY "
@@ -388,7 +381,7 @@ public final class TableKey {
      *
      * @return null if fewer rows remain up to the key {@code end}
      */
-    public @Nullable Key queryKeyAtOffset(Connection connection, @Nullable Key after, Key end, int rows)
+    public @Nullable RowKey queryKeyAtOffset(Connection connection, @Nullable RowKey after, RowKey end, int rows)
             throws SQLException {
         List<Parameter> values = new ArrayList<>();
         // Qualify the ORDER BY columns. Otherwise PostgreSQL sorts by the result column of the same name, which is cast
@@ -400,7 +393,7 @@ public final class TableKey {
                 values);
     }
 
-    private @Nullable Key queryFirstKey(Connection connection, String rest, List<Parameter> values)
+    private @Nullable RowKey queryFirstKey(Connection connection, String rest, List<Parameter> values)
             throws SQLException {
         try (PreparedStatement statement = Sql.prepare(
                         connection,

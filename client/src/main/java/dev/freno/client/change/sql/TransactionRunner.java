@@ -31,7 +31,7 @@ public final class TransactionRunner {
         this.sessions = sessions;
     }
 
-    public boolean isConnected() {
+    public boolean hasOpenConnection() {
         return connection != null;
     }
 
@@ -53,7 +53,7 @@ public final class TransactionRunner {
     }
 
     /** Runs read-only statements in a transaction, and rolls back, so that MySQL does not keep the old snapshot. */
-    public <T extends @Nullable Object> T read(SessionSource.TransactionPurpose purpose, TransactionBody<T> work)
+    public <T extends @Nullable Object> T runReadOnly(SessionSource.TransactionPurpose purpose, TransactionBody<T> work)
             throws SQLException {
         begin(purpose, false);
         T result = work.run(connection());
@@ -67,7 +67,8 @@ public final class TransactionRunner {
      *
      * @param needsOneSnapshot whether all statements must see the same snapshot and the same {@code NOW()}
      */
-    public <T extends @Nullable Object> T write(boolean needsOneSnapshot, TransactionBody<T> work) throws SQLException {
+    public <T extends @Nullable Object> T runAndCommit(boolean needsOneSnapshot, TransactionBody<T> work)
+            throws SQLException {
         begin(SessionSource.TransactionPurpose.CHANGE, needsOneSnapshot);
         T result = work.run(connection());
         try {

@@ -10,15 +10,15 @@ class ChunkSizeTest {
 
     @Test
     void took_followsTheTimeOfAChunk() {
-        assertThat(size.rows()).isEqualTo(100);
-        size.recordChunk(Duration.ofMillis(80), 0);
-        assertThat(size.rows()).isEqualTo(125);
-        size.recordChunk(Duration.ofMillis(1), 0);
-        assertThat(size.rows()).isEqualTo(250);
-        size.recordChunk(Duration.ofSeconds(1), 0);
-        assertThat(size.rows()).isEqualTo(25);
-        size.recordFailure();
-        assertThat(size.rows()).isEqualTo(12);
+        assertThat(size.rowsPerChunk()).isEqualTo(100);
+        size.adaptToLastChunk(Duration.ofMillis(80), 0);
+        assertThat(size.rowsPerChunk()).isEqualTo(125);
+        size.adaptToLastChunk(Duration.ofMillis(1), 0);
+        assertThat(size.rowsPerChunk()).isEqualTo(250);
+        size.adaptToLastChunk(Duration.ofSeconds(1), 0);
+        assertThat(size.rowsPerChunk()).isEqualTo(25);
+        size.halveAfterFailure();
+        assertThat(size.rowsPerChunk()).isEqualTo(12);
     }
 
     /**
@@ -28,19 +28,20 @@ class ChunkSizeTest {
     @Test
     void took_whenMostOfTheTimeIsNotForTheRows_growsAgain() {
         for (int i = 0; i < 100; i++) {
-            size.recordChunk(Duration.ofMillis(150).plusNanos(100_000L * size.rows()), size.rows());
+            size.adaptToLastChunk(
+                    Duration.ofMillis(150).plusNanos(100_000L * size.rowsPerChunk()), size.rowsPerChunk());
         }
-        assertThat(size.rows()).isBetween(900, 1_100);
+        assertThat(size.rowsPerChunk()).isBetween(900, 1_100);
     }
 
     @Test
     void took_staysWithinItsBounds() {
-        size.recordChunk(Duration.ofDays(1), 0);
-        assertThat(size.rows()).isEqualTo(1);
+        size.adaptToLastChunk(Duration.ofDays(1), 0);
+        assertThat(size.rowsPerChunk()).isEqualTo(1);
         for (int i = 0; i < 50; i++) {
-            size.recordChunk(Duration.ZERO, size.rows());
+            size.adaptToLastChunk(Duration.ZERO, size.rowsPerChunk());
         }
-        assertThat(size.rows()).isEqualTo(100_000);
+        assertThat(size.rowsPerChunk()).isEqualTo(100_000);
     }
 
     /**
@@ -50,13 +51,13 @@ class ChunkSizeTest {
     @Test
     void took_whileNoRowMatches_leavesRoomForChunksInWhichAllDo() {
         for (int i = 0; i < 50; i++) {
-            size.recordChunk(Duration.ofMillis(1), 0);
+            size.adaptToLastChunk(Duration.ofMillis(1), 0);
         }
-        assertThat(size.rows()).isEqualTo(10_000);
-        size.recordChunk(Duration.ofSeconds(1), 10_000);
+        assertThat(size.rowsPerChunk()).isEqualTo(10_000);
+        size.adaptToLastChunk(Duration.ofSeconds(1), 10_000);
         for (int i = 0; i < 50; i++) {
-            size.recordChunk(Duration.ofMillis(1), 0);
+            size.adaptToLastChunk(Duration.ofMillis(1), 0);
         }
-        assertThat(size.rows()).isEqualTo(4_000);
+        assertThat(size.rowsPerChunk()).isEqualTo(4_000);
     }
 }

@@ -81,10 +81,10 @@ abstract class StatementsContract {
 
     /** What statements mean to a job along a table. */
     ChangePlan planOf(@Nullable String table, String... statements) throws SQLException {
-        return planOf(new Task.Statements(table, List.of(statements)));
+        return planOf(new ChangeTask.Statements(table, List.of(statements)));
     }
 
-    ChangePlan planOf(Task task) throws SQLException {
+    ChangePlan planOf(ChangeTask task) throws SQLException {
         return ChangePlan.of(connection, Dialect.of(connection), task);
     }
 
@@ -339,7 +339,7 @@ abstract class StatementsContract {
 
     /** Why the rows of a condition are noted first. */
     String keyListReason(String table, String condition) throws SQLException {
-        return planOf(new Task.Delete(table, condition, null)).keyListReason();
+        return planOf(new ChangeTask.Delete(table, condition, null)).keyListReason();
     }
 
     @ParameterizedTest
@@ -426,17 +426,18 @@ abstract class StatementsContract {
                 "total = (SELECT MAX(total) FROM orders o)",
                 "total = (SELECT orders FROM customers c WHERE c.customer = orders.customer)")) {
             assertThatIllegalArgumentException()
-                    .isThrownBy(() -> planOf(new Task.Update("orders", set, "paid")))
+                    .isThrownBy(() -> planOf(new ChangeTask.Update("orders", set, "paid")))
                     .withMessageContaining("first write them into a table of their own");
         }
-        assertThat(planOf(new Task.Update(
+        assertThat(planOf(new ChangeTask.Update(
                                 "orders", "total = (SELECT points FROM users u WHERE u.id = customer)", "paid"))
                         .keyListReason())
                 .isEmpty();
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> planOf(new Task.Update("noted", "n = (SELECT MAX(total) FROM totals)", "n = 1")))
+                .isThrownBy(
+                        () -> planOf(new ChangeTask.Update("noted", "n = (SELECT MAX(total) FROM totals)", "n = 1")))
                 .withMessageContaining("the trigger");
-        assertThat(planOf(new Task.Update("noted", "n = (SELECT MAX(total) FROM users)", "n = 1"))
+        assertThat(planOf(new ChangeTask.Update("noted", "n = (SELECT MAX(total) FROM users)", "n = 1"))
                         .keyListReason())
                 .isEmpty();
     }

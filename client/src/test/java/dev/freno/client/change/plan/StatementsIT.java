@@ -188,7 +188,7 @@ class StatementsIT extends StatementsContract {
     void work_thatCopiesRows_quotesTheirColumns() throws SQLException {
         execute("CREATE TABLE ranks (id INT PRIMARY KEY, `order` INT)");
         execute("CREATE TABLE old_ranks (id INT PRIMARY KEY, `order` INT)");
-        assertThat(planOf(new Task.Delete("ranks", "id = 1", "old_ranks"))
+        assertThat(planOf(new ChangeTask.Delete("ranks", "id = 1", "old_ranks"))
                         .statements()
                         .get(0))
                 .asString()

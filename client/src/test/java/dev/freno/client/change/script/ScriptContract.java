@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.freno.client.change.ChangeJob;
-import dev.freno.client.change.Step;
-import dev.freno.client.change.plan.Task;
+import dev.freno.client.change.StepResult;
+import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.client.change.sql.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -101,15 +101,15 @@ abstract class ScriptContract {
         return after;
     }
 
-    static Task scriptTask(String... texts) {
-        return new Task.Statements(null, List.of(texts));
+    static ChangeTask scriptTask(String... texts) {
+        return new ChangeTask.Statements(null, List.of(texts));
     }
 
-    Script check(Task input) throws SQLException {
+    Script check(ChangeTask input) throws SQLException {
         return Script.validate(input, this::connect);
     }
 
-    void run(Task input) throws SQLException {
+    void run(ChangeTask input) throws SQLException {
         assertThat(run(input, null, Integer.MAX_VALUE)).isTrue();
     }
 
@@ -118,7 +118,7 @@ abstract class ScriptContract {
      *
      * @param stopInJob the index of the job after whose first chunk the run stops
      */
-    boolean run(Task input, @Nullable Long mostRows, int stopInJob) throws SQLException {
+    boolean run(ChangeTask input, @Nullable Long mostRows, int stopInJob) throws SQLException {
         long typedNanos = System.nanoTime();
         Script script = check(input);
         ScriptRun run = new ScriptRun(script, mostRows, notice -> {});
@@ -136,28 +136,28 @@ abstract class ScriptContract {
         }
         run.finishScript();
         for (ChangeJob job : finished) {
-            job.markReported();
+            job.markResultReported();
         }
         return true;
     }
 
     private static boolean finish(ChangeJob job, boolean stops) throws SQLException {
         while (true) {
-            Step step = job.runNextStep();
-            if (step instanceof Step.Failed failed) {
+            StepResult step = job.runNextStep();
+            if (step instanceof StepResult.Failed failed) {
                 throw failed.failure().cause();
             }
-            if ((step instanceof Step.Ready ready && ready.isDone())
-                    || (step instanceof Step.ChunkDone last && last.isLast())) {
+            if ((step instanceof StepResult.Ready ready && ready.isDone())
+                    || (step instanceof StepResult.ChunkDone last && last.isLast())) {
                 return true;
             }
-            if (stops && step instanceof Step.ChunkDone done && done.chunks() > 0) {
+            if (stops && step instanceof StepResult.ChunkDone done && done.chunks() > 0) {
                 return false;
             }
         }
     }
 
-    void assertSameAsPlain(Task input, String... plain) throws SQLException {
+    void assertSameAsPlain(ChangeTask input, String... plain) throws SQLException {
         String expected = contentsAfter(plain);
         run(input);
         assertThat(contents()).isEqualTo(expected);
@@ -167,21 +167,21 @@ abstract class ScriptContract {
         assertSameAsPlain(scriptTask(script), script.split(";", -1));
     }
 
-    Refusal refusalOf(Task input) {
-        Refusal refusal = catchThrowableOfType(Refusal.class, () -> check(input));
+    SqlRefusedException refusalOf(ChangeTask input) {
+        SqlRefusedException refusal = catchThrowableOfType(SqlRefusedException.class, () -> check(input));
         assertThat(refusal).as("the refusal of " + input).isNotNull();
         return refusal;
     }
 
     /** The advice runs as it is printed, and has the result of the statements that the user meant. */
-    void assertAdviceWorks(Task input, String cause, String meant) throws SQLException {
-        Refusal refusal = refusalOf(input);
+    void assertAdviceWorks(ChangeTask input, String cause, String meant) throws SQLException {
+        SqlRefusedException refusal = refusalOf(input);
         assertThat(refusal).hasMessageContaining(cause);
-        assertSameAsPlain(new Task.Statements(null, refusal.advice()), meant.split(";", -1));
+        assertSameAsPlain(new ChangeTask.Statements(null, refusal.advice()), meant.split(";", -1));
     }
 
     void assertNoAdvice(String script, String cause) {
-        Refusal refusal = refusalOf(scriptTask(script));
+        SqlRefusedException refusal = refusalOf(scriptTask(script));
         assertThat(refusal).hasMessageContaining(cause);
         assertThat(refusal.advice()).isEmpty();
     }
@@ -228,19 +228,19 @@ abstract class ScriptContract {
     @Test
     void options_withAnAlias_findTheTable() throws SQLException {
         assertSameAsPlain(
-                new Task.Delete("orders AS o", "o.total < 50", "old_orders"),
+                new ChangeTask.Delete("orders AS o", "o.total < 50", "old_orders"),
                 "INSERT INTO old_orders SELECT * FROM orders WHERE total < 50",
                 "DELETE FROM orders WHERE total < 50");
         assertSameAsPlain(
-                new Task.Update("items i", "price = i.price + 1", "i.id > 9"),
+                new ChangeTask.Update("items i", "price = i.price + 1", "i.id > 9"),
                 "UPDATE items SET price = price + 1 WHERE id > 9");
     }
 
     /** The names of their jobs follow from the input, so that jobs of earlier releases resume. */
     @Test
     void optionsAndStatementsWithChunk_reachTheEngineUnchanged() throws SQLException {
-        for (Task input : List.of(
-                new Task.Delete("orders", "total < 5 -- small", null),
+        for (ChangeTask input : List.of(
+                new ChangeTask.Delete("orders", "total < 5 -- small", null),
                 scriptTask(
                         "UPDATE orders  SET total = 1 WHERE {chunk};",
                         "DELETE FROM orders WHERE id = 1 AND {chunk}"))) {
@@ -274,7 +274,7 @@ abstract class ScriptContract {
     @Test
     void refusal_ofALimitInTheOptions_hasAdviceThatWorks() throws SQLException {
         assertAdviceWorks(
-                new Task.Delete("orders", "total < 50 LIMIT 10;", null),
+                new ChangeTask.Delete("orders", "total < 50 LIMIT 10;", null),
                 "only a condition",
                 "DELETE FROM orders WHERE total < 50");
     }
@@ -320,7 +320,7 @@ abstract class ScriptContract {
 
     @Test
     void atMost_whenALaterStatementMatchesMore_changesNothing() throws SQLException {
-        Task script = scriptTask("DELETE FROM orders WHERE id <= 10; DELETE FROM items WHERE id <= 100");
+        ChangeTask script = scriptTask("DELETE FROM orders WHERE id <= 10; DELETE FROM items WHERE id <= 100");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> run(script, 99L, Integer.MAX_VALUE))
                 .withMessageContainingAll("--at-most 99", "nothing was changed", "DELETE FROM items");
@@ -331,7 +331,7 @@ abstract class ScriptContract {
 
     @Test
     void atMost_whenAnEarlierStatementMakesMoreRowsMatch_stopsBeforeThem() throws SQLException {
-        Task script = scriptTask("DELETE FROM orders WHERE id <= 100;"
+        ChangeTask script = scriptTask("DELETE FROM orders WHERE id <= 100;"
                 + " DELETE FROM items WHERE order_id NOT IN (SELECT id FROM orders)");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> run(script, 100L, Integer.MAX_VALUE))
@@ -368,7 +368,7 @@ abstract class ScriptContract {
                 analyze + " orders");
     }
 
-    List<String> warnings(Task input) throws SQLException {
+    List<String> warnings(ChangeTask input) throws SQLException {
         return check(input).jobs().get(0).warnings();
     }
 }

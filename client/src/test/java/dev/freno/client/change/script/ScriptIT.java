@@ -3,7 +3,7 @@ package dev.freno.client.change.script;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import dev.freno.client.change.plan.Task;
+import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.client.change.sql.SessionSource;
 import dev.freno.lab.DatabaseAccount;
 import dev.freno.lab.DatabaseServer;
@@ -89,7 +89,7 @@ class ScriptIT extends ScriptContract {
 
     @Test
     void variable_afterAStop_keepsItsValueUntilTheScriptEnds() throws SQLException {
-        Task script = scriptTask("SET @run = UUID(); UPDATE orders SET note = @run WHERE true");
+        ChangeTask script = scriptTask("SET @run = UUID(); UPDATE orders SET note = @run WHERE true");
         assertThat(run(script, null, 0)).isFalse();
         run(script);
         assertThat(countRows("(SELECT DISTINCT note FROM orders) notes")).isOne();
@@ -140,12 +140,14 @@ class ScriptIT extends ScriptContract {
             return connection;
         };
         try {
-            Refusal adding = catchThrowableOfType(
-                    Refusal.class, () -> Script.validate(scriptTask("UPDATE orders SET total = total + 1"), sessions));
+            SqlRefusedException adding = catchThrowableOfType(
+                    SqlRefusedException.class,
+                    () -> Script.validate(scriptTask("UPDATE orders SET total = total + 1"), sessions));
             assertThat(adding).hasMessageContainingAll("no WHERE", "needs a checkpoint", "GRANT");
             assertThat(adding.advice()).isEmpty();
-            Refusal clearing = catchThrowableOfType(
-                    Refusal.class, () -> Script.validate(scriptTask("UPDATE orders SET total = 0"), sessions));
+            SqlRefusedException clearing = catchThrowableOfType(
+                    SqlRefusedException.class,
+                    () -> Script.validate(scriptTask("UPDATE orders SET total = 0"), sessions));
             assertThat(clearing.advice()).containsExactly("UPDATE orders SET total = 0 WHERE true");
         } finally {
             server.execute("DROP USER pasted_job");

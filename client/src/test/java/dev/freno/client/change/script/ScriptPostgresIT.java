@@ -2,7 +2,7 @@ package dev.freno.client.change.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.client.change.plan.Task;
+import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.client.change.sql.SessionSource;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.lab.PostgresCluster;
@@ -148,7 +148,7 @@ class ScriptPostgresIT extends ScriptContract {
                 .contains("each chunk reads all of events", "CREATE INDEX CONCURRENTLY ON events (unindexed)");
         String unused = "id NOT IN (SELECT indexed FROM events)";
         assertThat(warnings(scriptTask("DELETE FROM orders WHERE " + unused))).isEmpty();
-        assertThat(warnings(new Task.Delete("orders", unused, null)))
+        assertThat(warnings(new ChangeTask.Delete("orders", unused, null)))
                 .singleElement()
                 .asString()
                 .endsWith("plain statement: DELETE FROM orders WHERE " + unused);

@@ -73,7 +73,7 @@ public final class AlertRoutes {
         // before an error in the request body.
         buildRuleCommand(copyNotificationIntoQuery(call, new AlertmanagerNotification(new Alert("0", 0), false, "")));
         RequestBody.requireJsonContentType(call.context().request());
-        AlertmanagerNotification message = parse(call.body());
+        AlertmanagerNotification message = parseNotification(call.body());
         RouteRequest completeCall = copyNotificationIntoQuery(call, message);
         return commands.execute(completeCall, buildRuleCommand(completeCall));
     }
@@ -81,7 +81,7 @@ public final class AlertRoutes {
     /**
      * Parses an Alertmanager notification. Synchronized, because parsing a large one takes tens of megabytes of memory.
      */
-    private synchronized AlertmanagerNotification parse(Buffer body) throws RequestRejectedException {
+    private synchronized AlertmanagerNotification parseNotification(Buffer body) throws RequestRejectedException {
         return AlertmanagerNotification.parse(
                 body.getBytes(), node.moments().now().epochMillis());
     }
@@ -91,14 +91,14 @@ public final class AlertRoutes {
      * duration.
      */
     private static void rejectUnknownParameters(String target, Set<String> allowed) throws RequestRejectedException {
-        int path = RequestTarget.pathEnd(target);
+        int path = RequestTarget.indexOfPathEnd(target);
         for (String parameter :
                 target.substring(Math.min(path + 1, target.length())).split("&", -1)) {
             String name = parameter.split("=", 2)[0];
             if (!name.isEmpty() && !allowed.contains(name)) {
                 throw RequestRejectedException.badRequest(
-                        RequestRejectedException.quote(name) + " is no parameter here: there are " + STORE + " and "
-                                + FOR + ", as in /alert/archiver?store=main1&for=15m");
+                        RequestRejectedException.quoteAndTruncate(name) + " is no parameter here: there are " + STORE
+                                + " and " + FOR + ", as in /alert/archiver?store=main1&for=15m");
             }
         }
     }
@@ -114,7 +114,7 @@ public final class AlertRoutes {
                 + REASON
                 + '='
                 + URLEncoder.encode(message.reason(), StandardCharsets.UTF_8);
-        return call.withTarget(target + (target.indexOf('?') < 0 ? '?' : '&') + query);
+        return call.withPathAndQuery(target + (target.indexOf('?') < 0 ? '?' : '&') + query);
     }
 
     private RuleCommand buildRuleCommand(RouteRequest call) throws RequestRejectedException {
@@ -125,7 +125,7 @@ public final class AlertRoutes {
         String alertParameter = String.valueOf(call.queryParameter(ALERT));
         Alert alert = RuleScope.parse(alertParameter).alert();
         if (alert == null) {
-            throw RequestRejectedException.badRequest(RequestRejectedException.quote(alertParameter)
+            throw RequestRejectedException.badRequest(RequestRejectedException.quoteAndTruncate(alertParameter)
                     + " is no alert: Alertmanager sends them in the body");
         }
         if ("true".equals(call.queryParameter(OVER))) {
@@ -141,12 +141,13 @@ public final class AlertRoutes {
     private @Nullable String validateStore(@Nullable String name) throws RequestRejectedException {
         String store = RequestParameters.parseStoreName(name);
         if (store == null
-                || node.stores().all().stream()
+                || node.stores().allStores().stream()
                         .anyMatch(served -> served.key().name().equals(store)
                                 || served.state().spec().policy().fallback())) {
             return store;
         }
-        throw RequestRejectedException.badRequest("there is no store " + RequestRejectedException.quote(store));
+        throw RequestRejectedException.badRequest(
+                "there is no store " + RequestRejectedException.quoteAndTruncate(store));
     }
 
     private static Duration parseDuration(String text) throws RequestRejectedException {
@@ -159,7 +160,7 @@ public final class AlertRoutes {
                     default -> Duration.ofHours(Long.parseLong(time.group(1)));
                 };
         if (found.isZero() || found.compareTo(MAX_DURATION) > 0) {
-            throw RequestRejectedException.badRequest(RequestRejectedException.quote(text)
+            throw RequestRejectedException.badRequest(RequestRejectedException.quoteAndTruncate(text)
                     + " is not a time to hold an app: 90s, 15m, 2h, up to " + MAX_DURATION.toHours() + "h");
         }
         return found;

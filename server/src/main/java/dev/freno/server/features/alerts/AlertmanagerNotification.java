@@ -39,7 +39,7 @@ record AlertmanagerNotification(Alert alert, boolean isResolved, String reason) 
     /** Parses an Alertmanager notification, and rejects any other request body with an explanation. */
     static AlertmanagerNotification parse(byte[] body, long nowMillis) throws RequestRejectedException {
         JsonFields message = RequestBody.parseJsonObject(body);
-        String group = readString(message, "groupKey");
+        String group = readJsonStringField(message, "groupKey");
         requireValidInput(!group.isEmpty(), "there is no groupKey: this is not a message of Alertmanager");
         Set<String> firing = new LinkedHashSet<>();
         Set<String> resolved = new LinkedHashSet<>();
@@ -48,9 +48,9 @@ record AlertmanagerNotification(Alert alert, boolean isResolved, String reason) 
         List<JsonFields> alerts = message.getObjects("alerts");
         requireValidInput(alerts.size() == message.getList("alerts").size(), "an alert is not an object");
         for (JsonFields alert : alerts) {
-            String name = readString(alert.getObject("labels"), "alertname");
+            String name = readJsonStringField(alert.getObject("labels"), "alertname");
             name = name.isEmpty() ? "without a name" : sanitizeName(name);
-            if (readString(alert, "status").equals("resolved")) {
+            if (readJsonStringField(alert, "status").equals("resolved")) {
                 resolved.add(name);
                 newestResolved = Math.max(
                         newestResolved,
@@ -64,11 +64,12 @@ record AlertmanagerNotification(Alert alert, boolean isResolved, String reason) 
         // Alerts that Alertmanager's max_alerts setting has cut from the notification may still be firing.
         boolean isComplete =
                 String.valueOf(message.getOrDefault("truncatedAlerts", 0)).equals("0");
-        boolean isResolved =
-                firing.isEmpty() && isComplete && readString(message, "status").equals("resolved");
+        boolean isResolved = firing.isEmpty()
+                && isComplete
+                && readJsonStringField(message, "status").equals("resolved");
         return new AlertmanagerNotification(
                 new Alert(
-                        hashAlertGroup(readString(message, "externalURL") + '\n' + group),
+                        hashAlertGroup(readJsonStringField(message, "externalURL") + '\n' + group),
                         firing.isEmpty() ? newestResolved : oldestFiring),
                 isResolved,
                 describeAlerts(List.copyOf(firing.isEmpty() ? resolved : firing)) + (isResolved ? " is over" : ""));
@@ -81,21 +82,22 @@ record AlertmanagerNotification(Alert alert, boolean isResolved, String reason) 
     }
 
     /** Returns a string field of a JSON object, or an empty string if the field is absent. */
-    private static String readString(JsonFields object, String key) throws RequestRejectedException {
+    private static String readJsonStringField(JsonFields object, String key) throws RequestRejectedException {
         requireValidInput(
                 !object.containsKey(key) || object.getStringOrNull(key) != null,
-                RequestRejectedException.quote(key) + " is not a text");
+                RequestRejectedException.quoteAndTruncate(key) + " is not a text");
         return object.getString(key);
     }
 
     private static long readEpochMillis(JsonFields alert, String key, long fallback) throws RequestRejectedException {
-        String text = readString(alert, key);
+        String text = readJsonStringField(alert, key);
         try {
             return text.isEmpty()
                     ? fallback
                     : Math.max(0, OffsetDateTime.parse(text).toInstant().toEpochMilli());
         } catch (DateTimeException | ArithmeticException invalid) {
-            throw RequestRejectedException.badRequest(key + " is not a time: " + RequestRejectedException.quote(text));
+            throw RequestRejectedException.badRequest(
+                    key + " is not a time: " + RequestRejectedException.quoteAndTruncate(text));
         }
     }
 

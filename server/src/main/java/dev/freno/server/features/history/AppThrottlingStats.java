@@ -14,7 +14,7 @@ import java.util.Map;
  * @param allowed number of allowed checks
  * @param reasons number of refused checks by reason
  * @param hosts the hosts that caused the store's refusals, ordered by how long they throttled the app, longest first
- * @param millis total throttled time, as estimated by {@link ThrottledTime}
+ * @param millis total throttled time, as estimated by {@link ThrottledTimeEstimate}
  * @param longestMillis longest uninterrupted throttled time
  * @param byRuleMillis the part of the total time that was caused by a rule rather than by the store's state
  */

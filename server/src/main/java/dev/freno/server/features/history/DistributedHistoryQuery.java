@@ -59,7 +59,7 @@ record DistributedHistoryQuery(
     /** Builds a result from the merged history of all nodes. */
     @FunctionalInterface
     interface MergedHistoryHandler<T> {
-        T handle(HistoryMerger.MergedHistory merged) throws RequestRejectedException;
+        T handleMergedHistory(HistoryMerger.MergedHistory merged) throws RequestRejectedException;
     }
 
     /** Creates an empty accumulator that sums up how long apps were throttled within the query's time range. */
@@ -84,15 +84,15 @@ record DistributedHistoryQuery(
         }
         // Send absolute timestamps to the other nodes. Their clocks differ, so a relative time such as "one hour ago"
         // would select a different range on each node.
-        TimeSteps steps = batchQuery.steps();
+        TimeAxis steps = batchQuery.steps();
         String store = batchQuery.app() == null ? null : batchQuery.store();
         String url = path + "?format=" + NODE_FORMAT + "&from=" + steps.fromMillis() + "&to=" + endMillis + "&points="
                 + steps.count() + (batchQuery.includesHosts() ? "" : "&hosts=false")
                 + (store == null ? "" : "&store=" + URLEncoder.encode(store, StandardCharsets.UTF_8));
         List<PeerQueryClient.PeerReply> answers =
                 routes.queryOtherNodes(call, url, member -> !unreachableNodes.containsKey(member.name()));
-        return routes.runOnHistoryThread(() ->
-                handler.handle(mergeNodeHistories(history.read(batchQuery), answers, Math.min(endMillis, toMillis))));
+        return routes.runOnHistoryThread(() -> handler.handleMergedHistory(
+                mergeNodeHistories(history.readHistory(batchQuery), answers, Math.min(endMillis, toMillis))));
     }
 
     private HistoryMerger.MergedHistory mergeNodeHistories(
@@ -135,7 +135,7 @@ record DistributedHistoryQuery(
         while (from < toMillis) {
             // Align batches with the boundaries of history files, so that no file is read twice.
             long end = Math.min(from / batchMillis * batchMillis + batchMillis, Math.ceilDiv(toMillis, step) * step);
-            TimeSteps steps = new TimeSteps(from, step, Math.toIntExact((end - from) / step));
+            TimeAxis steps = new TimeAxis(from, step, Math.toIntExact((end - from) / step));
             List<HistoryMerger.HistoryGap> batchGaps = fetchMergedHistory(
                     new HistoryRecorder.HistoryQuery(query.store(), query.app(), steps, false), end, merged -> {
                         consumer.accept(merged.segment());

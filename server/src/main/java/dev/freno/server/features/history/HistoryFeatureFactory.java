@@ -3,9 +3,9 @@ package dev.freno.server.features.history;
 import static dev.freno.server.config.AccessLevel.OBSERVE;
 
 import dev.freno.core.store.StoreKey;
-import dev.freno.server.features.Feature;
 import dev.freno.server.features.FeatureContext;
 import dev.freno.server.features.FeatureFactory;
+import dev.freno.server.features.NodeFeature;
 import dev.freno.server.http.routes.RouteTable;
 import dev.freno.server.http.wire.NodeComponents;
 import dev.freno.server.net.BackgroundWorker;
@@ -24,11 +24,11 @@ import org.slf4j.LoggerFactory;
 /** The feature that records the history of stores, hosts and apps, and serves it over HTTP. */
 public final class HistoryFeatureFactory implements FeatureFactory {
     @Override
-    public Feature createFeature(FeatureContext node) {
+    public NodeFeature createFeature(FeatureContext node) {
         return new HistoryFeature(node.parts());
     }
 
-    private static final class HistoryFeature implements Feature {
+    private static final class HistoryFeature implements NodeFeature {
         private static final Logger LOG = LoggerFactory.getLogger(HistoryFeature.class);
 
         /** Time limit for the final writes at shutdown, so that a hung disk cannot keep the node from exiting. */
@@ -41,7 +41,7 @@ public final class HistoryFeatureFactory implements FeatureFactory {
          * The samplers that collect each store's worst values for the history. During a configuration reload, the map
          * also has the new stores that do not answer checks yet.
          */
-        private final Map<LiveStore, StoreSampler> samplers = Collections.synchronizedMap(new WeakHashMap<>());
+        private final Map<LiveStore, StoreMetricSampler> samplers = Collections.synchronizedMap(new WeakHashMap<>());
 
         private @Nullable HistoryRecorder history;
 
@@ -55,14 +55,14 @@ public final class HistoryFeatureFactory implements FeatureFactory {
         public @Nullable StoreListener createStoreListener(LiveStore store) {
             return isEnabled
                     ? samplers.computeIfAbsent(
-                            store, added -> new StoreSampler(added.state().spec()))
+                            store, added -> new StoreMetricSampler(added.state().spec()))
                     : null;
         }
 
-        private Map<StoreKey, StoreTimeSeries> takeSamples() {
+        private Map<StoreKey, StoreTimeSeries> sampleAllStores() {
             Map<StoreKey, StoreTimeSeries> samples = new HashMap<>();
-            for (LiveStore store : node.stores().all()) {
-                StoreSampler sampler = samplers.get(store);
+            for (LiveStore store : node.stores().allStores()) {
+                StoreMetricSampler sampler = samplers.get(store);
                 if (sampler != null) {
                     samples.put(store.key(), sampler.takeSample());
                 }
@@ -80,10 +80,10 @@ public final class HistoryFeatureFactory implements FeatureFactory {
             if (isEnabled) {
                 history = HistoryRecorder.start(
                         writer,
-                        new HistoryRecorder.SampleSources(
-                                this::takeSamples,
-                                node.counters().checkCounters().newDeltaReader(),
-                                node.group()::isLeading),
+                        new HistoryRecorder.HistoryDataSources(
+                                this::sampleAllStores,
+                                node.counters().checkCounters().newCountDeltaReader(),
+                                node.group()::isLeader),
                         node.moments(),
                         state == null ? null : state.resolve("history"),
                         node.config().historyRetention());

@@ -1,6 +1,6 @@
 package dev.freno.server.features.history;
 
-import dev.freno.server.features.history.StoreTimeSeries.TimeSeriesBudget;
+import dev.freno.server.features.history.StoreTimeSeries.TimeSeriesLimit;
 import dev.freno.server.features.history.TimeRanges.TimeRange;
 import dev.freno.server.features.history.TimeSeriesCodec.DictionaryInputStream;
 import dev.freno.server.features.history.TimeSeriesCodec.DictionaryOutputStream;
@@ -58,7 +58,7 @@ final class HistoryFileFormat {
         ByteArrayOutputStream bodies = new ByteArrayOutputStream();
         ByteArrayOutputStream headBytes = new ByteArrayOutputStream();
         DictionaryOutputStream head = new DictionaryOutputStream(headBytes);
-        TimeSteps steps = block.timeSteps();
+        TimeAxis steps = block.timeSteps();
         head.writeLong(steps.fromMillis());
         head.writeInt(Math.toIntExact(steps.stepMillis()));
         head.writeInt(steps.count());
@@ -78,7 +78,7 @@ final class HistoryFileFormat {
                 head.writeInt(body.length);
                 head.writeShort(store.getValue().checkCountsByApp().size());
                 for (String app : store.getValue().checkCountsByApp().keySet()) {
-                    head.writeText(app);
+                    head.writeDictionaryString(app);
                 }
                 bodies.write(body);
             }
@@ -109,8 +109,7 @@ final class HistoryFileFormat {
      * @param budget limits how many time series are decoded
      * @throws IOException if the file is truncated or damaged, or has another format version
      */
-    static HistorySegment read(
-            InputStream bytes, long size, HistoryRecorder.HistoryQuery query, TimeSeriesBudget budget)
+    static HistorySegment read(InputStream bytes, long size, HistoryRecorder.HistoryQuery query, TimeSeriesLimit budget)
             throws IOException {
         DataInputStream in = new DataInputStream(bytes);
         if (in.readLong() != MAGIC) {
@@ -134,7 +133,7 @@ final class HistoryFileFormat {
         }
 
         DictionaryInputStream head = new DictionaryInputStream(new ByteArrayInputStream(headBytes));
-        TimeSteps steps = new TimeSteps(head.readLong(), head.readInt(), head.readInt());
+        TimeAxis steps = new TimeAxis(head.readLong(), head.readInt(), head.readInt());
         List<TimeRange> runningRanges = new ArrayList<>();
         List<TimeRange> leaderRanges = new ArrayList<>();
         for (int i = 0; i < steps.count(); i++) {
@@ -156,7 +155,7 @@ final class HistoryFileFormat {
             int bodyLength = head.readInt();
             Set<String> apps = new HashSet<>();
             for (int more = head.readUnsignedShort(); more > 0; more--) {
-                apps.add(head.readRequiredText());
+                apps.add(head.readNonNullString());
             }
             stored.add(new StoreIndexEntry(name, bodyLength, query.matchesStore(name, apps)));
             end += bodyLength;

@@ -101,7 +101,7 @@ final class HistoryFiles implements AutoCloseable {
     }
 
     /** Opens a history file for reading, and throws {@link NoSuchFileException} if the file does not exist. */
-    InputStream open(String name) throws IOException {
+    InputStream openFile(String name) throws IOException {
         if (path != null) {
             return Files.newInputStream(path.resolve(name));
         }
@@ -119,7 +119,7 @@ final class HistoryFiles implements AutoCloseable {
     }
 
     /** Creates or atomically replaces a history file. */
-    void write(String name, byte[] bytes) throws IOException {
+    void writeFileAtomically(String name, byte[] bytes) throws IOException {
         if (path == null) {
             memory.put(name, bytes);
             return;
@@ -130,7 +130,7 @@ final class HistoryFiles implements AutoCloseable {
         Files.move(draft, path.resolve(name), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
-    void delete(String name) {
+    void deleteFile(String name) {
         memory.remove(name);
         try {
             if (path != null) {
@@ -152,7 +152,7 @@ final class HistoryFiles implements AutoCloseable {
                         .filter(other -> other.endsWith(DAMAGED_SUFFIX))
                         .sorted(Comparator.reverseOrder())
                         .skip(MAX_DAMAGED_FILES)
-                        .forEach(this::delete);
+                        .forEach(this::deleteFile);
             }
         } catch (IOException e) {
             LOG.warn("cannot set {} aside: {}", name, e.toString());

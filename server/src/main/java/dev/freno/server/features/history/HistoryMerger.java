@@ -1,7 +1,7 @@
 package dev.freno.server.features.history;
 
 import dev.freno.server.features.history.TimeRanges.TimeRange;
-import dev.freno.server.responses.MissingRange;
+import dev.freno.server.responses.MissingTimeRange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -52,7 +52,7 @@ public final class HistoryMerger {
      */
     public static MergedHistory merge(
             List<NodeHistory> responses, Map<String, String> unreachableNodes, long toMillis) {
-        TimeSteps steps = responses.getFirst().segment().timeSteps();
+        TimeAxis steps = responses.getFirst().segment().timeSteps();
         TimeRanges runningRanges = TimeRanges.NONE;
         TimeRanges leaderRanges = TimeRanges.NONE;
         for (NodeHistory node : responses) {
@@ -60,7 +60,7 @@ public final class HistoryMerger {
             leaderRanges = leaderRanges.plus(node.segment().leadershipRanges());
         }
         HistorySegment segment =
-                new HistorySegment(steps, runningRanges, leaderRanges, HistorySegment.newResultSeriesBudget(steps));
+                new HistorySegment(steps, runningRanges, leaderRanges, HistorySegment.seriesLimitForQueryResult(steps));
         for (NodeHistory node : responses) {
             node.segment().seriesByStore().forEach((name, series) -> {
                 StoreTimeSeries target = segment.seriesOfStore(name);
@@ -95,7 +95,7 @@ public final class HistoryMerger {
         for (NodeHistory node : responses) {
             recorded.subtract(node.segment().uptimeRanges())
                     .all()
-                    .forEach(span -> missing.add(new HistoryGap(node.node(), span, MissingRange.NOT_RECORDED)));
+                    .forEach(span -> missing.add(new HistoryGap(node.node(), span, MissingTimeRange.NOT_RECORDED)));
         }
         missing.removeIf(part -> part.span().length() < MIN_GAP.toMillis());
         missing.sort(Comparator.comparingLong(part -> part.span().from()));

@@ -5,7 +5,7 @@ import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.Moment;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.counters.CheckCounters.CheckCountConsumer;
-import dev.freno.server.features.history.StoreTimeSeries.TimeSeriesBudget;
+import dev.freno.server.features.history.StoreTimeSeries.TimeSeriesLimit;
 import dev.freno.server.net.BackgroundWorker;
 import dev.freno.server.net.OutageTracker;
 import java.io.IOException;
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * values and {@link #MAX_COUNTS} series of check counts (by app, store and reason). Further series are dropped. When
  * the files exceed their size limit, the oldest blocks are deleted.
  *
- * <p>Thread-safe. {@link #read} reads files, so it must not be called on an event loop.
+ * <p>Thread-safe. {@link #readHistory} reads files, so it must not be called on an event loop.
  */
 public final class HistoryRecorder implements AutoCloseable {
     /** Interval at which new history is written to disk. */
@@ -76,12 +76,12 @@ public final class HistoryRecorder implements AutoCloseable {
     public static final int TEN_SECONDS = 10_000;
 
     private final BackgroundWorker writer;
-    private final SampleSources sources;
+    private final HistoryDataSources sources;
     private final TimeSource moments;
     private final Duration retention;
     private final HistoryFiles files;
-    private final HistoryTier fineTier;
-    private final HistoryTier coarseTier;
+    private final HistoryBlockStore fineTier;
+    private final HistoryBlockStore coarseTier;
     private final OutageTracker outage = new OutageTracker();
     private long lastSampledSecond = Long.MIN_VALUE;
     private long lastSaveNanos;
@@ -103,7 +103,7 @@ public final class HistoryRecorder implements AutoCloseable {
      * @param checks reports the checks counted since the previous call
      * @param isLeader whether this node is the leader
      */
-    public record SampleSources(
+    public record HistoryDataSources(
             Supplier<Map<StoreKey, StoreTimeSeries>> stores,
             Consumer<CheckCountConsumer> checks,
             BooleanSupplier isLeader) {}
@@ -117,7 +117,7 @@ public final class HistoryRecorder implements AutoCloseable {
      *     query is much cheaper, and a query for an app also returns the metrics of the app's stores
      */
     public record HistoryQuery(
-            @Nullable String store, @Nullable String app, TimeSteps steps, boolean includesHosts) {
+            @Nullable String store, @Nullable String app, TimeAxis steps, boolean includesHosts) {
         /**
          * Returns whether a history query selects a store: the store's name must match the query, and if the query
          * names an app, that app must be among those that checked the store.
@@ -130,7 +130,7 @@ public final class HistoryRecorder implements AutoCloseable {
 
     HistoryRecorder(
             BackgroundWorker writer,
-            SampleSources sources,
+            HistoryDataSources sources,
             TimeSource moments,
             HistoryFiles files,
             Duration retention) {
@@ -139,18 +139,18 @@ public final class HistoryRecorder implements AutoCloseable {
         this.moments = moments;
         this.files = files;
         this.retention = retention;
-        this.fineTier = new HistoryTier(
+        this.fineTier = new HistoryBlockStore(
                 "seconds",
                 SECOND,
                 60,
-                HistoryRecorder::newFileSeriesBudget,
+                HistoryRecorder::seriesLimitForFile,
                 files.areInMemory() ? MAX_FINE_MEMORY_BYTES : MAX_FINE_DISK_BYTES,
                 files);
-        this.coarseTier = new HistoryTier(
+        this.coarseTier = new HistoryBlockStore(
                 "tens",
                 TEN_SECONDS,
                 120,
-                () -> new TimeSeriesBudget(MAX_METRICS, 0, MAX_COUNTS),
+                () -> new TimeSeriesLimit(MAX_METRICS, 0, MAX_COUNTS),
                 files.areInMemory() ? MAX_COARSE_MEMORY_BYTES : MAX_COARSE_DISK_BYTES,
                 files);
         Moment now = moments.now();
@@ -158,8 +158,8 @@ public final class HistoryRecorder implements AutoCloseable {
         this.retentionClockNanos = now.nanos();
     }
 
-    static TimeSeriesBudget newFileSeriesBudget() {
-        return new TimeSeriesBudget(MAX_METRICS, MAX_HOSTS, MAX_COUNTS);
+    static TimeSeriesLimit seriesLimitForFile() {
+        return new TimeSeriesLimit(MAX_METRICS, MAX_HOSTS, MAX_COUNTS);
     }
 
     /**
@@ -170,7 +170,7 @@ public final class HistoryRecorder implements AutoCloseable {
      */
     public static HistoryRecorder start(
             BackgroundWorker writer,
-            SampleSources sources,
+            HistoryDataSources sources,
             TimeSource moments,
             @Nullable Path directory,
             Duration retention) {
@@ -219,7 +219,7 @@ public final class HistoryRecorder implements AutoCloseable {
                 ? Math.max(lastSampledSecond + 1, lastFullSecond - MAX_MISSED_SECONDS + 1)
                 : lastFullSecond;
         lastSampledSecond = lastFullSecond;
-        HistorySegment sample = takeSample(new TimeSteps(first * SECOND, (lastFullSecond + 1 - first) * SECOND, 1));
+        HistorySegment sample = takeSample(new TimeAxis(first * SECOND, (lastFullSecond + 1 - first) * SECOND, 1));
         fineTier.addSample(sample);
         coarseTier.addSample(sample);
         if (now.nanos() - lastSaveNanos >= SAVE_INTERVAL.toNanos()) {
@@ -238,11 +238,11 @@ public final class HistoryRecorder implements AutoCloseable {
         }
     }
 
-    private HistorySegment takeSample(TimeSteps step) {
+    private HistorySegment takeSample(TimeAxis step) {
         TimeRanges now = TimeRanges.of(step.fromMillis(), step.endMillis());
         boolean isLeader = sources.isLeader().getAsBoolean();
         HistorySegment sample =
-                new HistorySegment(step, now, isLeader ? now : TimeRanges.NONE, TimeSeriesBudget.unlimited());
+                new HistorySegment(step, now, isLeader ? now : TimeRanges.NONE, TimeSeriesLimit.unlimited());
         sources.stores().get().forEach((store, series) -> sample.putStoreSeries(store.toString(), series));
         sources.checks().accept((app, store, reason, checks) -> {
             if (!AppName.isInternal(app)) {
@@ -277,12 +277,12 @@ public final class HistoryRecorder implements AutoCloseable {
      * Returns the part of this node's own history that the query selects. Blocks on file I/O for tens of milliseconds
      * or more.
      */
-    public HistorySegment read(HistoryQuery query) {
+    public HistorySegment readHistory(HistoryQuery query) {
         HistorySegment result = HistorySegment.empty(query.steps());
         long fineTierStartMillis = query.includesHosts() ? fineTier.oldestBlockStart(TEN_SECONDS) : Long.MAX_VALUE;
-        coarseTier.read(query, result, Long.MIN_VALUE, fineTierStartMillis);
+        coarseTier.readHistoryRange(query, result, Long.MIN_VALUE, fineTierStartMillis);
         if (query.includesHosts()) {
-            fineTier.read(query, result, fineTierStartMillis, Long.MAX_VALUE);
+            fineTier.readHistoryRange(query, result, fineTierStartMillis, Long.MAX_VALUE);
         }
         return result;
     }

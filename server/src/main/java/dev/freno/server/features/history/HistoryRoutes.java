@@ -1,7 +1,7 @@
 package dev.freno.server.features.history;
 
 import dev.freno.core.check.CheckReason;
-import dev.freno.core.check.MetricFinding;
+import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.server.counters.CheckResultCategory;
@@ -15,7 +15,7 @@ import dev.freno.server.http.wire.RequestRejectedException;
 import dev.freno.server.http.wire.RequestTarget;
 import dev.freno.server.net.JsonWriter;
 import dev.freno.server.responses.MetricHistory;
-import dev.freno.server.responses.MissingRange;
+import dev.freno.server.responses.MissingTimeRange;
 import dev.freno.server.responses.WaitingTime;
 import dev.freno.server.stores.check.LiveStore;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -88,7 +88,7 @@ public final class HistoryRoutes {
         return answerHistoryQuery(call, requestPath(call), name, null, STORE_POINTS, groupQuery -> {
             ThrottledTimeTally tally = groupQuery.newThrottledTimeTally(null);
             if (!asCsv) {
-                tallyStoreHistory(groupQuery, name, live, List.of(tally));
+                sumThrottledTimeOfStore(groupQuery, name, live, List.of(tally));
             }
             // The time series with per-host values can be large, so fetch them after the throttled times are computed,
             // to keep them in memory only briefly.
@@ -103,7 +103,7 @@ public final class HistoryRoutes {
                         live == null ? List.of() : live.state().spec().metrics();
                 return asCsv
                         ? renderer.renderStoreCsv(series)
-                        : renderer.renderStore(name, series, tally, metrics, zone);
+                        : renderer.renderStoreHistoryJson(name, series, tally, metrics, zone);
             });
         });
     }
@@ -112,14 +112,14 @@ public final class HistoryRoutes {
         String app = call.pathParameter("app");
         boolean asCsv = isCsvRequested(call);
         return answerHistoryQuery(
-                call, requestPath(call), call.longQueryParameter("store"), app, APP_POINTS, groupQuery -> {
+                call, requestPath(call), call.queryParameterOfAnyLength("store"), app, APP_POINTS, groupQuery -> {
                     Map<String, ThrottledTimeTally> tallies = new TreeMap<>();
                     if (!asCsv) {
-                        tallyAllStores(groupQuery, DistributedHistoryQuery.BATCH_STEPS_ONE_STORE, tallies);
+                        sumThrottledTimeOfAllStores(groupQuery, DistributedHistoryQuery.BATCH_STEPS_ONE_STORE, tallies);
                     }
                     return groupQuery.fetchMergedHistory(merged -> {
                         HistoryRenderer renderer = new HistoryRenderer(merged, groupQuery.toMillis());
-                        return asCsv ? renderer.renderAppCsv(app) : renderer.renderApp(app, tallies);
+                        return asCsv ? renderer.renderAppCsv(app) : renderer.renderAppHistoryJson(app, tallies);
                     });
                 });
     }
@@ -140,18 +140,18 @@ public final class HistoryRoutes {
     }
 
     @Nullable LiveStore findStore(RouteRequest call) {
-        return node.stores().find(call.pathParameter("storeType"), call.pathParameter("storeName"));
+        return node.stores().findStore(call.pathParameter("storeType"), call.pathParameter("storeName"));
     }
 
     RequestRejectedException unknownStoreError(String name) {
-        List<String> names = node.stores().all().stream()
+        List<String> names = node.stores().allStores().stream()
                 .map(store -> store.key().toString())
                 .sorted()
                 .toList();
         String examples = String.join(", ", names.subList(0, Math.min(MAX_NAMED, names.size())));
         return RequestRejectedException.withStatus(
                 HttpResponseStatus.NOT_FOUND,
-                "No store " + RequestRejectedException.quote(name) + ", but " + examples
+                "No store " + RequestRejectedException.quoteAndTruncate(name) + ", but " + examples
                         + (names.size() > MAX_NAMED ? " and " + (names.size() - MAX_NAMED) + " more" : ""));
     }
 
@@ -165,7 +165,7 @@ public final class HistoryRoutes {
     }
 
     static String requestPath(RouteRequest call) {
-        return call.target().substring(0, RequestTarget.pathEnd(call.target()));
+        return call.target().substring(0, RequestTarget.indexOfPathEnd(call.target()));
     }
 
     private static boolean isCsvRequested(RouteRequest call) throws RequestRejectedException {
@@ -200,14 +200,14 @@ public final class HistoryRoutes {
         long to = isForNode ? range.toMillis() : Math.min(range.toMillis(), now);
         long from = Math.min(range.fromMillis(), to - 1);
         int points = RequestParameters.parseCount(
-                call.queryParameter("points"), defaultPoints, TimeSteps.MAX_POINTS, "a number of points");
+                call.queryParameter("points"), defaultPoints, TimeAxis.MAX_POINTS, "a number of points");
         HistoryRecorder.HistoryQuery query = new HistoryRecorder.HistoryQuery(
-                store, app, TimeSteps.coveringRange(from, to, points), !"false".equals(call.queryParameter("hosts")));
+                store, app, TimeAxis.coveringRange(from, to, points), !"false".equals(call.queryParameter("hosts")));
         if (isForNode) {
             return routes.runOnHistoryThread(() -> new HttpAnswer(
                     HttpResponseStatus.OK.code(),
                     BYTES,
-                    Buffer.buffer(localHistory.read(query).serialize())));
+                    Buffer.buffer(localHistory.readHistory(query).serialize())));
         }
         long keptFrom = Math.max(from, to - localHistory.retention().toMillis());
         boolean isLong = to - keptFrom > MAX_SHORT_RANGE.toMillis();
@@ -231,14 +231,14 @@ public final class HistoryRoutes {
      * Scans the history of one store to sum up how long each app was throttled, and returns the time ranges for which
      * data is missing.
      */
-    static List<HistoryMerger.HistoryGap> tallyStoreHistory(
+    static List<HistoryMerger.HistoryGap> sumThrottledTimeOfStore(
             DistributedHistoryQuery groupQuery, String name, @Nullable LiveStore live, List<ThrottledTimeTally> tallies)
             throws RequestRejectedException {
         Set<String> watchOnly = watchOnlyMetrics(live);
         return groupQuery.scanInBatches(DistributedHistoryQuery.BATCH_STEPS_ONE_STORE, segment -> {
             StoreTimeSeries series = segment.seriesOfStore(name);
             series.setWatchOnlyMetrics(watchOnly);
-            tallies.forEach(tally -> tally.accumulate(segment.timeSteps(), series));
+            tallies.forEach(tally -> tally.addHistory(segment.timeSteps(), series));
         });
     }
 
@@ -246,11 +246,11 @@ public final class HistoryRoutes {
      * Scans the history of all stores that match the query, to sum up for each store how long each app was throttled.
      * Returns the time ranges for which data is missing.
      */
-    List<HistoryMerger.HistoryGap> tallyAllStores(
+    List<HistoryMerger.HistoryGap> sumThrottledTimeOfAllStores(
             DistributedHistoryQuery groupQuery, int batchSteps, Map<String, ThrottledTimeTally> tallies)
             throws RequestRejectedException {
         Map<String, Set<String>> watchOnly = new HashMap<>();
-        node.stores().all().forEach(store -> watchOnly.put(store.key().toString(), watchOnlyMetrics(store)));
+        node.stores().allStores().forEach(store -> watchOnly.put(store.key().toString(), watchOnlyMetrics(store)));
         return groupQuery.scanInBatches(batchSteps, segment -> {
             segment.seriesByStore()
                     .keySet()
@@ -260,17 +260,17 @@ public final class HistoryRoutes {
             tallies.forEach((name, tally) -> {
                 StoreTimeSeries series = segment.seriesOfStore(name);
                 series.setWatchOnlyMetrics(watchOnly.getOrDefault(name, Set.of()));
-                tally.accumulate(segment.timeSteps(), series);
+                tally.addHistory(segment.timeSteps(), series);
             });
         });
     }
 
     /** One time series of a history response, rendered as a JSON array or as a CSV column. */
-    private record OutputSeries(String key, String column, IntFunction<@Nullable Object> at) {}
+    private record ResponseTimeSeries(String key, String column, IntFunction<@Nullable Object> at) {}
 
     /** Renders the merged history of all freno nodes as a JSON or CSV response. */
     private record HistoryRenderer(HistoryMerger.MergedHistory merged, long toMillis) {
-        private TimeSteps timeSteps() {
+        private TimeAxis timeSteps() {
             return merged.segment().timeSteps();
         }
 
@@ -281,7 +281,7 @@ public final class HistoryRoutes {
          * @param specs the store's currently configured metrics, which provide the units
          * @param zone time zone for the summary text
          */
-        HttpAnswer renderStore(
+        HttpAnswer renderStoreHistoryJson(
                 String name, StoreTimeSeries store, ThrottledTimeTally tally, List<MetricSpec> specs, ZoneId zone) {
             String shortName = name.substring(name.indexOf('/') + 1);
             Function<String, @Nullable String> units = metric -> specs.stream()
@@ -289,7 +289,7 @@ public final class HistoryRoutes {
                     .findFirst()
                     .map(MetricSpec::unit)
                     .orElse(null);
-            JsonWriter json = beginResponse("Store", name)
+            JsonWriter json = beginJsonResponse("Store", name)
                     .put(
                             "Summary",
                             HistorySummary.summarize(shortName, timeSteps(), store, tally, toMillis, zone, units))
@@ -308,7 +308,7 @@ public final class HistoryRoutes {
             List<MetricHistory> metrics = new ArrayList<>();
             store.seriesByMetric()
                     .forEach((metric, findings) -> metrics.add(toMetricHistory(metric, units.apply(metric), findings)));
-            MetricHistory.writeAll(json, metrics);
+            MetricHistory.writeJsonArray(json, metrics);
             json.openArray("Hosts");
             store.seriesByHost().forEach((host, values) -> {
                 json.openObject().put("Name", host.host()).put("Metric", host.metric());
@@ -324,7 +324,7 @@ public final class HistoryRoutes {
         }
 
         HttpAnswer renderStoreCsv(StoreTimeSeries store) {
-            List<OutputSeries> columns = new ArrayList<>();
+            List<ResponseTimeSeries> columns = new ArrayList<>();
             store.seriesByMetric()
                     .forEach((metric, findings) ->
                             columns.addAll(toCsvColumns(toMetricHistory(metric, null, findings))));
@@ -339,16 +339,16 @@ public final class HistoryRoutes {
                         CheckResultCategory.REFUSED_BY_STORE));
             });
             CsvResponse csv = new CsvResponse(
-                    Stream.concat(Stream.of("Time"), columns.stream().map(OutputSeries::column))
+                    Stream.concat(Stream.of("Time"), columns.stream().map(ResponseTimeSeries::column))
                             .toList());
             addCsvRows(csv, List.of(), columns);
-            return csv.toAnswer();
+            return csv.toHttpAnswer();
         }
 
         /** Renders the history of one app's checks on each store as JSON. */
-        HttpAnswer renderApp(String app, Map<String, ThrottledTimeTally> tallies) {
-            JsonWriter json =
-                    writeSeries(beginResponse("App", app), timestampSeries()).openArray("Stores");
+        HttpAnswer renderAppHistoryJson(String app, Map<String, ThrottledTimeTally> tallies) {
+            JsonWriter json = writeSeries(beginJsonResponse("App", app), timestampSeries())
+                    .openArray("Stores");
             merged.segment().seriesByStore().forEach((name, store) -> {
                 Map<CheckReason, int[]> checks = store.checkCountsByApp().getOrDefault(app, Map.of());
                 ThrottledTimeTally tally = tallies.get(name);
@@ -371,41 +371,42 @@ public final class HistoryRoutes {
                             csv,
                             List.of(name),
                             checkCountSeries(store.checkCountsByApp().getOrDefault(app, Map.of()))));
-            return csv.toAnswer();
+            return csv.toHttpAnswer();
         }
 
         /**
          * Adds one CSV row for each time step of the history: the timestamp, constant cells such as the store's name,
          * and the value of each time series.
          */
-        private void addCsvRows(CsvResponse csv, List<String> fixedCells, List<OutputSeries> columns) {
+        private void addCsvRows(CsvResponse csv, List<String> fixedCells, List<ResponseTimeSeries> columns) {
             for (int i = 0; i < timeSteps().count(); i++) {
                 List<@Nullable Object> line = new ArrayList<>();
                 line.add(Instant.ofEpochMilli(timeSteps().stepStartMillis(i)));
                 line.addAll(fixedCells);
-                for (OutputSeries column : columns) {
+                for (ResponseTimeSeries column : columns) {
                     line.add(column.at().apply(i));
                 }
                 csv.addRow(line);
             }
         }
 
-        private OutputSeries timestampSeries() {
-            return new OutputSeries("Times", "", timeSteps()::stepStartMillis);
+        private ResponseTimeSeries timestampSeries() {
+            return new ResponseTimeSeries("Times", "", timeSteps()::stepStartMillis);
         }
 
         /**
          * Returns the time series of one metric for a history response: the value, threshold, load, host and status at
          * the worst moment of each time step. Steps without data are null.
          */
-        private MetricHistory toMetricHistory(String name, @Nullable String unit, @Nullable MetricFinding[] findings) {
+        private MetricHistory toMetricHistory(
+                String name, @Nullable String unit, @Nullable MetricCheckResult[] findings) {
             List<@Nullable Double> values = new ArrayList<>();
             List<@Nullable Double> thresholds = new ArrayList<>();
             List<@Nullable Double> loads = new ArrayList<>();
             List<@Nullable String> hosts = new ArrayList<>();
             List<@Nullable String> reasons = new ArrayList<>();
             for (int i = 0; i < timeSteps().count(); i++) {
-                MetricFinding finding = findings[i];
+                MetricCheckResult finding = findings[i];
                 values.add(finding == null ? null : valueIfMeasured(finding, finding.value()));
                 thresholds.add(finding == null ? null : roundForDisplay(finding.threshold()));
                 loads.add(finding == null ? null : valueIfMeasured(finding, finding.roundedLoad()));
@@ -415,21 +416,21 @@ public final class HistoryRoutes {
             return new MetricHistory(name, unit, values, thresholds, loads, hosts, reasons);
         }
 
-        private static List<OutputSeries> toCsvColumns(MetricHistory metric) {
+        private static List<ResponseTimeSeries> toCsvColumns(MetricHistory metric) {
             return List.of(
-                    new OutputSeries("", metric.name(), metric.values()::get),
-                    new OutputSeries("", metric.name() + " threshold", metric.thresholds()::get),
-                    new OutputSeries("", metric.name() + " load", metric.loads()::get),
-                    new OutputSeries("", metric.name() + " host", metric.hosts()::get),
-                    new OutputSeries("", metric.name() + " reason", metric.reasons()::get));
+                    new ResponseTimeSeries("", metric.name(), metric.values()::get),
+                    new ResponseTimeSeries("", metric.name() + " threshold", metric.thresholds()::get),
+                    new ResponseTimeSeries("", metric.name() + " load", metric.loads()::get),
+                    new ResponseTimeSeries("", metric.name() + " host", metric.hosts()::get),
+                    new ResponseTimeSeries("", metric.name() + " reason", metric.reasons()::get));
         }
 
-        private static @Nullable Double valueIfMeasured(MetricFinding finding, double value) {
+        private static @Nullable Double valueIfMeasured(MetricCheckResult finding, double value) {
             return finding.reason().hasValue() ? roundForDisplay(value) : null;
         }
 
-        private static OutputSeries hostSeries(StoreTimeSeries.HostMetric host, float[] values) {
-            return new OutputSeries("Values", host.host() + " " + host.metric(), i -> roundForDisplay(values[i]));
+        private static ResponseTimeSeries hostSeries(StoreTimeSeries.HostMetric host, float[] values) {
+            return new ResponseTimeSeries("Values", host.host() + " " + host.metric(), i -> roundForDisplay(values[i]));
         }
 
         private static @Nullable Double roundForDisplay(double value) {
@@ -440,14 +441,14 @@ public final class HistoryRoutes {
          * Splits an app's check counts into three time series: allowed, refused by a rule, and refused because of the
          * store's state, such as replication lag.
          */
-        private List<OutputSeries> checkCountSeries(Map<CheckReason, int[]> checks) {
+        private List<ResponseTimeSeries> checkCountSeries(Map<CheckReason, int[]> checks) {
             return List.of(
                     sumCheckCounts("Allowed", "", checks, CheckResultCategory.ALLOWED),
                     sumCheckCounts("RefusedByRule", "", checks, CheckResultCategory.REFUSED_BY_RULE),
                     sumCheckCounts("RefusedByStore", "", checks, CheckResultCategory.REFUSED_BY_STORE));
         }
 
-        private OutputSeries sumCheckCounts(
+        private ResponseTimeSeries sumCheckCounts(
                 String key, String column, Map<CheckReason, int[]> checks, CheckResultCategory... answers) {
             long[] sum = new long[timeSteps().count()];
             checks.forEach((reason, counts) -> {
@@ -455,10 +456,10 @@ public final class HistoryRoutes {
                     Arrays.setAll(sum, i -> sum[i] + counts[i]);
                 }
             });
-            return new OutputSeries(key, column, i -> sum[i]);
+            return new ResponseTimeSeries(key, column, i -> sum[i]);
         }
 
-        private JsonWriter beginResponse(String key, String name) {
+        private JsonWriter beginJsonResponse(String key, String name) {
             return JsonWriter.startObject()
                     .put(key, name)
                     .put("From", Instant.ofEpochMilli(timeSteps().fromMillis()))
@@ -466,7 +467,7 @@ public final class HistoryRoutes {
                     .put("StepMillis", timeSteps().stepMillis());
         }
 
-        private JsonWriter writeSeries(JsonWriter json, OutputSeries series) {
+        private JsonWriter writeSeries(JsonWriter json, ResponseTimeSeries series) {
             json.openArray(series.key());
             for (int i = 0; i < timeSteps().count(); i++) {
                 json.add(series.at().apply(i));
@@ -475,14 +476,14 @@ public final class HistoryRoutes {
         }
 
         private HttpAnswer finishResponseWithGaps(JsonWriter json) {
-            MissingRange.writeAll(json, toMissingRanges(merged.missing()));
+            MissingTimeRange.writeJsonArray(json, toMissingRanges(merged.missing()));
             return HttpAnswer.json(json);
         }
     }
 
-    static List<MissingRange> toMissingRanges(List<HistoryMerger.HistoryGap> gaps) {
+    static List<MissingTimeRange> toMissingRanges(List<HistoryMerger.HistoryGap> gaps) {
         return gaps.stream()
-                .map(gap -> MissingRange.of(
+                .map(gap -> MissingTimeRange.of(
                         gap.node(), gap.span().from(), gap.span().to(), gap.reason()))
                 .toList();
     }

@@ -1,6 +1,6 @@
 package dev.freno.server.features.history;
 
-import dev.freno.server.features.history.StoreTimeSeries.TimeSeriesBudget;
+import dev.freno.server.features.history.StoreTimeSeries.TimeSeriesLimit;
 import dev.freno.server.features.history.TimeRanges.TimeRange;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -28,13 +28,13 @@ public final class HistorySegment {
     private static final int MAGIC = 0x66687331;
     private static final int MAX_SPANS = 100_000;
 
-    private final TimeSteps steps;
-    private final TimeSeriesBudget budget;
+    private final TimeAxis steps;
+    private final TimeSeriesLimit budget;
     private final SortedMap<String, StoreTimeSeries> stores = new TreeMap<>();
     private TimeRanges uptimeRanges;
     private TimeRanges leadershipRanges;
 
-    HistorySegment(TimeSteps steps, TimeRanges uptimeRanges, TimeRanges leadershipRanges, TimeSeriesBudget budget) {
+    HistorySegment(TimeAxis steps, TimeRanges uptimeRanges, TimeRanges leadershipRanges, TimeSeriesLimit budget) {
         this.steps = steps;
         this.uptimeRanges = uptimeRanges;
         this.leadershipRanges = leadershipRanges;
@@ -42,24 +42,24 @@ public final class HistorySegment {
     }
 
     /** Creates an empty result for a history query. */
-    static HistorySegment empty(TimeSteps steps) {
-        return new HistorySegment(steps, TimeRanges.NONE, TimeRanges.NONE, newResultSeriesBudget(steps));
+    static HistorySegment empty(TimeAxis steps) {
+        return new HistorySegment(steps, TimeRanges.NONE, TimeRanges.NONE, seriesLimitForQueryResult(steps));
     }
 
     /**
      * Returns how many time series the result of a history query may hold. A query with fewer data points per series
      * may hold more series, so that the maximum memory use stays about the same.
      */
-    static TimeSeriesBudget newResultSeriesBudget(TimeSteps steps) {
-        double scale = Math.max(1, (double) TimeSteps.MAX_POINTS / steps.count());
-        return new TimeSeriesBudget(
+    static TimeSeriesLimit seriesLimitForQueryResult(TimeAxis steps) {
+        double scale = Math.max(1, (double) TimeAxis.MAX_POINTS / steps.count());
+        return new TimeSeriesLimit(
                 (int) Math.min(50 * scale, HistoryRecorder.MAX_METRICS),
                 (int) Math.min(300 * scale, HistoryRecorder.MAX_HOSTS),
                 (int) Math.min(1_200 * scale, HistoryRecorder.MAX_COUNTS));
     }
 
     /** Returns the time axis (start, resolution and number of data points) that all series of this history share. */
-    public TimeSteps timeSteps() {
+    public TimeAxis timeSteps() {
         return steps;
     }
 
@@ -113,7 +113,7 @@ public final class HistorySegment {
         long to = Math.min(toMillis, steps.endMillis());
         uptimeRanges = uptimeRanges.plus(other.uptimeRanges.intersect(TimeRanges.of(from, to)));
         leadershipRanges = leadershipRanges.plus(other.leadershipRanges.intersect(TimeRanges.of(from, to)));
-        TimeSteps otherSteps = other.steps;
+        TimeAxis otherSteps = other.steps;
         other.stores.forEach((name, series) -> {
             StoreTimeSeries target = seriesOfStore(name);
             for (int i = 0; i < otherSteps.count(); i++) {
@@ -171,7 +171,7 @@ public final class HistorySegment {
      * @param expected the time steps that were requested
      * @throws IOException if the response is malformed or has other time steps
      */
-    public static HistorySegment deserialize(byte[] bytes, TimeSteps expected) throws IOException {
+    public static HistorySegment deserialize(byte[] bytes, TimeAxis expected) throws IOException {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
         if (in.readInt() != MAGIC
                 || in.readLong() != expected.fromMillis()
@@ -179,8 +179,8 @@ public final class HistorySegment {
                 || in.readInt() != expected.count()) {
             throw new IOException("it is no answer to this question");
         }
-        HistorySegment segment =
-                new HistorySegment(expected, readTimeRanges(in), readTimeRanges(in), newResultSeriesBudget(expected));
+        HistorySegment segment = new HistorySegment(
+                expected, readTimeRanges(in), readTimeRanges(in), seriesLimitForQueryResult(expected));
         for (int left = in.readInt(); left > 0; left--) {
             String name = in.readUTF();
             int length = in.readInt();

@@ -1,6 +1,6 @@
 package dev.freno.server.features.history;
 
-import dev.freno.core.check.MetricFinding;
+import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.server.events.EventText;
 import java.math.BigDecimal;
@@ -19,7 +19,7 @@ public final class HistorySummary {
     private static final int MAX_NAMED = 4;
     private static final long MINUTE = 60_000;
 
-    private final TimeSteps steps;
+    private final TimeAxis steps;
     private final ThrottledTimeTally tally;
     private final long toMillis;
     private final DateTimeFormatter clock;
@@ -29,10 +29,10 @@ public final class HistorySummary {
     /**
      * The state of a store's worst metric, such as its highest lag, in the time step that starts at {@code atMillis}.
      */
-    private record WorstMetricState(long atMillis, MetricFinding finding) {}
+    private record WorstMetricState(long atMillis, MetricCheckResult finding) {}
 
     private HistorySummary(
-            TimeSteps steps,
+            TimeAxis steps,
             ThrottledTimeTally tally,
             long toMillis,
             ZoneId zone,
@@ -61,7 +61,7 @@ public final class HistorySummary {
      */
     public static String summarize(
             String name,
-            TimeSteps steps,
+            TimeAxis steps,
             StoreTimeSeries store,
             ThrottledTimeTally tally,
             long toMillis,
@@ -83,7 +83,7 @@ public final class HistorySummary {
     private String describeStore(String name, StoreTimeSeries store) {
         List<WorstMetricState> recorded = new ArrayList<>();
         for (int i = 0; i < steps.count(); i++) {
-            MetricFinding worst = store.worstMetricState(i);
+            MetricCheckResult worst = store.worstMetricState(i);
             if (worst != null) {
                 recorded.add(new WorstMetricState(steps.stepStartMillis(i), worst));
             }
@@ -137,9 +137,9 @@ public final class HistorySummary {
         List<WorstMetricState> withoutValue = refused.stream()
                 .filter(step -> !step.finding.reason().hasValue())
                 .toList();
-        long withoutValueMillis = Math.min(withoutValue.size() * steps.stepMillis(), tally.missingValueMillis());
+        long withoutValueMillis = Math.min(withoutValue.size() * steps.stepMillis(), tally.millisWithoutMetricValue());
         String worst = measured.stream()
-                .reduce((one, other) -> StoreTimeSeries.isWorse(other.finding, one.finding) ? other : one)
+                .reduce((one, other) -> StoreTimeSeries.isWorseMetricState(other.finding, one.finding) ? other : one)
                 .map(this::describeWorstValue)
                 .orElse("");
         return worst.isEmpty() || withoutValueMillis >= MINUTE
@@ -148,14 +148,14 @@ public final class HistorySummary {
     }
 
     private String describeWorstValue(WorstMetricState worst) {
-        MetricFinding finding = worst.finding;
+        MetricCheckResult finding = worst.finding;
         return " The worst was " + finding.host() + " at " + formatTime(worst.atMillis) + ": "
                 + formatValueWithUnit(finding.value(), finding) + metricNameSuffix(finding) + ", the threshold is "
                 + formatValueWithUnit(finding.threshold(), finding) + ".";
     }
 
     private String describeMissingValue(WorstMetricState first, long millis) {
-        MetricFinding finding = first.finding;
+        MetricCheckResult finding = first.finding;
         return (finding.host() == null
                         ? " No host counted"
                         : " " + finding.host() + " had no value" + metricNameSuffix(finding))
@@ -168,7 +168,7 @@ public final class HistorySummary {
      * Returns the words that name a metric in the history summary, such as " of lag", or an empty string for a store's
      * unnamed default metric.
      */
-    private static String metricNameSuffix(MetricFinding finding) {
+    private static String metricNameSuffix(MetricCheckResult finding) {
         return finding.metric().equals(MetricSpec.DEFAULT_NAME) ? "" : " of " + finding.metric();
     }
 
@@ -179,7 +179,7 @@ public final class HistorySummary {
         return named.isEmpty() ? last : String.join(", ", named) + " and " + last;
     }
 
-    private String formatValueWithUnit(double value, MetricFinding finding) {
+    private String formatValueWithUnit(double value, MetricCheckResult finding) {
         String unit = units.apply(finding.metric());
         return unit == null
                 ? BigDecimal.valueOf(StoreTimeSeries.roundForDisplay(value))

@@ -1,7 +1,7 @@
 package dev.freno.server.features.history;
 
 import dev.freno.core.check.CheckReason;
-import dev.freno.core.check.MetricFinding;
+import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.store.InstanceKey;
 import java.math.BigDecimal;
 import java.math.MathContext;
@@ -24,8 +24,8 @@ public final class StoreTimeSeries {
     private static final MathContext DIGITS = new MathContext(4);
 
     private final int steps;
-    private final TimeSeriesBudget budget;
-    private final Map<String, @Nullable MetricFinding[]> metrics = new LinkedHashMap<>();
+    private final TimeSeriesLimit budget;
+    private final Map<String, @Nullable MetricCheckResult[]> metrics = new LinkedHashMap<>();
     private final Map<HostMetric, float[]> hosts = new LinkedHashMap<>();
     private final Map<String, Map<CheckReason, int[]>> apps = new LinkedHashMap<>();
     private Set<String> watchOnlyMetrics = Set.of();
@@ -37,7 +37,7 @@ public final class StoreTimeSeries {
      * Limits the memory use of a history file or query result, by counting how many more time series may be created.
      * All stores share one budget. Once the budget is used up, new series are dropped.
      */
-    static final class TimeSeriesBudget {
+    static final class TimeSeriesLimit {
         private int metrics;
         private int hosts;
         private int counts;
@@ -49,32 +49,32 @@ public final class StoreTimeSeries {
          * @param hosts maximum number of series of host values, one for each host and metric
          * @param counts maximum number of series of check counts, one for each app, store and reason
          */
-        TimeSeriesBudget(int metrics, int hosts, int counts) {
+        TimeSeriesLimit(int metrics, int hosts, int counts) {
             this.metrics = metrics;
             this.hosts = hosts;
             this.counts = counts;
         }
 
         /** Returns an unlimited budget of time series, for data whose size is already limited by its source. */
-        static TimeSeriesBudget unlimited() {
-            return new TimeSeriesBudget(Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE);
+        static TimeSeriesLimit unlimited() {
+            return new TimeSeriesLimit(Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE);
         }
     }
 
-    StoreTimeSeries(int steps, TimeSeriesBudget budget) {
+    StoreTimeSeries(int steps, TimeSeriesLimit budget) {
         this.steps = steps;
         this.budget = budget;
     }
 
     static StoreTimeSeries ofOneTimeStep() {
-        return new StoreTimeSeries(1, TimeSeriesBudget.unlimited());
+        return new StoreTimeSeries(1, TimeSeriesLimit.unlimited());
     }
 
     /**
      * Returns the time series of the store's metrics, by metric name in configuration order. Each element holds the
      * metric's worst state (value, threshold and host) in one time step, or null if the step has no data.
      */
-    public Map<String, @Nullable MetricFinding[]> seriesByMetric() {
+    public Map<String, @Nullable MetricCheckResult[]> seriesByMetric() {
         return Collections.unmodifiableMap(metrics);
     }
 
@@ -97,7 +97,7 @@ public final class StoreTimeSeries {
      * Returns the state of the store's worst metric in a time step, or null if the step has no data. Metrics that are
      * only monitored and never refuse writes are ignored.
      */
-    @Nullable MetricFinding worstMetricState(int step) {
+    @Nullable MetricCheckResult worstMetricState(int step) {
         return worstMetricState(step, "");
     }
 
@@ -107,13 +107,13 @@ public final class StoreTimeSeries {
      *
      * @param ignoredMetric name of the metric to ignore; empty to ignore none
      */
-    @Nullable MetricFinding worstMetricState(int step, String ignoredMetric) {
-        MetricFinding worst = null;
-        for (Map.Entry<String, @Nullable MetricFinding[]> metric : metrics.entrySet()) {
-            MetricFinding found = metric.getValue()[step];
+    @Nullable MetricCheckResult worstMetricState(int step, String ignoredMetric) {
+        MetricCheckResult worst = null;
+        for (Map.Entry<String, @Nullable MetricCheckResult[]> metric : metrics.entrySet()) {
+            MetricCheckResult found = metric.getValue()[step];
             if (!metric.getKey().equals(ignoredMetric)
                     && !watchOnlyMetrics.contains(metric.getKey())
-                    && isWorse(found, worst)) {
+                    && isWorseMetricState(found, worst)) {
                 worst = found;
             }
         }
@@ -125,7 +125,7 @@ public final class StoreTimeSeries {
      * worse than any measured value, and measured values are compared relative to their thresholds.
      * {@code NOT_COLLECTED_YET} is never worse than another state, because it shows nothing about the store's health.
      */
-    static boolean isWorse(@Nullable MetricFinding one, @Nullable MetricFinding other) {
+    static boolean isWorseMetricState(@Nullable MetricCheckResult one, @Nullable MetricCheckResult other) {
         if (one == null || other == null) {
             return one != null;
         }
@@ -141,7 +141,7 @@ public final class StoreTimeSeries {
      * Returns whether the history counts a metric's state as time in which the store refused writes. The state
      * {@code NOT_COLLECTED_YET}, before the first probe, does not count.
      */
-    static boolean refusesWrites(@Nullable MetricFinding finding) {
+    static boolean refusesWrites(@Nullable MetricCheckResult finding) {
         return finding != null
                 && finding.reason() != CheckReason.OK
                 && finding.reason() != CheckReason.NOT_COLLECTED_YET;
@@ -176,14 +176,14 @@ public final class StoreTimeSeries {
     }
 
     /** Records a metric's state (value, threshold and host) for a time step. Each step keeps only its worst state. */
-    void addDataPoint(int step, MetricFinding finding) {
-        @Nullable MetricFinding[] series = metrics.get(finding.metric());
+    void addDataPoint(int step, MetricCheckResult finding) {
+        @Nullable MetricCheckResult[] series = metrics.get(finding.metric());
         if (series == null && budget.metrics > 0) {
             budget.metrics--;
-            series = new @Nullable MetricFinding[steps];
+            series = new @Nullable MetricCheckResult[steps];
             metrics.put(finding.metric(), series);
         }
-        if (series != null && isWorse(finding, series[step])) {
+        if (series != null && isWorseMetricState(finding, series[step])) {
             series[step] = finding;
         }
     }
@@ -221,8 +221,8 @@ public final class StoreTimeSeries {
      * the worse value of each series.
      */
     void mergeMetricValues(int step, StoreTimeSeries other, int from) {
-        for (@Nullable MetricFinding[] findings : other.metrics.values()) {
-            MetricFinding finding = findings[from];
+        for (@Nullable MetricCheckResult[] findings : other.metrics.values()) {
+            MetricCheckResult finding = findings[from];
             if (finding != null) {
                 addDataPoint(step, finding);
             }

@@ -1,7 +1,7 @@
 package dev.freno.server.features.history;
 
 import dev.freno.core.check.CheckReason;
-import dev.freno.core.check.MetricFinding;
+import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreSpec;
@@ -99,8 +99,8 @@ public final class ThresholdSimulation {
 
     /** Applies the simulated threshold to the next time step. */
     SimulatedStep simulateTimeStep(StoreTimeSeries store, int step, long stepMillis) {
-        @Nullable MetricFinding[] findings = store.seriesByMetric().get(metric.name());
-        MetricFinding finding = findings == null ? null : findings[step];
+        @Nullable MetricCheckResult[] findings = store.seriesByMetric().get(metric.name());
+        MetricCheckResult finding = findings == null ? null : findings[step];
         if (finding == null) {
             return SimulatedStep.AS_IT_WAS;
         }
@@ -113,7 +113,7 @@ public final class ThresholdSimulation {
         boolean isHigh = equalsSimulatedThreshold(latestThreshold)
                 ? isThresholdExceeded(finding.reason())
                 : exceedsSimulatedThreshold(finding);
-        MetricFinding other = store.worstMetricState(step, metric.name());
+        MetricCheckResult other = store.worstMetricState(step, metric.name());
         boolean isHighElsewhere = other != null && isThresholdExceeded(other.reason());
         boolean refused = !metric.watchOnly()
                 && (isThresholdExceeded(finding.reason()) || finding.reason() == CheckReason.RECOVERING);
@@ -137,8 +137,8 @@ public final class ThresholdSimulation {
      * overload, this metric decides when the store allows writes again.
      */
     private double firstMetricValue(StoreTimeSeries store, int step) {
-        @Nullable MetricFinding[] findings = store.seriesByMetric().get(firstMetric);
-        MetricFinding finding = findings == null ? null : findings[step];
+        @Nullable MetricCheckResult[] findings = store.seriesByMetric().get(firstMetric);
+        MetricCheckResult finding = findings == null ? null : findings[step];
         return finding == null || !finding.reason().hasValue() ? Double.NaN : finding.value();
     }
 
@@ -146,7 +146,7 @@ public final class ThresholdSimulation {
         return reason == CheckReason.THRESHOLD_EXCEEDED || reason == CheckReason.THRESHOLD_AHEAD;
     }
 
-    private boolean exceedsSimulatedThreshold(MetricFinding finding) {
+    private boolean exceedsSimulatedThreshold(MetricCheckResult finding) {
         if (finding.value() > threshold) {
             return true;
         }

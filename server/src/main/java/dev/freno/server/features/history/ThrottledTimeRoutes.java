@@ -42,8 +42,8 @@ public final class ThrottledTimeRoutes {
     public HttpAnswer listThrottledApps(RouteRequest call) throws RequestRejectedException {
         return history.answerHistoryQuery(call, HistoryRoutes.requestPath(call), null, null, 1, groupQuery -> {
             Map<String, ThrottledTimeTally> tallies = new TreeMap<>();
-            List<HistoryMerger.HistoryGap> gaps =
-                    history.tallyAllStores(groupQuery, DistributedHistoryQuery.BATCH_STEPS_ALL_STORES, tallies);
+            List<HistoryMerger.HistoryGap> gaps = history.sumThrottledTimeOfAllStores(
+                    groupQuery, DistributedHistoryQuery.BATCH_STEPS_ALL_STORES, tallies);
             return routes.runOnHistoryThread(() -> {
                 List<WaitingApp> apps = new ArrayList<>();
                 tallies.forEach((store, tally) -> tally.throttledApps()
@@ -76,7 +76,7 @@ public final class ThrottledTimeRoutes {
                         wanted == null || wanted.isEmpty() || spec.name().equals(wanted))
                 .findFirst()
                 .orElseThrow(() -> RequestRejectedException.badRequest(
-                        RequestRejectedException.quote(String.valueOf(wanted)) + " is no metric of "
+                        RequestRejectedException.quoteAndTruncate(String.valueOf(wanted)) + " is no metric of "
                                 + name + ", which has "
                                 + String.join(
                                         ", ",
@@ -90,7 +90,7 @@ public final class ThrottledTimeRoutes {
             ThrottledTimeTally recorded = groupQuery.newThrottledTimeTally(null);
             ThrottledTimeTally simulated = groupQuery.newThrottledTimeTally(simulation);
             List<HistoryMerger.HistoryGap> gaps =
-                    HistoryRoutes.tallyStoreHistory(groupQuery, name, live, List.of(recorded, simulated));
+                    HistoryRoutes.sumThrottledTimeOfStore(groupQuery, name, live, List.of(recorded, simulated));
             ThresholdSimulationResult result =
                     ThresholdSimulationResult.of(recorded.throttledApps(), simulated.throttledApps(), simulation);
             Long knownFrom = recorded.firstRecordMillis();

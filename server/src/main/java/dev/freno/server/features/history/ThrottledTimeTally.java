@@ -1,7 +1,7 @@
 package dev.freno.server.features.history;
 
 import dev.freno.core.check.CheckReason;
-import dev.freno.core.check.MetricFinding;
+import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.counters.CheckResultCategory;
 import java.util.Comparator;
@@ -22,14 +22,14 @@ public final class ThrottledTimeTally {
     private final long fromMillis;
     private final long toMillis;
     private final @Nullable ThresholdSimulation simulation;
-    private final Map<String, AppTotals> apps = new HashMap<>();
+    private final Map<String, AppThrottlingTotals> apps = new HashMap<>();
     private long firstRecordMillis = Long.MAX_VALUE;
     private long refusedMillis;
     private long missingValueMillis;
 
     /** The running totals of one app's checks and throttled time. */
-    private static final class AppTotals {
-        ThrottledTime time = ThrottledTime.NONE;
+    private static final class AppThrottlingTotals {
+        ThrottledTimeEstimate time = ThrottledTimeEstimate.NONE;
         long allowed;
         final Map<CheckReason, Long> refused = new EnumMap<>(CheckReason.class);
         final Map<InstanceKey, Long> hosts = new HashMap<>();
@@ -57,24 +57,24 @@ public final class ThrottledTimeTally {
     }
 
     /** Adds the next chronological part of the store's history to each app's throttled time. */
-    public void accumulate(TimeSteps steps, StoreTimeSeries store) {
+    public void addHistory(TimeAxis steps, StoreTimeSeries store) {
         store.checkCountsByApp().keySet().stream()
                 .filter(app -> apps.size() < MAX_APPS)
-                .forEach(app -> apps.computeIfAbsent(app, added -> new AppTotals()));
+                .forEach(app -> apps.computeIfAbsent(app, added -> new AppThrottlingTotals()));
         for (int i = 0; i < steps.count(); i++) {
             long millis =
                     Math.min(steps.stepStartMillis(i + 1), toMillis) - Math.max(steps.stepStartMillis(i), fromMillis);
             if (millis > 0) {
-                accumulate(store, i, Math.max(steps.stepStartMillis(i), fromMillis), millis);
+                addHistory(store, i, Math.max(steps.stepStartMillis(i), fromMillis), millis);
             }
         }
     }
 
-    private void accumulate(StoreTimeSeries store, int step, long atMillis, long millis) {
+    private void addHistory(StoreTimeSeries store, int step, long atMillis, long millis) {
         ThresholdSimulation.SimulatedStep simulated = simulation == null
                 ? ThresholdSimulation.SimulatedStep.AS_IT_WAS
                 : simulation.simulateTimeStep(store, step, millis);
-        MetricFinding worst = store.worstMetricState(step);
+        MetricCheckResult worst = store.worstMetricState(step);
         if (worst != null) {
             firstRecordMillis = Math.min(firstRecordMillis, atMillis);
             refusedMillis += StoreTimeSeries.refusesWrites(worst) ? millis : 0;
@@ -84,11 +84,11 @@ public final class ThrottledTimeTally {
         InstanceKey ofStore = worst != null && StoreTimeSeries.refusesWrites(worst) ? worst.host() : null;
         InstanceKey host = simulated.host() == null ? ofStore : simulated.host();
         apps.forEach((name, app) ->
-                accumulate(app, store.checkCountsByApp().getOrDefault(name, Map.of()), step, millis, simulated, host));
+                addHistory(app, store.checkCountsByApp().getOrDefault(name, Map.of()), step, millis, simulated, host));
     }
 
-    private static void accumulate(
-            AppTotals app,
+    private static void addHistory(
+            AppThrottlingTotals app,
             Map<CheckReason, int[]> checks,
             int step,
             long millis,
@@ -116,7 +116,7 @@ public final class ThrottledTimeTally {
             app.isByRule = !isByStore;
             app.host = isByStore ? host : null;
         }
-        ThrottledTime before = app.time;
+        ThrottledTimeEstimate before = app.time;
         app.time = before.afterTimeStep(millis, refused, allowed);
         long held = app.time.millis() - before.millis();
         if (app.isByRule) {
@@ -149,14 +149,14 @@ public final class ThrottledTimeTally {
     }
 
     /** Returns the time during which the store refused writes because a metric had no value. */
-    long missingValueMillis() {
+    long millisWithoutMetricValue() {
         return missingValueMillis;
     }
 
     /** Returns the apps that were throttled, ordered by throttled time, longest first. */
     public List<AppThrottlingStats> throttledApps() {
         return apps.entrySet().stream()
-                .map(app -> summarize(app.getKey(), app.getValue()))
+                .map(app -> toAppStats(app.getKey(), app.getValue()))
                 .filter(app -> app.refused() > 0)
                 .sorted(Comparator.comparingLong(AppThrottlingStats::millis)
                         .thenComparingLong(AppThrottlingStats::refused)
@@ -167,12 +167,12 @@ public final class ThrottledTimeTally {
 
     /** Returns the statistics of one app, or null if the app was never throttled. */
     public @Nullable AppThrottlingStats statsOfApp(String name) {
-        AppTotals app = apps.get(name);
-        AppThrottlingStats held = app == null ? null : summarize(name, app);
+        AppThrottlingTotals app = apps.get(name);
+        AppThrottlingStats held = app == null ? null : toAppStats(name, app);
         return held == null || held.refused() == 0 ? null : held;
     }
 
-    private static AppThrottlingStats summarize(String name, AppTotals app) {
+    private static AppThrottlingStats toAppStats(String name, AppThrottlingTotals app) {
         List<InstanceKey> longestFirst = app.hosts.entrySet().stream()
                 .sorted(Map.Entry.<InstanceKey, Long>comparingByValue()
                         .reversed()

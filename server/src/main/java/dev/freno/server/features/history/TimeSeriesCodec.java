@@ -1,10 +1,10 @@
 package dev.freno.server.features.history;
 
 import dev.freno.core.check.CheckReason;
-import dev.freno.core.check.MetricFinding;
+import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.features.history.StoreTimeSeries.HostMetric;
-import dev.freno.server.features.history.StoreTimeSeries.TimeSeriesBudget;
+import dev.freno.server.features.history.StoreTimeSeries.TimeSeriesLimit;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
@@ -59,15 +59,15 @@ final class TimeSeriesCodec {
         try (DictionaryOutputStream out = new DictionaryOutputStream(
                 new BufferedOutputStream(new DeflaterOutputStream(bytes, deflater, BUFFER), BUFFER))) {
             out.writeInt(series.seriesByMetric().size());
-            for (Map.Entry<String, @Nullable MetricFinding[]> metric :
+            for (Map.Entry<String, @Nullable MetricCheckResult[]> metric :
                     series.seriesByMetric().entrySet()) {
-                out.writeText(metric.getKey());
+                out.writeDictionaryString(metric.getKey());
                 writeMetricStates(metric.getValue(), out);
             }
             out.writeInt(series.seriesByHost().size());
             for (Map.Entry<HostMetric, float[]> host : series.seriesByHost().entrySet()) {
-                out.writeText(host.getKey().host().toString());
-                out.writeText(host.getKey().metric());
+                out.writeDictionaryString(host.getKey().host().toString());
+                out.writeDictionaryString(host.getKey().metric());
                 for (float value : host.getValue()) {
                     out.writeFloat(reduceFloatPrecision(value));
                 }
@@ -78,8 +78,8 @@ final class TimeSeriesCodec {
             for (Map.Entry<String, Map<CheckReason, int[]>> app :
                     series.checkCountsByApp().entrySet()) {
                 for (Map.Entry<CheckReason, int[]> checks : app.getValue().entrySet()) {
-                    out.writeText(app.getKey());
-                    out.writeText(checks.getKey().name());
+                    out.writeDictionaryString(app.getKey());
+                    out.writeDictionaryString(checks.getKey().name());
                     for (int count : checks.getValue()) {
                         out.writeInt(count);
                     }
@@ -89,21 +89,21 @@ final class TimeSeriesCodec {
         return bytes.toByteArray();
     }
 
-    private static void writeMetricStates(@Nullable MetricFinding[] findings, DictionaryOutputStream out)
+    private static void writeMetricStates(@Nullable MetricCheckResult[] findings, DictionaryOutputStream out)
             throws IOException {
-        for (MetricFinding each : findings) {
-            out.writeText(each == null ? null : each.reason().name());
+        for (MetricCheckResult each : findings) {
+            out.writeDictionaryString(each == null ? null : each.reason().name());
         }
-        for (MetricFinding each : findings) {
-            out.writeText(each == null || each.host() == null ? null : String.valueOf(each.host()));
+        for (MetricCheckResult each : findings) {
+            out.writeDictionaryString(each == null || each.host() == null ? null : String.valueOf(each.host()));
         }
-        for (MetricFinding each : findings) {
+        for (MetricCheckResult each : findings) {
             out.writeFloat(each != null && each.reason().hasValue() ? reduceFloatPrecision(each.value()) : 0);
         }
-        for (MetricFinding each : findings) {
+        for (MetricCheckResult each : findings) {
             out.writeFloat(each == null ? 0 : (float) Math.min(each.threshold(), StoreTimeSeries.MAX_VALUE));
         }
-        for (MetricFinding each : findings) {
+        for (MetricCheckResult each : findings) {
             out.writeFloat(each != null && each.reason().hasValue() ? reduceFloatPrecision(each.roundedLoad()) : 0);
         }
     }
@@ -122,23 +122,23 @@ final class TimeSeriesCodec {
      * @param budget limits the number of time series; further series are skipped
      * @throws IOException if the bytes are damaged
      */
-    static StoreTimeSeries decode(byte[] bytes, int steps, TimeSeriesBudget budget) throws IOException {
+    static StoreTimeSeries decode(byte[] bytes, int steps, TimeSeriesLimit budget) throws IOException {
         StoreTimeSeries series = new StoreTimeSeries(steps, budget);
         try (DictionaryInputStream in = new DictionaryInputStream(
                 new BufferedInputStream(new InflaterInputStream(new ByteArrayInputStream(bytes))))) {
             for (int left = in.readInt(); left > 0; left--) {
-                readMetricStates(series, in.readRequiredText(), steps, in);
+                readMetricStates(series, in.readNonNullString(), steps, in);
             }
             for (int left = in.readInt(); left > 0; left--) {
                 HostMetric host = new HostMetric(
-                        InstanceKey.parse(in.readRequiredText(), InstanceKey.NO_PORT), in.readRequiredText());
+                        InstanceKey.parse(in.readNonNullString(), InstanceKey.NO_PORT), in.readNonNullString());
                 for (int i = 0; i < steps; i++) {
                     series.addDataPoint(i, host, in.readFloat());
                 }
             }
             for (int left = in.readInt(); left > 0; left--) {
-                String app = in.readRequiredText();
-                CheckReason reason = REASONS.get(in.readRequiredText());
+                String app = in.readNonNullString();
+                CheckReason reason = REASONS.get(in.readNonNullString());
                 for (int i = 0; i < steps; i++) {
                     int count = in.readInt();
                     if (reason != null && count > 0) {
@@ -158,8 +158,8 @@ final class TimeSeriesCodec {
 
     private static void readMetricStates(StoreTimeSeries series, String metric, int steps, DictionaryInputStream in)
             throws IOException {
-        @Nullable String[] reasons = in.readTexts(steps);
-        @Nullable String[] hosts = in.readTexts(steps);
+        @Nullable String[] reasons = in.readDictionaryStrings(steps);
+        @Nullable String[] hosts = in.readDictionaryStrings(steps);
         float[] values = in.readFloats(steps);
         float[] thresholds = in.readFloats(steps);
         float[] loads = in.readFloats(steps);
@@ -175,7 +175,8 @@ final class TimeSeriesCodec {
                 // Round the load (value relative to threshold) to three decimals. Loads are displayed rounded up, so
                 // the imprecision of the stored float would otherwise show 0.7 as 0.701.
                 double load = Math.rint(loads[i] * 1_000.0) / 1_000;
-                series.addDataPoint(i, new MetricFinding(metric, reason, values[i], thresholds[i], key, 0, null, load));
+                series.addDataPoint(
+                        i, new MetricCheckResult(metric, reason, values[i], thresholds[i], key, 0, null, load));
             }
         }
     }
@@ -194,7 +195,7 @@ final class TimeSeriesCodec {
             super(out);
         }
 
-        void writeText(@Nullable String text) throws IOException {
+        void writeDictionaryString(@Nullable String text) throws IOException {
             if (text == null) {
                 writeShort(NONE);
                 return;
@@ -216,7 +217,7 @@ final class TimeSeriesCodec {
             super(in);
         }
 
-        private @Nullable String readText() throws IOException {
+        private @Nullable String readDictionaryString() throws IOException {
             int number = readUnsignedShort();
             if (number == DictionaryOutputStream.NONE) {
                 return null;
@@ -230,10 +231,10 @@ final class TimeSeriesCodec {
             return texts.get(number);
         }
 
-        private @Nullable String[] readTexts(int count) throws IOException {
+        private @Nullable String[] readDictionaryStrings(int count) throws IOException {
             @Nullable String[] all = new @Nullable String[count];
             for (int i = 0; i < count; i++) {
-                all[i] = readText();
+                all[i] = readDictionaryString();
             }
             return all;
         }
@@ -246,8 +247,8 @@ final class TimeSeriesCodec {
             return all;
         }
 
-        String readRequiredText() throws IOException {
-            String text = readText();
+        String readNonNullString() throws IOException {
+            String text = readDictionaryString();
             if (text == null) {
                 throw new IOException("a text is missing");
             }

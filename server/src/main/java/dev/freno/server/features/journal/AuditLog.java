@@ -103,7 +103,7 @@ final class AuditLog implements AutoCloseable {
     }
 
     /** Returns whether a command must be recorded in the audit file before it is executed ({@code Audit.Required}). */
-    boolean isRequired() {
+    boolean isRequiredForCommands() {
         return settings.required();
     }
 
@@ -208,10 +208,10 @@ final class AuditLog implements AutoCloseable {
                         beginAuditLine(at, "request", details.sender()).put("request", details.request()),
                         new CommandOutcome.NotDone(details.why()));
             case Event.AccessChanged details ->
-                finishLineWithChanges(
+                finishAuditLineWithChanges(
                         beginAuditLine(at, "access", null), details.added(), details.changed(), details.removed());
             case Event.ConfigurationReloaded details ->
-                finishLineWithChanges(
+                finishAuditLineWithChanges(
                         beginAuditLine(at, "reload", null), details.added(), details.changed(), details.removed());
             case Event.ConfigurationRefused details ->
                 finishLineWithOutcome(
@@ -279,7 +279,7 @@ final class AuditLog implements AutoCloseable {
         return expiry == null ? null : expiry.isPermanent() ? "for ever" : Instant.ofEpochMilli(expiry.epochMillis());
     }
 
-    private static String finishLineWithChanges(JsonWriter line, List<?> added, List<?> changed, List<?> removed) {
+    private static String finishAuditLineWithChanges(JsonWriter line, List<?> added, List<?> changed, List<?> removed) {
         return finishLineWithOutcome(
                 line.put("added", added).put("changed", changed).put("removed", removed), CommandOutcome.DONE);
     }

@@ -15,7 +15,7 @@ import dev.freno.server.http.wire.RequestParameters;
 import dev.freno.server.http.wire.RequestRejectedException;
 import dev.freno.server.http.wire.RequestTarget;
 import dev.freno.server.responses.EventsResponse;
-import dev.freno.server.responses.MissingRange;
+import dev.freno.server.responses.MissingTimeRange;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.report.StoreReport;
 import java.io.IOException;
@@ -64,7 +64,7 @@ final class EventRoutes {
                 range.fromMillis(),
                 range.toMillis(),
                 call.queryParameter("app"),
-                call.longQueryParameter("store"),
+                call.queryParameterOfAnyLength("store"),
                 Set.of(),
                 topic == null ? null : parseTopic(topic),
                 RequestParameters.parseCount(call.queryParameter("limit"), DEFAULT_LIMIT, MAX_LIMIT, "a limit"));
@@ -74,7 +74,7 @@ final class EventRoutes {
         return Arrays.stream(EventTopic.values())
                 .filter(topic -> topic.name().equalsIgnoreCase(text))
                 .findFirst()
-                .orElseThrow(() -> RequestRejectedException.badRequest(RequestRejectedException.quote(text)
+                .orElseThrow(() -> RequestRejectedException.badRequest(RequestRejectedException.quoteAndTruncate(text)
                         + " is no topic: there are " + Arrays.toString(EventTopic.values())));
     }
 
@@ -86,7 +86,8 @@ final class EventRoutes {
     private static String buildUrlForOtherNodes(RouteRequest call, EventJournal.EventQuery query) {
         String clientQuery = call.target()
                 .substring(Math.min(
-                        RequestTarget.pathEnd(call.target()) + 1, call.target().length()));
+                        RequestTarget.indexOfPathEnd(call.target()) + 1,
+                        call.target().length()));
         return "/events?format=json&from=" + query.fromMillis() + "&to=" + query.toMillis() + "&" + clientQuery;
     }
 
@@ -96,7 +97,7 @@ final class EventRoutes {
      */
     private Set<String> hostNamesOf(@Nullable String store) {
         Set<String> names = new HashSet<>();
-        for (LiveStore live : node.stores().all()) {
+        for (LiveStore live : node.stores().allStores()) {
             StoreKey key = live.key();
             StoreReport report = key.toString().equals(store) || key.name().equals(store)
                     ? node.reports().apply(key)
@@ -141,8 +142,9 @@ final class EventRoutes {
 
     private static HttpAnswer renderJson(
             EventSearchResult found, EventJournal.EventQuery query, Map<String, String> missing) {
-        List<MissingRange> ranges = new ArrayList<>();
-        missing.forEach((node, why) -> ranges.add(MissingRange.of(node, query.fromMillis(), query.toMillis(), why)));
+        List<MissingTimeRange> ranges = new ArrayList<>();
+        missing.forEach(
+                (node, why) -> ranges.add(MissingTimeRange.of(node, query.fromMillis(), query.toMillis(), why)));
         return HttpAnswer.json(new EventsResponse(
                 found.entries().stream().map(EventEntry::toEventLine).toList(), found.hasMore(), ranges));
     }
@@ -164,6 +166,6 @@ final class EventRoutes {
                     entry.reason(),
                     entry.id()));
         }
-        return csv.toAnswer();
+        return csv.toHttpAnswer();
     }
 }

@@ -9,8 +9,8 @@ import dev.freno.server.counters.MetricWriter;
 import dev.freno.server.events.Event;
 import dev.freno.server.events.Event.RequestSender;
 import dev.freno.server.events.EventEntry;
-import dev.freno.server.features.Feature;
 import dev.freno.server.features.FeatureContext;
+import dev.freno.server.features.NodeFeature;
 import dev.freno.server.http.routes.RouteTable;
 import dev.freno.server.http.wire.NodeComponents;
 import dev.freno.server.net.BackgroundWorker;
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * The feature that passes each event to the event journal and to the audit log. Each has its own writer thread, so that
  * a command that waits for its audit line is not delayed by slow writes of the journal.
  */
-final class JournalFeature implements Feature {
+final class JournalFeature implements NodeFeature {
     private static final Logger LOG = LoggerFactory.getLogger(JournalFeature.class);
 
     /** Minimum retention for events, so that the web page shows recent events even if the history is disabled. */
@@ -74,8 +74,8 @@ final class JournalFeature implements Feature {
     }
 
     @Override
-    public boolean wantsAllCommands() {
-        return audit.isRequired();
+    public boolean needsEventForEveryCommand() {
+        return audit.isRequiredForCommands();
     }
 
     @Override

@@ -2,9 +2,9 @@ package dev.freno.server.features.journal;
 
 import dev.freno.server.config.ConfigSection;
 import dev.freno.server.config.FeatureSettings;
-import dev.freno.server.features.Feature;
 import dev.freno.server.features.FeatureContext;
 import dev.freno.server.features.FeatureFactory;
+import dev.freno.server.features.NodeFeature;
 import java.util.Map;
 
 /** The feature that records events for {@code /events} and writes the audit file. */
@@ -28,7 +28,7 @@ public final class JournalFeatureFactory implements FeatureFactory {
     }
 
     @Override
-    public Feature createFeature(FeatureContext node) {
+    public NodeFeature createFeature(FeatureContext node) {
         return new JournalFeature(node);
     }
 }

@@ -102,7 +102,7 @@ public final class RotatingLineFile implements AutoCloseable {
 
     private FileChannel ensureOpen() throws IOException {
         FileChannel current = channel;
-        if (current != null && current.isOpen() && Objects.equals(fileKey, readFileKey(file))) {
+        if (current != null && current.isOpen() && Objects.equals(fileKey, readFileIdentity(file))) {
             return current;
         }
         close();
@@ -112,11 +112,11 @@ public final class RotatingLineFile implements AutoCloseable {
                 Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         channel = created;
-        fileKey = readFileKey(file);
+        fileKey = readFileIdentity(file);
         return created;
     }
 
-    private static @Nullable Object readFileKey(Path file) throws IOException {
+    private static @Nullable Object readFileIdentity(Path file) throws IOException {
         try {
             return Files.readAttributes(file, BasicFileAttributes.class).fileKey();
         } catch (NoSuchFileException gone) {

@@ -1,14 +1,14 @@
 package dev.freno.server.features.live;
 
 import dev.freno.core.check.CheckReason;
-import dev.freno.core.check.MetricFinding;
+import dev.freno.core.check.CheckVerdict;
+import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.check.StoreState;
-import dev.freno.core.check.Verdict;
-import dev.freno.core.reading.FailureKind;
 import dev.freno.core.reading.HostReading;
 import dev.freno.core.reading.HostStatus;
 import dev.freno.core.reading.KnownProblem;
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricSpec.ProbeTarget;
@@ -22,8 +22,8 @@ import dev.freno.server.responses.StoreStatus;
 import dev.freno.server.responses.StoreStatus.HostRow;
 import dev.freno.server.responses.StoreStatus.OtherHostRow;
 import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
-import dev.freno.server.stores.report.StoreNote;
 import dev.freno.server.stores.report.StoreReport;
+import dev.freno.server.stores.report.StoreReportNote;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -64,13 +64,15 @@ public final class StoreJsonRenderer {
             Moment now) {
         StoreState state = report.state();
         boolean dormant = report.dormant();
-        Verdict.ByMetrics verdict = report.withLastKnownValues(now).verdict(now);
-        Verdict.RequiredStoreVerdict blocker = verdict.blocker();
-        MetricFinding decisive = VerdictFormatter.mostRelevantFinding(verdict);
+        CheckVerdict.MetricsVerdict verdict = report.withLastKnownValues(now).verdict(now);
+        CheckVerdict.RequiredStoreVerdict blocker = verdict.blocker();
+        MetricCheckResult decisive = VerdictFormatter.mostRelevantMetricResult(verdict);
         // Look up the metric that decides the store's checks by name rather than by object identity. A result such as
         // "the primary is read-only" may not be in the list of per-metric results.
-        int index =
-                verdict.findings().stream().map(MetricFinding::metric).toList().indexOf(decisive.metric());
+        int index = verdict.findings().stream()
+                .map(MetricCheckResult::metric)
+                .toList()
+                .indexOf(decisive.metric());
         MetricSpec metric = state.spec().metrics().get(index);
         String name = state.spec().key().toString();
         Double value = decisive.reason().hasValue() ? Double.valueOf(decisive.value()) : null;
@@ -89,7 +91,7 @@ public final class StoreJsonRenderer {
                                         : worst == null
                                                 ? explainMissingHosts(report.inventory(), verdict.reason())
                                                 : null;
-        KnownProblem cause = verdict.allows() ? null : report.causeOf(decisive);
+        KnownProblem cause = verdict.isAllowed() ? null : report.causeOf(decisive);
         String hint = cause == null
                 ? findWarning(report, now)
                 : RefusalAdvice.of(cause).remedyAsPlainText().replaceFirst("\\.$", "");
@@ -137,8 +139,8 @@ public final class StoreJsonRenderer {
                 hint,
                 Set.copyOf(waiting),
                 blockedByRule,
-                report.notes().stream().map(StoreNote::redrawKey).toList(),
-                history.lastCompletedLoad(),
+                report.notes().stream().map(StoreReportNote::changeDetectionKey).toList(),
+                history.loadOfLastFullInterval(),
                 (history.currentIntervalIndex() + Math.floorMod(name.hashCode(), RESEND_STEPS)) / RESEND_STEPS));
         hosts.forEach(host -> changeKey.add(Arrays.asList(
                 host.name(),
@@ -152,7 +154,7 @@ public final class StoreJsonRenderer {
                 host.failure(),
                 host.exclusion()))));
 
-        snapshot.stores.putFragment(name, changeKey, () -> {
+        snapshot.stores.putJsonFragment(name, changeKey, () -> {
             List<OtherHostRow> otherHosts = new ArrayList<>();
             others.forEach((other, rows) ->
                     rows.forEach(row -> otherHosts.add(new OtherHostRow(row, other.threshold(), other.unit()))));
@@ -195,7 +197,7 @@ public final class StoreJsonRenderer {
             @Nullable Long since) {
         List<@Nullable Object> changeKey =
                 Arrays.<@Nullable Object>asList(shortName, since, history.currentIntervalIndex());
-        snapshot.stores.putFragment(store.toString(), changeKey, () -> {
+        snapshot.stores.putJsonFragment(store.toString(), changeKey, () -> {
             String why = "freno cannot show it because of a bug: see the log of this node";
             JsonWriter json = JsonWriter.startObject();
             StoreStatus.writePlaceholder(
@@ -229,9 +231,10 @@ public final class StoreJsonRenderer {
         HostStatus status = host.status(metric.freshnessNanos(), now.nanos());
         String why = status == HostStatus.COUNTED ? null : status.name();
         return switch (host.reading()) {
-            case Reading.Value value -> {
+            case MetricReading.Value value -> {
                 long age = Math.max(0, now.nanos() - value.atNanos());
-                String failure = age > metric.freshnessNanos() && !dormant ? describeFailure(FailureKind.STALE) : null;
+                String failure =
+                        age > metric.freshnessNanos() && !dormant ? describeFailure(ProbeFailureKind.STALE) : null;
                 yield new HostRow(
                         name,
                         value.value(),
@@ -240,7 +243,7 @@ public final class StoreJsonRenderer {
                         value.note() == null ? null : value.note().text(),
                         why);
             }
-            case Reading.Failure failure -> {
+            case MetricReading.Failure failure -> {
                 long since = failingSinceNanos == null ? failure.atNanos() : failingSinceNanos;
                 long age = (now.nanos() - since) / NANOS_PER_MILLI;
                 yield new HostRow(name, null, Math.max(0, age), describeFailure(failure.kind()), failure.detail(), why);
@@ -273,26 +276,26 @@ public final class StoreJsonRenderer {
             return "its hosts were last named " + EventText.formatDuration(Duration.ofNanos(now.nanos() - confirmed))
                     + " ago: " + inventory.failure();
         }
-        List<Reading> readings = report.hosts().stream()
+        List<MetricReading> readings = report.hosts().stream()
                 .flatMap(List::stream)
                 .map(HostReading::reading)
                 .filter(Objects::nonNull)
                 .toList();
         if (inventory.warning() != null
                 && readings.stream()
-                        .anyMatch(reading ->
-                                reading instanceof Reading.Failure failure && failure.kind() == FailureKind.CONNECT)) {
+                        .anyMatch(reading -> reading instanceof MetricReading.Failure failure
+                                && failure.kind() == ProbeFailureKind.CONNECT)) {
             return inventory.warning();
         }
         return readings.stream()
-                .filter(reading -> reading instanceof Reading.Value value && value.mayJump())
-                .map(reading -> "its lag is what " + ((Reading.Value) reading).note())
+                .filter(reading -> reading instanceof MetricReading.Value value && value.mayJump())
+                .map(reading -> "its lag is what " + ((MetricReading.Value) reading).note())
                 .findFirst()
                 .orElse(report.unlistedStandbysWarning());
     }
 
     /** Describes a probe failure as a phrase that follows the host's name, such as "cannot be reached". */
-    static String describeFailure(FailureKind failure) {
+    static String describeFailure(ProbeFailureKind failure) {
         return switch (failure) {
             case CONNECT -> "cannot be reached";
             case TIMEOUT -> "does not answer in time";

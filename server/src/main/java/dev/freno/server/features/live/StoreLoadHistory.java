@@ -1,7 +1,7 @@
 package dev.freno.server.features.live;
 
 import dev.freno.core.time.Moment;
-import dev.freno.server.responses.StoreStatus.RecentLoads;
+import dev.freno.server.responses.StoreStatus.LoadHistory;
 import dev.freno.server.stores.check.RefusalPeriod;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -75,16 +75,16 @@ final class StoreLoadHistory {
     }
 
     /** Returns the store's highest load in the last completed five-second interval, or NaN if there is no value. */
-    double lastCompletedLoad() {
+    double loadOfLastFullInterval() {
         return completedSteps == 0 ? Double.NaN : roundToTwoDecimals(loads[STEPS - 1]);
     }
 
-    RecentLoads toRecentLoads() {
+    LoadHistory toRecentLoads() {
         List<@Nullable Double> completed = new ArrayList<>(completedSteps);
         for (int i = STEPS - completedSteps; i < STEPS; i++) {
             completed.add(Float.isNaN(loads[i]) ? null : roundToTwoDecimals(loads[i]));
         }
-        return new RecentLoads(completed, step * STEP.toMillis());
+        return new LoadHistory(completed, step * STEP.toMillis());
     }
 
     private static double roundToTwoDecimals(float load) {

@@ -3,19 +3,19 @@ package dev.freno.server.features.live;
 import static dev.freno.server.config.AccessLevel.OBSERVE;
 import static dev.freno.server.config.AccessLevel.OPEN;
 
-import dev.freno.server.features.Feature;
 import dev.freno.server.features.FeatureContext;
 import dev.freno.server.features.FeatureFactory;
+import dev.freno.server.features.NodeFeature;
 import dev.freno.server.http.routes.RouteTable;
 
 /** The feature that serves the web page, its live data, and the manual. */
 public final class WebPageFeatureFactory implements FeatureFactory {
     @Override
-    public Feature createFeature(FeatureContext node) {
+    public NodeFeature createFeature(FeatureContext node) {
         return new WebPageFeature(node);
     }
 
-    private static final class WebPageFeature implements Feature {
+    private static final class WebPageFeature implements NodeFeature {
         private final WebPageUpdateStream live;
         private final WebPageRoutes page;
 

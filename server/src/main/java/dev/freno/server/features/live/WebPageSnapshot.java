@@ -60,7 +60,7 @@ final class WebPageSnapshot {
     final class JsonFragmentSet {
         private final NavigableMap<String, JsonFragment> byName = new TreeMap<>();
 
-        void putFragment(String name, Object changeKey, Supplier<String> json) {
+        void putJsonFragment(String name, Object changeKey, Supplier<String> json) {
             JsonFragment existing = byName.get(name);
             if (existing == null || existing.json.isEmpty() || !existing.changeKey.equals(changeKey)) {
                 byName.put(name, new JsonFragment(name, changeKey, json.get(), version));
@@ -71,7 +71,7 @@ final class WebPageSnapshot {
          * Removes the items of the web page, such as stores or apps, whose names fail the predicate. Each leaves a
          * marker that notifies browsers of the removal, and that is kept for {@link #REMEMBERED_VERSIONS} versions.
          */
-        void removeFragmentsExcept(Predicate<String> exists) {
+        void retainJsonFragments(Predicate<String> exists) {
             byName.values()
                     .removeIf(fragment ->
                             fragment.json.isEmpty() && fragment.changedInVersion <= version - REMEMBERED_VERSIONS);
@@ -115,14 +115,14 @@ final class WebPageSnapshot {
      * field changes. The group is named after its first field, and is supplied as a JSON object without the closing
      * brace.
      */
-    void putFragment(String name, Object changeKey, Supplier<JsonWriter> json) {
-        fields.putFragment(name, changeKey, () -> json.get().text().substring(1));
+    void putJsonFragment(String name, Object changeKey, Supplier<JsonWriter> json) {
+        fields.putJsonFragment(name, changeKey, () -> json.get().text().substring(1));
     }
 
     /** Inserts an event in timestamp order, because events from other nodes can arrive after newer local events. */
     void addEvent(EventEntry event) {
         String newestFirst = "%019d %s".formatted(Long.MAX_VALUE - event.at().toEpochMilli(), event.id());
-        events.putFragment(newestFirst, event, event::toJson);
+        events.putJsonFragment(newestFirst, event, event::toJson);
         while (events.byName.size() > MAX_EVENTS) {
             events.byName.pollLastEntry();
         }

@@ -1,6 +1,6 @@
 package dev.freno.server.features.live;
 
-import dev.freno.core.check.Verdict;
+import dev.freno.core.check.CheckVerdict;
 import dev.freno.core.rules.AppName;
 import dev.freno.core.rules.AppRule;
 import dev.freno.core.rules.Rule;
@@ -17,10 +17,10 @@ import dev.freno.server.http.nodes.PeerQueryClient;
 import dev.freno.server.http.wire.NodeComponents;
 import dev.freno.server.net.JsonFields;
 import dev.freno.server.net.JsonWriter;
-import dev.freno.server.responses.LiveRule;
+import dev.freno.server.responses.ActiveRuleEntry;
+import dev.freno.server.responses.ConfigReloadStatus;
 import dev.freno.server.responses.LiveUpdate;
 import dev.freno.server.responses.NodeSummary;
-import dev.freno.server.responses.ReloadStatus;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.check.RefusalPeriod;
 import dev.freno.server.stores.check.WaitingCheckCounts;
@@ -70,7 +70,7 @@ final class WebPageSnapshotBuilder {
     private final NodeComponents node;
     private final EventBus events;
     private final WebPageSnapshot snapshot;
-    private final RecentChecks checks;
+    private final RecentCheckStatistics checks;
     private final Map<StoreKey, StoreLoadHistory> loads = new HashMap<>();
 
     /**
@@ -106,7 +106,7 @@ final class WebPageSnapshotBuilder {
     WebPageSnapshotBuilder(NodeComponents node, EventBus events) {
         this.node = node;
         this.events = events;
-        this.checks = new RecentChecks(node.counters().checkCounters());
+        this.checks = new RecentCheckStatistics(node.counters().checkCounters());
         this.stepMillis = node.moments().now().epochMillis();
         this.snapshot = new WebPageSnapshot(stepMillis);
     }
@@ -133,11 +133,11 @@ final class WebPageSnapshotBuilder {
             noLeaderSince = now.epochMillis();
         }
         Set<StoreKey> served = new HashSet<>();
-        for (LiveStore store : node.stores().all()) {
+        for (LiveStore store : node.stores().allStores()) {
             served.add(store.key());
             StoreLoadHistory history = loadHistoryOf(store.key(), now);
             if (!runCatchingStoreErrors(store.key(), () -> {
-                Verdict.ByMetrics verdict = node.stores().evaluateStore(store, now);
+                CheckVerdict.MetricsVerdict verdict = node.stores().evaluateStore(store, now);
                 boolean hasValue = verdict.decisive().reason().hasValue();
                 float load = hasValue ? (float) verdict.decisive().roundedLoad() : Float.NaN;
                 history.recordLoad(now.epochMillis(), load);
@@ -146,7 +146,7 @@ final class WebPageSnapshotBuilder {
             }
         }
         loads.keySet().retainAll(served);
-        if (Math.abs(now.epochMillis() - stepMillis) >= RecentChecks.STEP.toMillis()) {
+        if (Math.abs(now.epochMillis() - stepMillis) >= RecentCheckStatistics.STEP.toMillis()) {
             stepMillis = now.epochMillis();
             checks.startNextInterval();
         }
@@ -179,7 +179,7 @@ final class WebPageSnapshotBuilder {
      */
     void refreshFromLocalState(List<PeerQueryClient.PeerReply> others) {
         beginSnapshot();
-        addLocalState(others, node.group().isLeading());
+        addLocalState(others, node.group().isLeader());
     }
 
     /**
@@ -204,7 +204,7 @@ final class WebPageSnapshotBuilder {
         if (answers.isEmpty() || leaderIds.isEmpty() || now - leaderResponseNanos >= LEADER_TIMEOUT_NANOS) {
             boolean refuses = answers.stream()
                     .anyMatch(answer -> answer instanceof PeerQueryClient.PeerReply.Failed silence && silence.leads());
-            addLocalState(List.of(), refuses || node.group().isLeading());
+            addLocalState(List.of(), refuses || node.group().isLeader());
         } else {
             addNodeAndLeaderStatus(reportedLeader, reportedLeaderSince, null);
             events.recentEntries().stream()
@@ -226,7 +226,7 @@ final class WebPageSnapshotBuilder {
         // If both an Alertmanager alert and an operator throttle the same app, the web page shows only the stricter
         // rule. Send the operator's hidden rule to the browser as well, because the page's undo function must be able
         // to restore that rule.
-        List<Throttle> shown = List.copyOf(AppRule.strongestPerName(rules.throttles()));
+        List<Throttle> shown = List.copyOf(AppRule.highestPrecedencePerName(rules.throttles()));
         addRules(LiveUpdate.THROTTLES, shown);
         Set<String> ofAlerts = shown.stream()
                 .filter(rule -> rule.alert() != null)
@@ -270,8 +270,8 @@ final class WebPageSnapshotBuilder {
                                 node.access().identities().anonymousCaller().level()),
                 node.group().status().forced(),
                 node.warnings().get(),
-                ReloadStatus.of(node.configuration().get())));
-        snapshot.putFragment("Node", head.text(), () -> head);
+                ConfigReloadStatus.of(node.configuration().get())));
+        snapshot.putJsonFragment("Node", head.text(), () -> head);
     }
 
     private void addGroupMembers(List<PeerQueryClient.PeerReply> others) {
@@ -305,11 +305,11 @@ final class WebPageSnapshotBuilder {
         }
         json.closeArray();
         lastResponseMillis.keySet().retainAll(names);
-        snapshot.putFragment("Nodes", json.text(), () -> json);
+        snapshot.putJsonFragment("Nodes", json.text(), () -> json);
     }
 
     private void addStores() {
-        List<LiveStore> all = node.stores().all();
+        List<LiveStore> all = node.stores().allStores();
         Map<String, Integer> storeCountByName = new HashMap<>();
         // Find the checks with a "wait" parameter that are blocked because their store refuses writes. On a store that
         // allows writes, a blocked check waits because of a throttle rule, and is listed separately.
@@ -354,7 +354,7 @@ final class WebPageSnapshotBuilder {
                 StoreJsonRenderer.renderErrorPlaceholder(snapshot, store, shortName, history, since);
             }
         }
-        snapshot.stores.removeFragmentsExcept(names::contains);
+        snapshot.stores.retainJsonFragments(names::contains);
     }
 
     /**
@@ -388,7 +388,7 @@ final class WebPageSnapshotBuilder {
     }
 
     private void addRules(String name, List<? extends Rule> rules) {
-        snapshot.putFragment(
+        snapshot.putJsonFragment(
                 name,
                 rules,
                 () -> JsonWriter.startObject()
@@ -399,8 +399,8 @@ final class WebPageSnapshotBuilder {
                                         .toList()));
     }
 
-    private static LiveRule toLiveRule(Rule rule) {
-        return new LiveRule(
+    private static ActiveRuleEntry toLiveRule(Rule rule) {
+        return new ActiveRuleEntry(
                 rule instanceof SkippedHost,
                 switch (rule) {
                     case AppRule appRule -> appRule.app();
@@ -419,7 +419,7 @@ final class WebPageSnapshotBuilder {
      * of stores and apps is copied unmodified.
      */
     private void applyLeaderResponse(JsonFields response) {
-        NodeSummary sender = NodeSummary.readIfPresent(response);
+        NodeSummary sender = NodeSummary.fromJsonIfPresent(response);
         if (sender != null) {
             if (!sender.name().equals(sender.leader())) {
                 leaderIds.clear();
@@ -436,7 +436,7 @@ final class WebPageSnapshotBuilder {
                 }
             }
             JsonWriter nodes = JsonWriter.startObject().put("Nodes", response.getList("Nodes"));
-            snapshot.putFragment("Nodes", nodes.text(), () -> nodes);
+            snapshot.putJsonFragment("Nodes", nodes.text(), () -> nodes);
         }
         copyItemsFromLeader(response, LiveUpdate.STORES, snapshot.stores);
         copyItemsFromLeader(response, "Apps", snapshot.apps);
@@ -461,10 +461,10 @@ final class WebPageSnapshotBuilder {
         for (JsonFields item : response.getObjects(list)) {
             String name = item.getString("Name");
             names.add(name);
-            parts.putFragment(
+            parts.putJsonFragment(
                     name, item, () -> JsonWriter.serialize(item).toString().strip());
         }
         List<String> gone = response.getObject(LiveUpdate.REMOVED).getStrings(list);
-        parts.removeFragmentsExcept(response.hasField("After") ? name -> !gone.contains(name) : names::contains);
+        parts.retainJsonFragments(response.hasField("After") ? name -> !gone.contains(name) : names::contains);
     }
 }

@@ -6,7 +6,7 @@ import dev.freno.server.events.Event.RequestSender;
 import dev.freno.server.features.FeatureContext;
 import dev.freno.server.features.live.WebPageSnapshot.SnapshotUpdate;
 import dev.freno.server.group.MemberStatus;
-import dev.freno.server.http.nodes.NodeProtocol;
+import dev.freno.server.http.nodes.ForwardingProtocol;
 import dev.freno.server.http.nodes.PeerQueryClient;
 import dev.freno.server.http.nodes.RequestContext;
 import dev.freno.server.http.routes.RouteTable.RouteRequest;
@@ -199,7 +199,7 @@ final class WebPageUpdateStream {
     WebPageUpdateStream(FeatureContext node) {
         this.vertx = node.vertx();
         this.node = node.parts();
-        this.otherNodes = node.http().otherNodes();
+        this.otherNodes = node.http().peerQueryClient();
         this.unsent = node.http().responseBudget();
         this.view = new WebPageSnapshotBuilder(node.parts(), node.events());
         this.thread = vertx.createSharedWorkerExecutor("freno-live", 1);
@@ -218,7 +218,7 @@ final class WebPageUpdateStream {
     public Future<HttpAnswer> serveSnapshot(RouteRequest call) throws RequestRejectedException {
         RequestContext request = call.context();
         String after = call.queryParameter("after");
-        if (NodeProtocol.isForwarded(request.request()) && !node.group().isLeading()) {
+        if (ForwardingProtocol.isForwarded(request.request()) && !node.group().isLeader()) {
             throw RequestRejectedException.withStatus(
                     HttpResponseStatus.SERVICE_UNAVAILABLE, "this node does not lead");
         }
@@ -316,7 +316,7 @@ final class WebPageUpdateStream {
         }
         RequestContext caller = pickRequestWithGroupWideLogin(requester);
         Future<Long> next;
-        if (node.group().isLeading()) {
+        if (node.group().isLeader()) {
             next = refreshOnWorkerThread(() -> view.refreshFromLocalState(List.of()));
         } else if (node.group().status().leader() == null) {
             // Normally the leader monitors which freno nodes are up. There is no leader now, so query each node's

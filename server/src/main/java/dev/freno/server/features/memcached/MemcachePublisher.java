@@ -3,7 +3,7 @@ package dev.freno.server.features.memcached;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.AccessLevel;
 import dev.freno.server.counters.MetricWriter;
-import dev.freno.server.features.Feature;
+import dev.freno.server.features.NodeFeature;
 import dev.freno.server.http.routes.RouteTable;
 import dev.freno.server.http.wire.HttpAnswer;
 import dev.freno.server.net.JsonWriter;
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Publishes the values of all stores to the configured memcached servers while this node is the leader. Thread-safe.
  * Each memcached server has its own thread, so a slow server delays neither the other servers nor the rest of freno.
  */
-final class MemcachePublisher implements Feature {
+final class MemcachePublisher implements NodeFeature {
     /** How long {@link #close} waits for the memcached entries to be deleted. */
     static final Duration CLOSE_LIMIT = Duration.ofMillis(1_500);
 
@@ -86,9 +86,9 @@ final class MemcachePublisher implements Feature {
         if (!isClosed) {
             isClosed = true;
             for (MemcacheWriter server : servers) {
-                server.worker().execute(server::deleteEntriesAndDisconnect);
+                server.backgroundWorker().execute(server::deleteEntriesAndDisconnect);
                 // Do not wait for this memcached server, so that the entries are deleted on all servers in parallel.
-                server.worker().close(Duration.ZERO);
+                server.backgroundWorker().close(Duration.ZERO);
             }
         }
     }
@@ -99,7 +99,8 @@ final class MemcachePublisher implements Feature {
         stop();
         long deadline = moments.now().nanos() + CLOSE_LIMIT.toNanos();
         for (MemcacheWriter server : servers) {
-            if (!server.worker().close(Duration.ofNanos(deadline - moments.now().nanos()))) {
+            if (!server.backgroundWorker()
+                    .close(Duration.ofNanos(deadline - moments.now().nanos()))) {
                 LOG.warn("freno-memcached-{} is still waiting for its server; it ends by itself", server.serverName());
             }
         }

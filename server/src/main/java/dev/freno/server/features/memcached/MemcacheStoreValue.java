@@ -1,7 +1,7 @@
 package dev.freno.server.features.memcached;
 
 import dev.freno.core.check.CheckRequest;
-import dev.freno.core.check.CheckRequest.Origin;
+import dev.freno.core.check.CheckRequest.CheckOrigin;
 import dev.freno.core.check.StoreState;
 import dev.freno.core.reading.MetricAggregate.HighestValue;
 import dev.freno.core.rules.AppName;
@@ -38,8 +38,9 @@ record MemcacheStoreValue(double value, long atNanos, boolean isAlmostStale) {
         StoreState state = store.state();
         if (!(state.aggregates().getFirst() instanceof HighestValue first)
                 || state.readOnlyPrimary() != null
-                || !checker.isHealthy(buildCheckRequest(state.spec(), first.value()), store, now)
-                || !stores.requiredStores(store).values().stream().allMatch(other -> checker.isHealthy(other, now))) {
+                || !checker.isStoreHealthy(buildCheckRequest(state.spec(), first.value()), store, now)
+                || !stores.requiredStores(store).values().stream()
+                        .allMatch(other -> checker.isStoreHealthy(other, now))) {
             return null;
         }
         // Memcached clients see only the store's first metric. So the entry must also expire before any other metric
@@ -68,7 +69,7 @@ record MemcacheStoreValue(double value, long atNanos, boolean isAlmostStale) {
                 isHigh ? Double.MAX_VALUE : null,
                 false,
                 false,
-                Origin.CLIENT);
+                CheckOrigin.CLIENT);
     }
 
     private static long freshUntilNanos(StoreState state) {

@@ -116,7 +116,7 @@ final class MemcacheWriter {
          * needed.
          */
         private @Nullable MemcacheCommand pendingCommand(Moment now) {
-            LiveStore live = stores.find(store);
+            LiveStore live = stores.findStore(store);
             MemcacheStoreValue found = live == null ? null : MemcacheStoreValue.of(live, stores, checker, now);
             if (found != null && !found.isAlmostStale()) {
                 if (found.value() != value) {
@@ -180,7 +180,7 @@ final class MemcacheWriter {
     }
 
     /** Returns the thread on which all I/O with this memcached server runs. */
-    BackgroundWorker worker() {
+    BackgroundWorker backgroundWorker() {
         return worker;
     }
 
@@ -207,8 +207,8 @@ final class MemcacheWriter {
     // Comparing the lists of stores by identity is enough, because every change of the stores creates a new list.
     @SuppressWarnings("ReferenceEquality")
     private void updateStoreList(Moment now) {
-        entries.values().removeIf(entry -> !entry.mayStillBeInMemcached(now) && stores.find(entry.store) == null);
-        List<LiveStore> all = stores.all();
+        entries.values().removeIf(entry -> !entry.mayStillBeInMemcached(now) && stores.findStore(entry.store) == null);
+        List<LiveStore> all = stores.allStores();
         if (all != lastStores) {
             lastStores = all;
             for (LiveStore store : all) {

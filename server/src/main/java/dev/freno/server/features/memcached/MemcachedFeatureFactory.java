@@ -3,9 +3,9 @@ package dev.freno.server.features.memcached;
 import dev.freno.server.config.ConfigSection;
 import dev.freno.server.config.FeatureSettings;
 import dev.freno.server.config.NodeConfig;
-import dev.freno.server.features.Feature;
 import dev.freno.server.features.FeatureContext;
 import dev.freno.server.features.FeatureFactory;
+import dev.freno.server.features.NodeFeature;
 import dev.freno.server.stores.check.DormancySettings;
 import java.util.Map;
 import org.slf4j.Logger;
@@ -40,7 +40,7 @@ public final class MemcachedFeatureFactory implements FeatureFactory {
     }
 
     @Override
-    public Feature createFeature(FeatureContext node) {
+    public NodeFeature createFeature(FeatureContext node) {
         NodeConfig config = node.parts().config();
         MemcacheSettings settings = config.featureSettings(MemcacheSettings.class);
         if (!settings.servers().isEmpty() && config.stores().stream().anyMatch(DormancySettings::canBecomeDormant)) {
@@ -51,7 +51,7 @@ public final class MemcachedFeatureFactory implements FeatureFactory {
                 settings,
                 node.parts().stores(),
                 node.parts().checker(),
-                node.parts().group()::isLeading,
+                node.parts().group()::isLeader,
                 node.parts().moments());
     }
 }

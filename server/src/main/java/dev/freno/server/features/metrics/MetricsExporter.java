@@ -12,8 +12,8 @@ import dev.freno.server.config.BuildProperties;
 import dev.freno.server.counters.HealthMonitor;
 import dev.freno.server.counters.MetricWriter;
 import dev.freno.server.counters.NodeCounters;
-import dev.freno.server.features.Feature;
 import dev.freno.server.features.FeatureContext;
+import dev.freno.server.features.NodeFeature;
 import dev.freno.server.group.GroupStatus;
 import dev.freno.server.http.routes.RouteTable;
 import dev.freno.server.http.wire.HttpAnswer;
@@ -34,7 +34,7 @@ import java.util.function.Consumer;
  * Serves the node's metrics. {@link #collectSamples} collects each value in one place for both {@code /metrics} and
  * {@code /debug/vars}. Only latencies and JVM metrics are kept by Micrometer. Thread-safe.
  */
-final class MetricsExporter implements Feature {
+final class MetricsExporter implements NodeFeature {
     /** Maximum number of throttle rules, and separately of exemptions, that get their own metric series. */
     static final int MAX_RULES = 200;
 
@@ -141,7 +141,7 @@ final class MetricsExporter implements Feature {
 
     private void addLeadershipMetrics(MetricWriter metrics) {
         GroupStatus status = node.group().status();
-        metrics.add("freno_group_leading", node.group().isLeading() ? 1 : 0);
+        metrics.add("freno_group_leading", node.group().isLeader() ? 1 : 0);
         metrics.add("freno_group_healthy", status.healthy() ? 1 : 0);
         metrics.add("freno_group_forced", status.forced() ? 1 : 0);
         metrics.add(
@@ -160,7 +160,8 @@ final class MetricsExporter implements Feature {
         metrics.add("freno_throttles", throttles.size());
         metrics.add("freno_exemptions", exemptions.size());
         metrics.add("freno_skipped_hosts", rules.skippedHosts().size());
-        for (Throttle rule : AppRule.strongestPerName(throttles.subList(0, Math.min(MAX_RULES, throttles.size())))) {
+        for (Throttle rule :
+                AppRule.highestPrecedencePerName(throttles.subList(0, Math.min(MAX_RULES, throttles.size())))) {
             long setMillis = rule.origin().atMillis();
             metrics.add("freno_throttle_ratio", rule.ratio(), rule.app(), storeLabel(rule));
             metrics.add(

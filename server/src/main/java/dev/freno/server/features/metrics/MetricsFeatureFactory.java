@@ -2,9 +2,9 @@ package dev.freno.server.features.metrics;
 
 import dev.freno.server.config.ConfigSection;
 import dev.freno.server.config.FeatureSettings;
-import dev.freno.server.features.Feature;
 import dev.freno.server.features.FeatureContext;
 import dev.freno.server.features.FeatureFactory;
+import dev.freno.server.features.NodeFeature;
 import java.util.Map;
 
 /** The feature that exports the node's metrics for Prometheus and at {@code /debug/vars}. */
@@ -20,7 +20,7 @@ public final class MetricsFeatureFactory implements FeatureFactory {
     }
 
     @Override
-    public Feature createFeature(FeatureContext node) {
+    public NodeFeature createFeature(FeatureContext node) {
         return new MetricsExporter(
                 node,
                 new MetricCatalog(node.factories().stream()

@@ -1,9 +1,9 @@
 package dev.freno.server.features.metrics;
 
-import dev.freno.core.check.MetricFinding;
-import dev.freno.core.check.Verdict;
+import dev.freno.core.check.CheckVerdict;
+import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.reading.HostReading;
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricReading;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.Moment;
@@ -41,7 +41,7 @@ final class StoreMetricsCollector {
             boolean hasHosts,
             Moment now) {
         int hostsLeft = hasHosts ? MAX_HOSTS : 0;
-        for (LiveStore store : stores.all()) {
+        for (LiveStore store : stores.allStores()) {
             addStoreMetrics(metrics, store, stores.evaluateStore(store, now));
             StoreReport report = reports.apply(store.key());
             if (report != null) {
@@ -51,12 +51,12 @@ final class StoreMetricsCollector {
         }
         metrics.add(
                 "freno_stores_dormant",
-                stores.all().stream().filter(LiveStore::isDormant).count());
+                stores.allStores().stream().filter(LiveStore::isDormant).count());
     }
 
-    private static void addStoreMetrics(MetricWriter metrics, LiveStore store, Verdict.ByMetrics verdict) {
+    private static void addStoreMetrics(MetricWriter metrics, LiveStore store, CheckVerdict.MetricsVerdict verdict) {
         String name = store.key().toString();
-        for (MetricFinding finding : verdict.findings()) {
+        for (MetricCheckResult finding : verdict.findings()) {
             boolean isFresh = finding.reason().hasValue();
             metrics.add("freno_store_value", isFresh ? finding.value() : Double.NaN, name, finding.metric());
             metrics.add("freno_store_threshold", finding.threshold(), name, finding.metric());
@@ -67,7 +67,7 @@ final class StoreMetricsCollector {
         if (!store.isDormant()) {
             metrics.add(
                     "freno_store_refuses",
-                    verdict.allows() ? 0 : 1,
+                    verdict.isAllowed() ? 0 : 1,
                     name,
                     verdict.reason().name());
         }
@@ -94,7 +94,7 @@ final class StoreMetricsCollector {
                     left--;
                     metrics.add(
                             "freno_host_value",
-                            host.reading() instanceof Reading.Value value && value.atNanos() >= oldest
+                            host.reading() instanceof MetricReading.Value value && value.atNanos() >= oldest
                                     ? value.value()
                                     : Double.NaN,
                             store.state().spec().key().toString(),

@@ -6,7 +6,7 @@ import dev.freno.core.time.Moment;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.AccessLevel;
 import dev.freno.server.config.GroupSecret;
-import dev.freno.server.features.sharedomain.SharedHealth.UnhealthyStoreReport;
+import dev.freno.server.features.sharedomain.PeerStoreHealth.UnhealthyStoreReport;
 import dev.freno.server.group.DomainStatus;
 import dev.freno.server.group.GroupStatus;
 import dev.freno.server.group.NodeMessageSigner;
@@ -65,7 +65,7 @@ final class PeerHealthPoller implements AutoCloseable {
     private final Supplier<GroupStatus> group;
     private final boolean tls;
     private final HealthReportFetcher reportFetcher;
-    private final SharedHealth health;
+    private final PeerStoreHealth health;
     private final TimeSource moments;
     private final BackgroundWorker thread;
     /**
@@ -104,7 +104,7 @@ final class PeerHealthPoller implements AutoCloseable {
             Supplier<GroupStatus> group,
             boolean tls,
             HealthReportFetcher reportFetcher,
-            SharedHealth health,
+            PeerStoreHealth health,
             TimeSource moments) {
         this.group = group;
         this.tls = tls;
@@ -125,7 +125,7 @@ final class PeerHealthPoller implements AutoCloseable {
             HttpFetcher fetcher,
             List<GroupSecret> secrets,
             boolean tls,
-            SharedHealth health,
+            PeerStoreHealth health,
             TimeSource moments) {
         NodeMessageSigner proofs = secrets.isEmpty() ? null : new NodeMessageSigner(secrets);
         HealthReportFetcher reportFetcher = (peer, byTls) -> {
@@ -232,7 +232,7 @@ final class PeerHealthPoller implements AutoCloseable {
         try {
             health.recordPeerReport(
                     peer.name,
-                    parseHealthReport(HttpFetcher.await(pending)),
+                    parseHealthReport(HttpFetcher.awaitResponse(pending)),
                     moments.now().nanos());
             if (peer.outage.recordSuccess() && logRateLimit.tryAcquire()) {
                 LOG.info("share domain: {} gives its report again", sanitizeForLog(peer.name));
@@ -245,13 +245,13 @@ final class PeerHealthPoller implements AutoCloseable {
     }
 
     private static PeerHealthReport parseHealthReport(FetchedResponse page) throws FetchException {
-        if (page.fetchStatus() == LOGIN_NEEDED) {
+        if (page.status() == LOGIN_NEEDED) {
             throw new FetchException(
                     "it answers nobody without a login: it needs this node's GroupSecret, or \"Anonymous\":"
                             + " \"ask\"");
         }
-        if (page.fetchStatus() != OK) {
-            throw new FetchException("it answers with status " + page.fetchStatus());
+        if (page.status() != OK) {
+            throw new FetchException("it answers with status " + page.status());
         }
         return PeerHealthReport.parse(page.body().getBytes());
     }
@@ -268,7 +268,7 @@ final class PeerHealthPoller implements AutoCloseable {
                     "share domain: {} gives no report: {}. Its last one counts for {} s; then it stops nobody",
                     sanitizeForLog(peer.name),
                     why,
-                    SharedHealth.REPORT_LIFETIME.toSeconds());
+                    PeerStoreHealth.REPORT_LIFETIME.toSeconds());
         }
     }
 

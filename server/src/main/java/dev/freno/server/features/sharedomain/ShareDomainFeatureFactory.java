@@ -3,9 +3,9 @@ package dev.freno.server.features.sharedomain;
 import dev.freno.server.config.GroupSettings;
 import dev.freno.server.config.HttpServerTls;
 import dev.freno.server.config.NodeConfig;
-import dev.freno.server.features.Feature;
 import dev.freno.server.features.FeatureContext;
 import dev.freno.server.features.FeatureFactory;
+import dev.freno.server.features.NodeFeature;
 import dev.freno.server.group.NodeTls;
 import dev.freno.server.http.wire.NodeComponents;
 import dev.freno.server.net.HttpFetcher;
@@ -16,15 +16,15 @@ import dev.freno.server.net.HttpFetcher;
  */
 public final class ShareDomainFeatureFactory implements FeatureFactory {
     @Override
-    public Feature createFeature(FeatureContext node) {
+    public NodeFeature createFeature(FeatureContext node) {
         NodeConfig config = node.parts().config();
         boolean shares = config.group() instanceof GroupSettings.MySqlBackend
                 && !config.identity().shareDomain().isEmpty();
-        return shares ? new ShareDomainFeature(node) : new Feature() {};
+        return shares ? new ShareDomainFeature(node) : new NodeFeature() {};
     }
 
     /** Polls the leaders of the other freno groups with the same {@code ShareDomain} setting, until the node stops. */
-    private static final class ShareDomainFeature implements Feature {
+    private static final class ShareDomainFeature implements NodeFeature {
         private final HttpFetcher fetcher;
         private final PeerHealthPoller poller;
 
@@ -33,7 +33,7 @@ public final class ShareDomainFeatureFactory implements FeatureFactory {
             // Connect to the leaders of the other freno groups with TLS if this node itself serves TLS.
             HttpServerTls tls = parts.config().web().tls();
             fetcher = new HttpFetcher(node.vertx(), NodeTls.trustAllClientOptions(tls));
-            SharedHealth health = new SharedHealth(store -> parts.stores().find(store) != null);
+            PeerStoreHealth health = new PeerStoreHealth(store -> parts.stores().findStore(store) != null);
             parts.stores().setSharedHealth(health);
             poller = PeerHealthPoller.start(
                     parts.group()::status,

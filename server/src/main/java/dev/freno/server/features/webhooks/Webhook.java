@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides which events are sent to one webhook. A problem is reported once it has lasted for {@code AfterSeconds}, and
  * then its end is reported too. Other events are reported at once. In a group, the leader sends the reports. Everything
- * except {@link #publish}, {@link #applySettings} and {@link #close} runs on the webhook's own thread.
+ * except {@link #receiveEvent}, {@link #applySettings} and {@link #close} runs on the webhook's own thread.
  */
 final class Webhook implements AutoCloseable {
     /** Maximum number of events queued for the webhook's thread; further events are dropped. */
@@ -82,7 +82,7 @@ final class Webhook implements AutoCloseable {
         }
     }
 
-    void publish(Event event, EventEntry entry) {
+    void receiveEvent(Event event, EventEntry entry) {
         boolean removes = event instanceof Event.ConfigurationReloaded || event instanceof Event.LeadershipChanged;
         if ((isSubscribedTo(event) || removes) && worker.queuedTaskCount() < MAX_EVENTS) {
             Moment now = context.moments().now();
@@ -138,7 +138,7 @@ final class Webhook implements AutoCloseable {
             }
             case Event.MembersChanged details -> {
                 details.removed().forEach(failures::remove);
-                reportEvent(event, entry);
+                queueEventMessage(event, entry);
             }
             case Event.ConfigurationReloaded details -> {
                 // After a configuration reload, forget the failures of removed stores. Keep the failures of a changed
@@ -149,7 +149,7 @@ final class Webhook implements AutoCloseable {
                                 || (failure.event instanceof Event.HostDiscoveryFailed
                                         && concernsAnyStore(details.changed(), failure)
                                         && at.nanos() - failure.lastSeen.nanos() >= RELOAD_GRACE.toNanos()));
-                reportEvent(event, entry);
+                queueEventMessage(event, entry);
             }
             // When leadership changes, forget the failures of stores and freno nodes: only the leader monitors them,
             // and the new leader publishes them again. Failures of hosts and host discovery are kept, because every
@@ -161,7 +161,7 @@ final class Webhook implements AutoCloseable {
             // Do not notify the webhook when freno merely slows down or resumes the probing of a store that no client
             // checks.
             case Event.StoreBecameDormant _, Event.StoreBecameActive _ -> {}
-            default -> reportEvent(event, entry);
+            default -> queueEventMessage(event, entry);
         }
     }
 
@@ -185,7 +185,7 @@ final class Webhook implements AutoCloseable {
     private void recordFailureEnd(Object failureKey, Event event, EventEntry entry, boolean wasLong) {
         TrackedFailure failure = failures.remove(failureKey);
         if (wasLong || (failure != null && failure.isDue)) {
-            reportEvent(event, entry);
+            queueEventMessage(event, entry);
         }
     }
 
@@ -288,7 +288,7 @@ final class Webhook implements AutoCloseable {
     }
 
     /** Queues an event for the webhook, unless another node is the leader and reports the event itself. */
-    private void reportEvent(Event event, EventEntry entry) {
+    private void queueEventMessage(Event event, EventEntry entry) {
         boolean leadsElsewhere = context.leader().get() == LeaderLocation.ELSEWHERE;
         if (isSubscribedTo(event) && (!leadsElsewhere || isLocalEvent(event))) {
             outbox.enqueueEvent(

@@ -167,7 +167,7 @@ final class WebhookOutbox implements AutoCloseable {
         settings.headers().forEach((name, value) -> headers.put(name, value.reveal()));
         Buffer message = Buffer.buffer(ChatMessage.formatJson(lines, droppedEvents));
         try {
-            int status = HttpFetcher.await(context.http()
+            int status = HttpFetcher.awaitResponse(context.http()
                     .post(
                             settings.revealUrl(),
                             headers,

@@ -5,7 +5,7 @@ import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.NodeConfig;
 import dev.freno.server.events.Event;
 import dev.freno.server.events.EventEntry;
-import dev.freno.server.features.Feature;
+import dev.freno.server.features.NodeFeature;
 import dev.freno.server.net.HttpFetcher;
 import dev.freno.server.stores.report.StoreReport;
 import java.time.Duration;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Sends events to the configured chats, pagers and other programs. Thread-safe. Each {@link Webhook} has its own
  * thread, so a slow receiver delays neither the other webhooks nor the rest of freno.
  */
-final class Webhooks implements Feature {
+final class Webhooks implements NodeFeature {
     private final WebhookContext context;
     private final List<WebhookSettings> initialSettings;
     private volatile Map<String, Webhook> byName = Map.of();
@@ -108,7 +108,7 @@ final class Webhooks implements Feature {
 
     @Override
     public void onEvent(Event event, EventEntry entry) {
-        byName.values().forEach(webhook -> webhook.publish(event, entry));
+        byName.values().forEach(webhook -> webhook.receiveEvent(event, entry));
     }
 
     @Override

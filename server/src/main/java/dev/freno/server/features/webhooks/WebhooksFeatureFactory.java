@@ -2,9 +2,9 @@ package dev.freno.server.features.webhooks;
 
 import dev.freno.server.config.ConfigSection;
 import dev.freno.server.config.FeatureSettings;
-import dev.freno.server.features.Feature;
 import dev.freno.server.features.FeatureContext;
 import dev.freno.server.features.FeatureFactory;
+import dev.freno.server.features.NodeFeature;
 import dev.freno.server.features.webhooks.Webhooks.LeaderLocation;
 import dev.freno.server.group.Group;
 import dev.freno.server.net.HttpFetcher;
@@ -31,7 +31,7 @@ public final class WebhooksFeatureFactory implements FeatureFactory {
     }
 
     @Override
-    public Feature createFeature(FeatureContext node) {
+    public NodeFeature createFeature(FeatureContext node) {
         return new Webhooks(
                 new Webhooks.WebhookContext(
                         new HttpFetcher(node.vertx()),
@@ -48,7 +48,7 @@ public final class WebhooksFeatureFactory implements FeatureFactory {
 
     private static LeaderLocation locateLeader(Group group) {
         String leader = group.status().leader();
-        return group.isLeading()
+        return group.isLeader()
                 ? LeaderLocation.HERE
                 : leader == null || leader.equals(group.status().serviceId())
                         ? LeaderLocation.NOBODY

@@ -6,20 +6,20 @@ import dev.freno.core.time.Moment;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.events.Event;
 import dev.freno.server.events.EventPublisher;
-import dev.freno.server.features.Feature;
+import dev.freno.server.features.NodeFeature;
 import dev.freno.server.features.writers.AccountWriteStatistics.LastCheckTimes;
 import dev.freno.server.net.BackgroundWorker;
 import dev.freno.server.stores.RunningStore;
 import dev.freno.server.stores.check.Checker;
 import dev.freno.server.stores.check.LiveStore;
+import dev.freno.server.stores.probe.DatabaseSession;
+import dev.freno.server.stores.probe.DatabaseSession.StatisticsUnavailable;
+import dev.freno.server.stores.probe.DatabaseSession.WritesByAccount;
 import dev.freno.server.stores.probe.ServerException;
-import dev.freno.server.stores.probe.ServerSession;
-import dev.freno.server.stores.probe.ServerSession.StatisticsUnavailable;
-import dev.freno.server.stores.probe.ServerSession.WritesByAccount;
 import dev.freno.server.stores.probe.ServerSettings;
-import dev.freno.server.stores.report.StoreNote;
+import dev.freno.server.stores.report.StoreReportNote;
 import dev.freno.server.stores.report.WriterStatistics;
-import dev.freno.server.stores.report.WriterStatistics.Writer;
+import dev.freno.server.stores.report.WriterStatistics.WritingAccount;
 import dev.freno.server.stores.topology.ReplicationRoles;
 import java.time.Duration;
 import java.util.HashMap;
@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe.
  */
-final class AccountWriteMonitor implements Feature {
+final class AccountWriteMonitor implements NodeFeature {
     private static final Duration TICK = Duration.ofSeconds(1);
     private static final long REFUSING_INTERVAL_NANOS = Duration.ofSeconds(2).toNanos();
     private static final long NORMAL_INTERVAL_NANOS = Duration.ofSeconds(5).toNanos();
@@ -109,12 +109,12 @@ final class AccountWriteMonitor implements Feature {
         private volatile long minIntervalNanos;
 
         private @Nullable InstanceKey server;
-        private volatile @Nullable ServerSession session;
+        private volatile @Nullable DatabaseSession session;
         /**
          * The previous database session, if it failed. It is kept for the next connection attempt, because the server
          * may still be running the failed session's query.
          */
-        private @Nullable ServerSession failedSession;
+        private @Nullable DatabaseSession failedSession;
 
         private MonitoredStore(RunningStore store) {
             this.store = store;
@@ -123,7 +123,7 @@ final class AccountWriteMonitor implements Feature {
         }
 
         private void disconnect() {
-            ServerSession former = session;
+            DatabaseSession former = session;
             session = null;
             tally.resetBaseline();
             if (former != null) {
@@ -157,7 +157,7 @@ final class AccountWriteMonitor implements Feature {
     }
 
     @Override
-    public @Nullable StoreNote storeNote(StoreKey store) {
+    public @Nullable StoreReportNote noteForStoreReport(StoreKey store) {
         MonitoredStore monitored = monitoredStores.get(store);
         WriterStatistics latest = monitored == null ? null : monitored.latest;
         return latest == null ? null : new AccountWritesNote(latest);
@@ -240,10 +240,10 @@ final class AccountWriteMonitor implements Feature {
      */
     private long pollPrimary(MonitoredStore monitored) throws ServerException {
         Moment since = leaderSince;
-        InstanceKey primary = findSolePrimary(monitored.store.roles());
+        InstanceKey primary = findSolePrimary(monitored.store.replicationRoles());
         // Read the write statistics only while freno's regular probe connection to the primary works. A struggling
         // server then gets no extra connection, and scarce connections are left to the probes.
-        boolean isProbeConnected = primary != null && monitored.store.isConnected(primary);
+        boolean isProbeConnected = primary != null && monitored.store.isConnectedToServer(primary);
         if (since == null
                 || primary == null
                 || !isProbeConnected
@@ -258,7 +258,7 @@ final class AccountWriteMonitor implements Feature {
             monitored.failedSession = null;
             monitored.server = primary;
         }
-        ServerSession session = monitored.session;
+        DatabaseSession session = monitored.session;
         if (session == null) {
             ServerSettings settings = (ServerSettings) monitored.store.config().kind();
             session = settings.newConnector(monitored.store.config().probe().deadline(), moments)
@@ -315,7 +315,8 @@ final class AccountWriteMonitor implements Feature {
                 : 0;
     }
 
-    private void reportUnthrottledWriter(MonitoredStore monitored, @Nullable Writer unthrottledWriter, long nowNanos) {
+    private void reportUnthrottledWriter(
+            MonitoredStore monitored, @Nullable WritingAccount unthrottledWriter, long nowNanos) {
         monitored.reportedNanos.values().removeIf(reported -> nowNanos - reported > REPORT_INTERVAL_NANOS);
         if (unthrottledWriter != null
                 && monitored.reportedNanos.putIfAbsent(unthrottledWriter.account(), nowNanos) == null) {

@@ -2,11 +2,11 @@ package dev.freno.server.features.writers;
 
 import dev.freno.core.rules.AppName;
 import dev.freno.core.time.Moment;
-import dev.freno.server.stores.probe.ServerSession.WritesByAccount;
+import dev.freno.server.stores.probe.DatabaseSession.WritesByAccount;
 import dev.freno.server.stores.report.WriterStatistics;
 import dev.freno.server.stores.report.WriterStatistics.SendsChecks;
-import dev.freno.server.stores.report.WriterStatistics.Unit;
-import dev.freno.server.stores.report.WriterStatistics.Writer;
+import dev.freno.server.stores.report.WriterStatistics.WriteUnit;
+import dev.freno.server.stores.report.WriterStatistics.WritingAccount;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -46,7 +46,7 @@ final class AccountWriteStatistics {
      * The write rate, in bytes or rows per second, below which a database account is assumed not to cause replication
      * lag.
      */
-    static final Map<Unit, Double> SIGNIFICANT_RATE = Map.of(Unit.BYTES, 100e3, Unit.ROWS, 100.0);
+    static final Map<WriteUnit, Double> SIGNIFICANT_RATE = Map.of(WriteUnit.BYTES, 100e3, WriteUnit.ROWS, 100.0);
 
     /**
      * If an account writes this many times {@link #SIGNIFICANT_RATE} (50 MB or 50,000 rows) between two readings of the
@@ -161,7 +161,7 @@ final class AccountWriteStatistics {
      */
     WriterStatistics summarize(LastCheckTimes checkingApps, long refusedNanos, Moment now) {
         long window = Math.min(NORMAL_WINDOW.toNanos() + refusedNanos, MAX_WINDOW.toNanos());
-        Unit unit = previousReading == null ? Unit.BYTES : previousReading.unit();
+        WriteUnit unit = previousReading == null ? WriteUnit.BYTES : previousReading.unit();
         double significantRate = Objects.requireNonNull(SIGNIFICANT_RATE.get(unit));
         Map<String, Long> recentWrites = new HashMap<>();
         Map<String, Integer> heavySamples = new HashMap<>();
@@ -195,19 +195,19 @@ final class AccountWriteStatistics {
                 .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
                 .limit(MAX_ACCOUNTS)
                 .forEach(most -> accounts.add(most.getKey()));
-        List<Writer> writers = accounts.stream()
+        List<WritingAccount> writers = accounts.stream()
                 .map(account -> {
                     long own = recentWrites.getOrDefault(account, 0L);
                     return describeAccount(
                             account, all == 0 ? 0 : (double) own / all, own / seconds, checkingApps, now);
                 })
-                .sorted(Comparator.comparingDouble(Writer::share)
-                        .thenComparingLong(Writer::total)
+                .sorted(Comparator.comparingDouble(WritingAccount::share)
+                        .thenComparingLong(WritingAccount::total)
                         .reversed())
                 .limit(MAX_ACCOUNTS)
                 .toList();
         boolean isEnough = refusedNanos > 0 && count >= MIN_SAMPLES && all >= MIN_ATTRIBUTED_FRACTION * log;
-        Writer unthrottledWriter = writers.stream()
+        WritingAccount unthrottledWriter = writers.stream()
                 .filter(writer -> isEnough && writer.asks() == SendsChecks.NO)
                 .filter(writer -> writer.share() >= MIN_SHARE)
                 .filter(writer -> heavySamples.getOrDefault(writer.account(), 0) >= MIN_SAMPLES)
@@ -220,7 +220,7 @@ final class AccountWriteStatistics {
         return written.values().stream().mapToLong(Long::longValue).sum();
     }
 
-    private Writer describeAccount(
+    private WritingAccount describeAccount(
             String account, double share, double perSecond, LastCheckTimes checkingApps, Moment now) {
         List<String> apps = appsByAccount.getOrDefault(account, List.of(account));
         Map<String, Long> lastSeconds = checkingApps.lastSeconds();
@@ -240,6 +240,6 @@ final class AccountWriteStatistics {
                         : lastSeconds == null || checkingApps.observedFor().compareTo(MIN_OBSERVATION) < 0
                                 ? SendsChecks.UNKNOWN
                                 : SendsChecks.NO;
-        return new Writer(account, apps, share, perSecond, totals.getOrDefault(account, 0L), asks, silentFor);
+        return new WritingAccount(account, apps, share, perSecond, totals.getOrDefault(account, 0L), asks, silentFor);
     }
 }

@@ -2,9 +2,9 @@ package dev.freno.server.features.writers;
 
 import dev.freno.server.config.ConfigSection;
 import dev.freno.server.config.FeatureSettings;
-import dev.freno.server.features.Feature;
 import dev.freno.server.features.FeatureContext;
 import dev.freno.server.features.FeatureFactory;
+import dev.freno.server.features.NodeFeature;
 import java.util.Map;
 
 /** The feature that shows which database accounts write to each store, and which of them send no checks to freno. */
@@ -20,10 +20,10 @@ public final class AccountWritesFeatureFactory implements FeatureFactory {
     }
 
     @Override
-    public Feature createFeature(FeatureContext node) {
+    public NodeFeature createFeature(FeatureContext node) {
         return new AccountWriteMonitor(
                 node.runningStores(),
-                node.parts().group()::isLeading,
+                node.parts().group()::isLeader,
                 node.parts().counters().recentApps()::lastCheckSecondsByApp,
                 node.events(),
                 node.parts().moments());

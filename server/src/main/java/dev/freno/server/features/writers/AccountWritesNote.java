@@ -2,17 +2,17 @@ package dev.freno.server.features.writers;
 
 import dev.freno.server.events.EventText;
 import dev.freno.server.net.JsonWriter;
-import dev.freno.server.stores.report.StoreNote;
+import dev.freno.server.stores.report.StoreReportNote;
 import dev.freno.server.stores.report.WriterStatistics;
-import dev.freno.server.stores.report.WriterStatistics.Unit;
-import dev.freno.server.stores.report.WriterStatistics.Writer;
+import dev.freno.server.stores.report.WriterStatistics.WriteUnit;
+import dev.freno.server.stores.report.WriterStatistics.WritingAccount;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Renders the write activity of a store's database accounts for reports, as text and as JSON. */
-record AccountWritesNote(WriterStatistics writers) implements StoreNote {
+record AccountWritesNote(WriterStatistics writers) implements StoreReportNote {
     @Override
     public String label() {
         return "writers";
@@ -20,15 +20,15 @@ record AccountWritesNote(WriterStatistics writers) implements StoreNote {
 
     @Override
     public void writeJson(JsonWriter json) {
-        Writer silent = writers.silent();
+        WritingAccount silent = writers.silent();
         json.openObject("Writers")
-                .putIfNotNull("Message", writers.unavailable() == null ? headline() : writers.unavailable())
+                .putIfNotNull("Message", writers.unavailableReason() == null ? headline() : writers.unavailableReason())
                 .putIfNotNull("Silent", silent == null ? null : silent.account());
-        if (writers.unavailable() == null) {
+        if (writers.unavailableReason() == null) {
             json.put("Unit", writers.unit())
                     .put("Seconds", writers.over().toSeconds())
                     .openArray("Accounts");
-            for (Writer writer : writers.all()) {
+            for (WritingAccount writer : writers.all()) {
                 json.openObject()
                         .put("Name", writer.account())
                         .put("Share", Math.round(writer.share() * 100) / 100.0)
@@ -45,9 +45,9 @@ record AccountWritesNote(WriterStatistics writers) implements StoreNote {
     }
 
     @Override
-    public Object redrawKey() {
-        return writers.unavailable() != null
-                ? List.of(writers.unavailable())
+    public Object changeDetectionKey() {
+        return writers.unavailableReason() != null
+                ? List.of(writers.unavailableReason())
                 : writers.all().stream()
                         .map(writer -> List.of(
                                 writer.account(),
@@ -64,7 +64,7 @@ record AccountWritesNote(WriterStatistics writers) implements StoreNote {
      */
     @Override
     public @Nullable String headline() {
-        Writer silent = writers.silent();
+        WritingAccount silent = writers.silent();
         return silent == null
                 ? null
                 : EventText.describeUnthrottledWriter(
@@ -73,10 +73,10 @@ record AccountWritesNote(WriterStatistics writers) implements StoreNote {
 
     @Override
     public String text() {
-        if (writers.unavailable() != null) {
-            return "Who writes is not known: " + writers.unavailable() + ".";
+        if (writers.unavailableReason() != null) {
+            return "Who writes is not known: " + writers.unavailableReason() + ".";
         }
-        List<Writer> lately =
+        List<WritingAccount> lately =
                 writers.all().stream().filter(writer -> writer.share() > 0).toList();
         return lately.isEmpty()
                 ? "No account has written anything in the last "
@@ -88,8 +88,8 @@ record AccountWritesNote(WriterStatistics writers) implements StoreNote {
                         + ".";
     }
 
-    private static String text(Writer writer, Unit unit) {
-        String amount = unit == Unit.ROWS
+    private static String text(WritingAccount writer, WriteUnit unit) {
+        String amount = unit == WriteUnit.ROWS
                 ? EventText.formatNumber(Math.rint(writer.perSecond())) + " rows/s"
                 : String.format(Locale.ROOT, "%.1f MB/s", writer.perSecond() / 1e6);
         return writer.account() + " " + Math.round(writer.share() * 100) + " % (" + amount

@@ -78,7 +78,7 @@ final class BackendConnector {
 
     /** Connects and logs in to the backend. Blocks; the timeout applies separately to each round trip. */
     MySqlConnection connect(Duration timeout) throws SQLException {
-        long beganNanos = beginAttempt();
+        long beganNanos = beginConnectAttempt();
         try {
             resolveHost(timeout);
             MySqlConnection connection =
@@ -89,14 +89,14 @@ final class BackendConnector {
                 connection.abort();
                 throw e;
             }
-            recordAttempt(beganNanos, null);
+            recordConnectAttempt(beganNanos, null);
             return connection;
         } catch (IOException unreachable) {
             SQLException failure = new SQLException(unreachable);
-            recordAttempt(beganNanos, failure);
+            recordConnectAttempt(beganNanos, failure);
             throw failure;
         } catch (SQLException e) {
-            recordAttempt(beganNanos, e);
+            recordConnectAttempt(beganNanos, e);
             throw e;
         }
     }
@@ -105,7 +105,7 @@ final class BackendConnector {
      * Starts an attempt to connect to the MySQL backend, or rethrows the last login failure during its backoff period.
      * After that period one caller may try again, while the others keep getting the last failure.
      */
-    private synchronized long beginAttempt() throws SQLException {
+    private synchronized long beginConnectAttempt() throws SQLException {
         long now = nowNanos();
         if (loginFailure != null) {
             if (now - refusedNanos < backoffNanos) {
@@ -116,7 +116,7 @@ final class BackendConnector {
         return now;
     }
 
-    private synchronized void recordAttempt(long beganNanos, @Nullable SQLException error) {
+    private synchronized void recordConnectAttempt(long beganNanos, @Nullable SQLException error) {
         ReconnectPolicy retry = error == null ? ReconnectPolicy.SOON : chooseBackoff(MySqlFailure.of(error));
         if (retry == ReconnectPolicy.SOON) {
             loginFailure = null;
@@ -142,7 +142,7 @@ final class BackendConnector {
      * accepts connections, counts each abandoned login as an error, and blocks this host at {@code max_connect_errors}.
      */
     private static ReconnectPolicy chooseBackoff(MySqlFailure failure) {
-        return switch (failure.classifyError()) {
+        return switch (failure.kind()) {
             case TIMEOUT -> ReconnectPolicy.SLOWLY;
             case CONNECT -> ReconnectPolicy.SOON;
             default -> failure.retry();

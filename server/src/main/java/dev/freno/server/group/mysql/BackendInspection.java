@@ -65,7 +65,7 @@ public final class BackendInspection {
     private BackendReport buildReport() {
         try {
             backendConnection.run(connection -> true);
-            TableCheck.ALL.forEach(this::inspectTable);
+            BackendTableValidator.ALL.forEach(this::inspectTable);
         } catch (SQLException e) {
             errors.add("the " + backend + " cannot be used: " + BackendErrors.describeError(e));
         }
@@ -81,7 +81,7 @@ public final class BackendInspection {
                 warnings);
     }
 
-    private void inspectTable(TableCheck check) {
+    private void inspectTable(BackendTableValidator check) {
         try {
             backendConnection.run(connection -> {
                 check.testPrivileges(connection);

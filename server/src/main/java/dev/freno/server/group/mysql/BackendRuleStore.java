@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Holds this node's copy of the rules: reloads them from the MySQL backend, and executes commands there in order of
  * arrival. Both happen on one thread, so an older read never overwrites a newer write. {@link #rules} and
- * {@link #submit} are thread-safe and do not block.
+ * {@link #submitRuleCommand} are thread-safe and do not block.
  *
  * <p>Each command is one transaction. The rule's row is locked, written, and read back, because the table may not store
  * the value exactly. Then the lease row is locked and must name this node. So nothing commits after another node has
@@ -104,7 +104,7 @@ final class BackendRuleStore {
 
     /** Initializes the rules from the copy that an earlier process saved on disk. */
     void restoreRules(Rules before) {
-        publishRules(before);
+        updateRulesAndNotify(before);
     }
 
     /** Reloads all rules, and notifies the listener if they have changed. Returns false if the reload failed. */
@@ -151,7 +151,7 @@ final class BackendRuleStore {
         } else if (!isTooMany && tooMany.recordSuccess()) {
             LOG.info("the backend holds no more rules than are kept: all are in force again");
         }
-        publishRules(Rules.of(loaded));
+        updateRulesAndNotify(Rules.of(loaded));
         return rules;
     }
 
@@ -178,7 +178,7 @@ final class BackendRuleStore {
     }
 
     /** Replaces this node's rules, and notifies the listener if they have changed. */
-    private void publishRules(Rules latest) {
+    private void updateRulesAndNotify(Rules latest) {
         if (!latest.equals(rules)) {
             rules = latest;
             events.execute(() -> onRulesChanged.accept(latest));
@@ -220,7 +220,7 @@ final class BackendRuleStore {
         }
     }
 
-    CompletionStage<CommandResult> submit(RuleCommand command) {
+    CompletionStage<CommandResult> submitRuleCommand(RuleCommand command) {
         if (!holdsLease()) {
             return CompletableFuture.completedFuture(new CommandResult.NoLeader());
         }
@@ -250,7 +250,7 @@ final class BackendRuleStore {
 
     /** Returns the reason why a command cannot be stored as a row of the backend, or null if it can. */
     static @Nullable String findRefusalReason(RuleCommand command) {
-        String name = rowKey(command);
+        String name = primaryKeyOf(command);
         if (name.length() > MAX_NAME) {
             return "a name of " + name.length() + " characters is longer than the MySQL backend's tables hold";
         }
@@ -264,7 +264,7 @@ final class BackendRuleStore {
     }
 
     /** Returns the primary key of the row that a command changes: {@code app}, {@code app/store} or the host. */
-    private static String rowKey(RuleCommand command) {
+    private static String primaryKeyOf(RuleCommand command) {
         return switch (command) {
             case RuleCommand.AppCommand app -> {
                 String scope = app.scope();
@@ -318,7 +318,7 @@ final class BackendRuleStore {
         }
         isCommitting = true;
         JdbcStatements.executeUpdate(connection, "commit");
-        publishRules(change.rules());
+        updateRulesAndNotify(change.rules());
         return holdsLease()
                 ? new CommandResult.Committed()
                 : new CommandResult.OutcomeUnknown("leadership ended while it was under way");
@@ -330,36 +330,36 @@ final class BackendRuleStore {
      */
     private Rules.ApplyResult writeRuleRow(Connection connection, RuleCommand command, RuleTable table)
             throws SQLException {
-        String key = rowKey(command);
+        String key = primaryKeyOf(command);
         Rule found;
         try {
             found = table.lockAndReadRule(connection, key);
         } catch (SQLException e) {
             if (table == RuleTable.EXEMPTIONS && BackendErrors.isSchemaOrPrivilegeError(e)) {
-                return refusedChange(describeMissingExemptionsTable(e));
+                return refusalResult(describeMissingExemptionsTable(e));
             }
             throw e;
         }
         boolean isSame = found != null && found.key().equals(key);
-        Rule after = applyToRow(isSame ? found : null, command);
-        Rules.ApplyResult change = after == null ? rules.apply(command) : rules.withRule(after);
+        Rule after = applyCommandToRow(isSame ? found : null, command);
+        Rules.ApplyResult change = after == null ? rules.applyCommand(command) : rules.withRule(after);
         if (change.refusal() != null) {
             return change;
         }
         if (after == null) {
             if (isSame) {
-                table.markRemoved(connection, key);
+                table.markRuleRemoved(connection, key);
             }
             return change;
         }
         if (found != null && !isSame && found.isActiveAt(moments.now().epochMillis())) {
-            return refusedChange("the collation of the backend's table takes '" + key + "' and '" + found.key()
+            return refusalResult("the collation of the backend's table takes '" + key + "' and '" + found.key()
                     + "' for the same name; `freno schema` prints tables that do not");
         }
         table.upsertRule(connection, after);
         Rule stored = table.lockAndReadRule(connection, key);
         if (!RuleTable.withoutOriginDetails(after).equals(stored)) {
-            return refusedChange(
+            return refusalResult(
                     "the backend's table keeps " + stored + " for " + RuleTable.withoutOriginDetails(after));
         }
         return rules.withRule(origins.writeOrigin(connection, table, after));
@@ -369,15 +369,15 @@ final class BackendRuleStore {
      * Applies a command to the rule that is stored in one table row, if any. Returns the rule to store, or null if the
      * command removes the rule.
      */
-    static @Nullable Rule applyToRow(@Nullable Rule before, RuleCommand command) {
+    static @Nullable Rule applyCommandToRow(@Nullable Rule before, RuleCommand command) {
         Rules row = before == null ? Rules.NONE : Rules.of(List.of(before));
-        return row.apply(command).rules().allRules().stream()
+        return row.applyCommand(command).rules().allRules().stream()
                 .findFirst()
                 .map(RuleTable::roundToSeconds)
                 .orElse(null);
     }
 
-    private Rules.ApplyResult refusedChange(String why) {
+    private Rules.ApplyResult refusalResult(String why) {
         return new Rules.ApplyResult(rules, why);
     }
 }

@@ -105,7 +105,7 @@ final class LeaseElection {
         return view;
     }
 
-    Duration nextRoundDelay() {
+    Duration delayUntilNextRenewalOrPoll() {
         return isHeld && !isFailing ? RENEWAL_INTERVAL : POLL_INTERVAL;
     }
 
@@ -165,7 +165,7 @@ final class LeaseElection {
     private void tryAcquireLease() throws SQLException {
         LeaseRow row = table.readLease();
         if (row != null) {
-            duplicateNames.recordRow(row, observation.recordRow(row, nowNanos()));
+            duplicateNames.recordLeaseRow(row, observation.recordLeaseRow(row, nowNanos()));
         }
         view = new LeaseSnapshot(
                 row == null || row.expired() ? null : row.holder(), nowNanos() + CLAIM_DURATION.toNanos());
@@ -183,7 +183,7 @@ final class LeaseElection {
         if (taken == null) {
             return;
         }
-        observation.discardObservedRow();
+        observation.discardObservedLeaseRow();
         claimFromNanos = sentNanos;
         if (row == null) {
             claimFromNanos += LeaseTable.LEASE_DURATION.toNanos();
@@ -260,7 +260,7 @@ final class LeaseElection {
          *
          * @param hasChanged whether the row has changed since the previous read
          */
-        void recordRow(LeaseRow row, boolean hasChanged) {
+        void recordLeaseRow(LeaseRow row, boolean hasChanged) {
             if (!row.holder().equals(self.serviceId())) {
                 writes = 0;
             } else if (hasChanged && ++writes == WRITES_BEFORE_ERROR) {
@@ -295,9 +295,9 @@ final class LeaseElection {
          * @param nowNanos a time after the query returned
          * @return whether the row has changed since the previous read
          */
-        boolean recordRow(LeaseRow row, long nowNanos) {
+        boolean recordLeaseRow(LeaseRow row, long nowNanos) {
             boolean first = seen == null;
-            boolean hasChanged = !row.isSameWriteAs(seen);
+            boolean hasChanged = !row.hasSameHolderAndTimestamp(seen);
             if (hasChanged) {
                 sinceNanos = nowNanos;
             }
@@ -310,7 +310,7 @@ final class LeaseElection {
         }
 
         /** Discards the observed lease row, which is obsolete once this node has held the lease itself. */
-        void discardObservedRow() {
+        void discardObservedLeaseRow() {
             seen = null;
         }
     }

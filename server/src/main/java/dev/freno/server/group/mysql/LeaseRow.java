@@ -15,7 +15,7 @@ record LeaseRow(String holder, String lastSeenActive, boolean expired) {
         return holder.isEmpty() && expired;
     }
 
-    boolean isSameWriteAs(@Nullable LeaseRow other) {
+    boolean hasSameHolderAndTimestamp(@Nullable LeaseRow other) {
         return other != null && holder.equals(other.holder) && lastSeenActive.equals(other.lastSeenActive);
     }
 }

@@ -133,7 +133,7 @@ public final class MySqlGroup implements Group {
         if (before != null) {
             ruleStore.restoreRules(before);
         }
-        leaseThread.runPeriodically(election::nextRoundDelay, election::renewOrAcquireLease);
+        leaseThread.runPeriodically(election::delayUntilNextRenewalOrPoll, election::renewOrAcquireLease);
         rulesThread.runPeriodically(() -> BackendRuleStore.RELOAD_INTERVAL, ruleStore::reloadRules);
         rulesThread.runPeriodically(() -> PURGE, this::purgeExpiredRules);
         healthThread.runPeriodically(() -> HeartbeatTable.INTERVAL, health::exchangeHeartbeats);
@@ -160,7 +160,7 @@ public final class MySqlGroup implements Group {
     }
 
     private void notifyLeadershipChange() {
-        boolean leading = isLeading();
+        boolean leading = isLeader();
         if (leading != notifiedLeading) {
             notifiedLeading = leading;
             listener.leadershipChanged(leading);
@@ -176,7 +176,7 @@ public final class MySqlGroup implements Group {
     }
 
     @Override
-    public boolean isLeading() {
+    public boolean isLeader() {
         return !closed.get() && (holdsLease() || isLeadershipForced());
     }
 
@@ -189,12 +189,12 @@ public final class MySqlGroup implements Group {
     public CompletionStage<CommandResult> submit(RuleCommand command) {
         return closed.get()
                 ? CompletableFuture.completedFuture(new CommandResult.NoLeader())
-                : ruleStore.submit(command);
+                : ruleStore.submitRuleCommand(command);
     }
 
     @Override
     public GroupStatus status() {
-        boolean leading = isLeading();
+        boolean leading = isLeader();
         boolean hasLease = holdsLease();
         LeaseElection.LeaseSnapshot view = election.leaseSnapshot();
         boolean healthy = !closed.get() && view.isFreshAt(moments.now().nanos());
@@ -252,7 +252,7 @@ public final class MySqlGroup implements Group {
         try {
             while (wasLeader
                     && isReleased
-                    && isAwaitingSuccessor()
+                    && isAwaitingNextLeader()
                     && moments.now().nanos() < untilNanos) {
                 Thread.sleep(HAND_OVER_POLL);
             }
@@ -261,7 +261,7 @@ public final class MySqlGroup implements Group {
         }
     }
 
-    private boolean isAwaitingSuccessor() {
+    private boolean isAwaitingNextLeader() {
         String leader = status().leader();
         boolean isAlone = health.domainStatus().healthy().stream().allMatch(self.serviceId()::equals);
         return !isAlone && !closed.get() && (leader == null || leader.equals(self.serviceId()));

@@ -62,7 +62,7 @@ final class RuleOriginTable {
     }
 
     /** A fallback that works without the table {@code rule_origins}. */
-    interface Fallback<T> {
+    interface FallbackWithoutOrigins<T> {
         T run() throws SQLException;
     }
 
@@ -70,7 +70,7 @@ final class RuleOriginTable {
      * Handles an SQL error of {@code rule_origins}. If the table or a privilege is missing, runs the fallback and logs
      * a warning the first time; any transient error is rethrown.
      */
-    <T> T fallBackWithoutOrigins(SQLException error, Fallback<T> fallback) throws SQLException {
+    <T> T fallBackWithoutOrigins(SQLException error, FallbackWithoutOrigins<T> fallback) throws SQLException {
         if (!BackendErrors.isSchemaOrPrivilegeError(error)) {
             throw error;
         }
@@ -95,7 +95,7 @@ final class RuleOriginTable {
             // Query only the rule tables that rule_origins refers to, because an optional table such as exempt_apps may
             // not exist.
             if (old.stream().anyMatch(key -> key.table().equals(table.table))) {
-                needed.addAll(table.readOriginKeys(connection));
+                needed.addAll(table.readNamesAndCreationTimes(connection));
             }
         }
         try (PreparedStatement delete = connection.prepareStatement(DELETE)) {

@@ -89,7 +89,7 @@ enum RuleTable {
         };
     }
 
-    private String expandSql(String template) {
+    private String fillInSqlTemplate(String template) {
         return template.replace("{table}", table)
                 .replace("{name}", name)
                 .replace("{at}", timeColumn)
@@ -107,10 +107,11 @@ enum RuleTable {
                 " where {end} is null or r.expires_at > from_unixtime(?) order by r.{name} limit " + (maxRules + 1);
         long now = nowMillis / SECOND;
         try {
-            return JdbcStatements.queryRows(connection, expandSql(WITH_ORIGINS + where), this::parseRow, now);
+            return JdbcStatements.queryRows(connection, fillInSqlTemplate(WITH_ORIGINS + where), this::parseRow, now);
         } catch (SQLException e) {
             return origins.fallBackWithoutOrigins(
-                    e, () -> JdbcStatements.queryRows(connection, expandSql(PLAIN + where), this::parseRow, now));
+                    e,
+                    () -> JdbcStatements.queryRows(connection, fillInSqlTemplate(PLAIN + where), this::parseRow, now));
         }
     }
 
@@ -120,7 +121,7 @@ enum RuleTable {
      */
     @Nullable Rule lockAndReadRule(Connection transaction, String key) throws SQLException {
         return JdbcStatements.queryRows(
-                        transaction, expandSql(PLAIN + " where r.{name} = ? for update"), this::parseRow, key)
+                        transaction, fillInSqlTemplate(PLAIN + " where r.{name} = ? for update"), this::parseRow, key)
                 .stream()
                 .flatMap(Optional::stream)
                 .findFirst()
@@ -182,14 +183,15 @@ enum RuleTable {
                     + until + ", ?)";
             JdbcStatements.executeUpdate(
                     transaction,
-                    expandSql(insert + update + ", ratio = values(ratio)"),
+                    fillInSqlTemplate(insert + update + ", ratio = values(ratio)"),
                     rule.key(),
                     createdAtSeconds(rule),
                     throttle.ratio());
         } else {
             String insert =
                     "insert into {table} ({name}, {at}, expires_at) values (?, from_unixtime(?), " + until + ")";
-            JdbcStatements.executeUpdate(transaction, expandSql(insert + update), rule.key(), createdAtSeconds(rule));
+            JdbcStatements.executeUpdate(
+                    transaction, fillInSqlTemplate(insert + update), rule.key(), createdAtSeconds(rule));
         }
     }
 
@@ -197,10 +199,11 @@ enum RuleTable {
      * Removes a rule by setting its expiry to 1970. The row stays for a while, because nodes of the original freno do
      * not notice deleted rows.
      */
-    void markRemoved(Connection transaction, String key) throws SQLException {
+    void markRuleRemoved(Connection transaction, String key) throws SQLException {
         JdbcStatements.executeUpdate(
                 transaction,
-                expandSql("update {table} set expires_at = " + REMOVED_MARKER + ", {at} = now() where {name} = ?"),
+                fillInSqlTemplate(
+                        "update {table} set expires_at = " + REMOVED_MARKER + ", {at} = now() where {name} = ?"),
                 key);
     }
 
@@ -212,18 +215,19 @@ enum RuleTable {
     void purgeExpiredRules(Connection connection, long nowMillis) throws SQLException {
         JdbcStatements.executeUpdate(
                 connection,
-                expandSql("delete from {table} where (expires_at = " + REMOVED_MARKER
+                fillInSqlTemplate("delete from {table} where (expires_at = " + REMOVED_MARKER
                         + " and {at} < now() - interval 60 second)"
                         + " or (expires_at > " + REMOVED_MARKER
                         + " and expires_at < least(now(), from_unixtime(?)) - interval 1 day) limit " + MAX_DELETED),
                 nowMillis / SECOND);
         String over = " from {table} where expires_at > " + REMOVED_MARKER + " and expires_at < now()";
-        long ended = JdbcStatements.queryRows(connection, expandSql("select count(*)" + over), row -> row.getLong(1))
+        long ended = JdbcStatements.queryRows(
+                        connection, fillInSqlTemplate("select count(*)" + over), row -> row.getLong(1))
                 .getFirst();
         if (ended > maxRules) {
             JdbcStatements.executeUpdate(
                     connection,
-                    expandSql(
+                    fillInSqlTemplate(
                             "delete" + over + " order by expires_at limit " + Math.min(ended - maxRules, MAX_DELETED)));
         }
     }
@@ -231,7 +235,7 @@ enum RuleTable {
     long countActiveRules(Connection connection) throws SQLException {
         return JdbcStatements.queryRows(
                         connection,
-                        expandSql("select count(*) from {table} r where {end} is null or r.expires_at > now()"),
+                        fillInSqlTemplate("select count(*) from {table} r where {end} is null or r.expires_at > now()"),
                         row -> row.getLong(1))
                 .getFirst();
     }
@@ -240,11 +244,12 @@ enum RuleTable {
      * Returns the name and creation time, in epoch seconds, of every rule in this table that no command has removed,
      * even if it has expired. The rows of {@code rule_origins} for these rules must be kept.
      */
-    List<RuleOriginTable.RuleVersion> readOriginKeys(Connection connection) throws SQLException {
+    List<RuleOriginTable.RuleVersion> readNamesAndCreationTimes(Connection connection) throws SQLException {
         return JdbcStatements.queryRows(
                 connection,
-                expandSql("select convert({name} using utf8mb4), cast(coalesce(unix_timestamp({at}), 0) as signed)"
-                        + " from {table} r where {end} is null or expires_at > " + REMOVED_MARKER),
+                fillInSqlTemplate(
+                        "select convert({name} using utf8mb4), cast(coalesce(unix_timestamp({at}), 0) as signed)"
+                                + " from {table} r where {end} is null or expires_at > " + REMOVED_MARKER),
                 row -> new RuleOriginTable.RuleVersion(table, row.getString(1), row.getLong(2)));
     }
 

@@ -75,7 +75,7 @@ final class GroupWarnings {
         Set<InstanceKey> others = members.findGroupWithoutThisNode();
         if (others != null) {
             found.add("The group " + others + " does not count this node as a member. "
-                    + (directory.isJoining()
+                    + (directory.isNodeJoining()
                             ? "If that lasts, run 'freno group add'"
                             : "If it was removed, stop it, and empty its data directory before it is added again"));
         }
@@ -84,14 +84,14 @@ final class GroupWarnings {
             found.add(disk);
         }
         Set<String> before =
-                warnings.stream().map(GroupWarnings::withoutNumbers).collect(Collectors.toSet());
+                warnings.stream().map(GroupWarnings::stripNumbersFromWarning).collect(Collectors.toSet());
         found.stream()
-                .filter(warning -> !before.contains(withoutNumbers(warning)))
+                .filter(warning -> !before.contains(stripNumbersFromWarning(warning)))
                 .forEach(LOG::warn);
         warnings = List.copyOf(found);
     }
 
-    private static String withoutNumbers(String warning) {
+    private static String stripNumbersFromWarning(String warning) {
         return warning.replaceAll(" [0-9]+ ", " ");
     }
 }

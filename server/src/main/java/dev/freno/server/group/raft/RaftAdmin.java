@@ -3,9 +3,9 @@ package dev.freno.server.group.raft;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.config.GroupSecret;
 import dev.freno.server.config.GroupSettings;
-import dev.freno.server.group.GroupReport;
 import dev.freno.server.group.GroupStartException;
-import dev.freno.server.group.PeerState;
+import dev.freno.server.group.RaftGroupReport;
+import dev.freno.server.group.RaftPeerState;
 import dev.freno.server.group.raft.ratis.ConfiguredMembers;
 import dev.freno.server.group.raft.ratis.RaftPeerClient;
 import dev.freno.server.group.raft.ratis.RatisSettings;
@@ -72,22 +72,22 @@ public final class RaftAdmin {
         return ConfiguredMembers.of(settings).all();
     }
 
-    public GroupReport status() {
-        GroupReport report = queryNodeStates();
-        Map<InstanceKey, PeerState> nodes = new TreeMap<>(report.nodes());
-        report.members().forEach(member -> nodes.putIfAbsent(member, new PeerState.Unreachable("not asked")));
-        GroupReport.Leader leader = report.findLeader();
+    public RaftGroupReport status() {
+        RaftGroupReport report = queryNodeStates();
+        Map<InstanceKey, RaftPeerState> nodes = new TreeMap<>(report.nodes());
+        report.members().forEach(member -> nodes.putIfAbsent(member, new RaftPeerState.Unreachable("not asked")));
+        RaftGroupReport.Leader leader = report.findLeader();
         List<InstanceKey> members = nodes.keySet().stream()
-                .filter(node -> nodes.get(node) instanceof PeerState.Member)
+                .filter(node -> nodes.get(node) instanceof RaftPeerState.Member)
                 .toList();
-        return new GroupReport(
+        return new RaftGroupReport(
                 configured.all(),
                 nodes,
                 leader == null ? null : peerClient.queryHttpAddress(leader.address()),
                 peerClient.queryPeerInfo(members));
     }
 
-    private GroupReport queryNodeStates() {
+    private RaftGroupReport queryNodeStates() {
         return peerClient.queryNodeStates(configured.all());
     }
 
@@ -121,13 +121,13 @@ public final class RaftAdmin {
             }
             sleepBetweenPolls();
         }
-        GroupReport.Leader leader = awaitStableLeader();
+        RaftGroupReport.Leader leader = awaitStableLeader();
         progress.accept(added + " catches up with " + leader.address() + ", and will vote after that");
         Set<InstanceKey> newMembers = new TreeSet<>(leader.state().members());
         newMembers.add(added);
         changeMembership(leader, newMembers, () -> {
-            if (peerClient.queryLocalState(added) instanceof PeerState.Member at
-                    && peerClient.queryLocalState(leader.address()) instanceof PeerState.Member goal) {
+            if (peerClient.queryLocalState(added) instanceof RaftPeerState.Member at
+                    && peerClient.queryLocalState(leader.address()) instanceof RaftPeerState.Member goal) {
                 progress.accept(added + " has entry " + at.applied() + " of " + goal.committed());
             }
         });
@@ -136,17 +136,17 @@ public final class RaftAdmin {
 
     private boolean isReadyToJoin(InstanceKey added, Set<InstanceKey> members, int round) throws GroupChangeException {
         switch (peerClient.queryLocalState(added)) {
-            case PeerState.Empty empty -> {
+            case RaftPeerState.WithoutRaftData empty -> {
                 return empty.ready();
             }
-            case PeerState.Unreachable unreachable -> {
+            case RaftPeerState.Unreachable unreachable -> {
                 if (round >= ROUNDS_TO_ANSWER) {
                     throw new GroupChangeException("nothing of freno can be reached at " + added + " ("
                             + unreachable.why() + "): start it first, with RaftNodes naming it and " + members);
                 }
                 return false;
             }
-            case PeerState.Member other -> {
+            case RaftPeerState.Member other -> {
                 if (other.isLeader() && !added.equals(other.leader())) {
                     throw new GroupChangeException(
                             added + " is another name of " + other.leader() + ", which is a member already");
@@ -172,8 +172,8 @@ public final class RaftAdmin {
      */
     public void removeMember(String address, Consumer<String> progress) throws GroupChangeException {
         InstanceKey removed = parseAddress(address);
-        GroupReport report = queryNodeStates();
-        GroupReport.Leader leader = awaitStableLeader(report);
+        RaftGroupReport report = queryNodeStates();
+        RaftGroupReport.Leader leader = awaitStableLeader(report);
         Set<InstanceKey> members = leader.state().members();
         if (!members.contains(removed)) {
             // Removing a node that is not a member is an error, because the address may be mistyped: the operator would
@@ -184,7 +184,7 @@ public final class RaftAdmin {
             throw new GroupChangeException(removed + " is the only member, and its rules would be gone with it");
         }
         long left = members.stream()
-                .filter(member -> !member.equals(removed) && report.nodes().get(member) instanceof PeerState.Member)
+                .filter(member -> !member.equals(removed) && report.nodes().get(member) instanceof RaftPeerState.Member)
                 .count();
         if (left <= (members.size() - 1) / 2) {
             throw new GroupChangeException("without " + removed + " the group " + members
@@ -210,7 +210,7 @@ public final class RaftAdmin {
      */
     public void transferLeadership(@Nullable String target, Consumer<String> progress) throws GroupChangeException {
         InstanceKey targetAddress = target == null ? null : parseAddress(target);
-        GroupReport.Leader before = awaitStableLeader();
+        RaftGroupReport.Leader before = awaitStableLeader();
         Set<InstanceKey> members = before.state().members();
         if (before.address().equals(targetAddress)) {
             progress.accept(targetAddress + " leads already");
@@ -239,7 +239,7 @@ public final class RaftAdmin {
             LOG.debug("no answer from {}", before.address(), e);
         }
         for (int round = 0; round < ROUNDS; round++) {
-            GroupReport.Leader now = queryNodeStates().findLeader();
+            RaftGroupReport.Leader now = queryNodeStates().findLeader();
             if (now != null
                     && (targetAddress == null
                             ? !now.address().equals(before.address())
@@ -253,15 +253,15 @@ public final class RaftAdmin {
                 + " in time. It leads on, or another does: see freno group status");
     }
 
-    private GroupReport.Leader awaitStableLeader() throws GroupChangeException {
+    private RaftGroupReport.Leader awaitStableLeader() throws GroupChangeException {
         return awaitStableLeader(queryNodeStates());
     }
 
     /** Waits until the group has a leader and no membership change is in progress. */
-    private GroupReport.Leader awaitStableLeader(GroupReport first) throws GroupChangeException {
-        GroupReport report = first;
+    private RaftGroupReport.Leader awaitStableLeader(RaftGroupReport first) throws GroupChangeException {
+        RaftGroupReport report = first;
         for (int round = 0; round < ROUNDS; round++) {
-            GroupReport.Leader leader = report.findLeader();
+            RaftGroupReport.Leader leader = report.findLeader();
             if (leader != null && leader.state().settled()) {
                 return leader;
             }
@@ -280,9 +280,9 @@ public final class RaftAdmin {
      *
      * @param reportProgress runs once per second until the change is committed
      */
-    private void changeMembership(GroupReport.Leader first, Set<InstanceKey> to, Runnable reportProgress)
+    private void changeMembership(RaftGroupReport.Leader first, Set<InstanceKey> to, Runnable reportProgress)
             throws GroupChangeException {
-        GroupReport.Leader leader = first;
+        RaftGroupReport.Leader leader = first;
         FutureTask<?> change = startMembershipChange(leader, to);
         int attempt = 1;
         while (true) {
@@ -311,7 +311,7 @@ public final class RaftAdmin {
         }
     }
 
-    private FutureTask<?> startMembershipChange(GroupReport.Leader leader, Set<InstanceKey> to) {
+    private FutureTask<?> startMembershipChange(RaftGroupReport.Leader leader, Set<InstanceKey> to) {
         FutureTask<?> change = new FutureTask<>(() -> {
             peerClient.changeMembership(leader.address(), leader.state().members(), to);
             return to;

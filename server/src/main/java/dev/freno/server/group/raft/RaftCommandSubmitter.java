@@ -82,7 +82,8 @@ final class RaftCommandSubmitter {
             return CompletableFuture.completedFuture(new CommandResult.NoLeader());
         }
         // A member running an older freno would stop when it reads an exemption from the log.
-        boolean isReadableByAll = RuleCommandCodec.versionOf(command) == RuleCommandCodec.WITHOUT_EXEMPTIONS;
+        boolean isReadableByAll =
+                RuleCommandCodec.requiredFormatVersion(command) == RuleCommandCodec.WITHOUT_EXEMPTIONS;
         String why = isReadableByAll ? null : members.findReasonToRefuseExemptions();
         if (why != null) {
             return CompletableFuture.completedFuture(new CommandResult.Refused(why));
@@ -97,8 +98,8 @@ final class RaftCommandSubmitter {
 
     private boolean isRefusedDueToExpiredRules(RuleCommand command, CommandResult result) {
         return result instanceof CommandResult.Refused
-                && machine.storedRules().apply(command).refusal() != null
-                && machine.rules().apply(command).refusal() == null;
+                && machine.storedRules().applyCommand(command).refusal() != null
+                && machine.rules().applyCommand(command).refusal() == null;
     }
 
     private CompletionStage<CommandResult> propose(RuleCommand command) {
@@ -115,7 +116,7 @@ final class RaftCommandSubmitter {
      * Appends a leader's announcement or lease release to the raft log, and ignores the outcome. Whether the entry was
      * committed can be seen in the state machine.
      */
-    void appendLeaderEntry(LeaderLogEntry note) {
+    void appendLeaderLogEntry(LeaderLogEntry note) {
         var _ = propose(LeaderLogEntry.encode(note));
     }
 

@@ -9,11 +9,11 @@ import dev.freno.server.config.GroupSettings;
 import dev.freno.server.group.CommandResult;
 import dev.freno.server.group.Group;
 import dev.freno.server.group.GroupListener;
-import dev.freno.server.group.GroupReport;
 import dev.freno.server.group.GroupStartException;
 import dev.freno.server.group.GroupStatus;
 import dev.freno.server.group.MemberStatus;
 import dev.freno.server.group.PeerInfo;
+import dev.freno.server.group.RaftGroupReport;
 import dev.freno.server.group.raft.disk.LeaderLogEntry;
 import dev.freno.server.group.raft.disk.RaftDataDirectory;
 import dev.freno.server.group.raft.members.ForcedLeadershipMonitor;
@@ -66,7 +66,7 @@ public final class RaftGroup implements Group {
     private final RaftTuning tuning;
     private final TimeSource moments;
     private final Consumer<String> onFatal;
-    private final LeaderLogEntry.Announced announcement;
+    private final LeaderLogEntry.LeaderAnnouncement announcement;
     private final RaftDataDirectory directory;
 
     /** The thread for periodic raft tasks, such as lease renewal. These tasks must not block. */
@@ -108,7 +108,7 @@ public final class RaftGroup implements Group {
         this.moments = moments;
         this.onFatal = onFatal;
         members = ConfiguredMembers.of(settings);
-        announcement = new LeaderLogEntry.Announced(members.ownName(), http);
+        announcement = new LeaderLogEntry.LeaderAnnouncement(members.ownName(), http);
         Parameters parameters = RatisSettings.tlsParameters(settings);
         peerClient = new RaftPeerClient(members, parameters);
         // Opening the data directory locks it. Keep this the last step of the constructor that can fail, or the lock
@@ -125,22 +125,22 @@ public final class RaftGroup implements Group {
                 forced,
                 announcement,
                 node,
-                delay -> scheduler.executeAfter(delay, this::runTick),
+                delay -> scheduler.executeAfter(delay, this::runPeriodicTasks),
                 moments,
                 this::notifyLeadershipChange);
         machine = new RulesStateMachine(directory, leadership, listener, events, this::failPermanently, http, moments);
-        knownMembers = new MemberInfoCache(members, http, node, leadership.quorum(), peerClient, moments);
+        knownMembers = new MemberInfoCache(members, http, node, leadership.quorumTracker(), peerClient, moments);
         proposals = new RaftCommandSubmitter(node, leadership, machine, knownMembers, tuning, sender, events, moments);
         notifier = new GroupEventNotifier(
-                listener, events, leadership.quorum(), leadership::isElectedLeader, this::isLeading);
+                listener, events, leadership.quorumTracker(), leadership::isElectedLeader, this::isLeader);
         warnings = new GroupWarnings(knownMembers, directory);
         ruleExpiry = new RuleExpiry(machine, leadership, proposals, moments);
         hungDisk = new HungDiskDetector(
                 directory.toString(),
-                leadership.quorum()::isMajorityAheadOfLeader,
+                leadership.quorumTracker()::isMajorityAheadOfLeader,
                 leadership::resignInBackground,
                 moments);
-        reconnector = new PeerReconnector(members.self(), node, leadership.quorum());
+        reconnector = new PeerReconnector(members.self(), node, leadership.quorumTracker());
         announceFromNanos = moments.now().nanos();
     }
 
@@ -187,7 +187,7 @@ public final class RaftGroup implements Group {
     }
 
     private void start() throws GroupStartException {
-        entry.startAndJoin(machine, leadership.quorum(), forced::onRaftMessage);
+        entry.startAndJoin(machine, leadership.quorumTracker(), forced::onRaftMessage);
         forced.pollMembers();
         if (forced.isActive() && directory.hasSingleNodeData()) {
             throw new GroupStartException(members.ownName() + " has not been in the group " + members
@@ -200,9 +200,9 @@ public final class RaftGroup implements Group {
                 reportFatalError(fatalError);
             }
         }
-        scheduler.runPeriodically(tuning::tick, this::runTick);
+        scheduler.runPeriodically(tuning::tick, this::runPeriodicTasks);
         scheduler.runPeriodically(tuning::dropExpiredEvery, ruleExpiry::expireRules);
-        scheduler.runPeriodically(tuning::heartbeatEvery, this::writeHeartbeat);
+        scheduler.runPeriodically(tuning::heartbeatEvery, this::appendNoOpEntry);
         scheduler.runPeriodically(() -> GroupWarnings.REFRESH_INTERVAL, warnings::refreshInBackground);
         scheduler.runPeriodically(() -> PeerReconnector.INTERVAL, reconnector::reconnectUnresponsiveMembers);
         scheduler.runPeriodically(() -> ForcedLeadershipMonitor.INTERVAL, forced::pollInBackground);
@@ -213,7 +213,7 @@ public final class RaftGroup implements Group {
     }
 
     /** Renews the lease, announces this node if it is the leader, and notifies the listener. Runs every 50 ms. */
-    private void runTick() {
+    private void runPeriodicTasks() {
         if (!started) {
             // The node of a single-node raft group can win its election before its startup has finished.
             return;
@@ -231,7 +231,7 @@ public final class RaftGroup implements Group {
                     && !announcement.equals(machine.leaderAnnouncement())
                     && now.nanos() >= announceFromNanos) {
                 announceFromNanos = now.nanos() + ANNOUNCE_EVERY.toNanos();
-                proposals.appendLeaderEntry(announcement);
+                proposals.appendLeaderLogEntry(announcement);
             }
         } finally {
             notifier.notifyChanges(now);
@@ -242,7 +242,7 @@ public final class RaftGroup implements Group {
      * Appends a no-op entry to the raft log. In Ratis 3.3.0, a follower that rejoins an idle group without data does
      * not catch up until something is written. The entry also tests whether the leader's disk works.
      */
-    private void writeHeartbeat() {
+    private void appendNoOpEntry() {
         if (leadership.isElectedLeader() && !node.isOnlyMember()) {
             var _ = proposals.submit(new RuleCommand.DropExpired(0)).thenAccept(hungDisk::recordTestWrite);
         }
@@ -253,7 +253,7 @@ public final class RaftGroup implements Group {
      * idle group would take very long to reach Ratis' threshold for automatic snapshots.
      */
     private void takeSnapshot() {
-        if (node.isAlive() && machine.hasUnsavedCommands()) {
+        if (node.isAlive() && machine.hasCommandsSinceSnapshot()) {
             node.takeSnapshot();
         }
     }
@@ -284,7 +284,7 @@ public final class RaftGroup implements Group {
     }
 
     @Override
-    public boolean isLeading() {
+    public boolean isLeader() {
         return !closed.get() && (leadership.hasValidLease() || forced.isActive());
     }
 
@@ -300,7 +300,7 @@ public final class RaftGroup implements Group {
 
     @Override
     public GroupStatus status() {
-        boolean leading = isLeading();
+        boolean leading = isLeader();
         boolean hasLease = leadership.hasValidLease();
         boolean isForced = forced.isActive();
         boolean alive = !closed.get() && fatalError == null && node.isAlive();
@@ -326,7 +326,7 @@ public final class RaftGroup implements Group {
      * leader is assumed to use the same HTTP port as this node.
      */
     private @Nullable InstanceKey leaderHttpAddress(@Nullable String leader) {
-        LeaderLogEntry.Announced announced = machine.leaderAnnouncement();
+        LeaderLogEntry.LeaderAnnouncement announced = machine.leaderAnnouncement();
         InstanceKey own = announcement.http();
         if (leader != null && announced != null && announced.leader().equals(leader)) {
             return announced.http();
@@ -350,11 +350,11 @@ public final class RaftGroup implements Group {
     }
 
     @Override
-    public GroupReport queryNodeStates() {
-        GroupReport report = peerClient.queryNodeStates(members.all());
+    public RaftGroupReport queryNodeStates() {
+        RaftGroupReport report = peerClient.queryNodeStates(members.all());
         Map<InstanceKey, PeerInfo> about = new HashMap<>(knownMembers.peerInfo());
         about.put(members.self(), PeerInfo.ofLocalNode(forced.isActive()));
-        return new GroupReport(members.all(), report.nodes(), status().leaderHttp(), about);
+        return new RaftGroupReport(members.all(), report.nodes(), status().leaderHttp(), about);
     }
 
     @Override

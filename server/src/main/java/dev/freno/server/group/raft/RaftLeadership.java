@@ -32,9 +32,9 @@ import org.slf4j.LoggerFactory;
  *   <li>{@link #recordElection}: the winner records the time, and Ratis applies the rest of its log to the rules.
  *   <li>{@link #onLeaderReady}: the winner does not act as leader yet. The old leader may be alive but frozen or
  *       partitioned, so its lease must expire first.
- *   <li>{@link #renewLease} sends heartbeats every 50 ms, and {@link #majorityConfirmed} extends the lease when a majority has
+ *   <li>{@link #renewLease} sends heartbeats every 50 ms, and {@link #onMajorityConfirmed} extends the lease when a majority has
  *       replied. From the first such majority on, this node acts as leader.
- *   <li>The stores are notified and probe all hosts again. Their {@code FreshReadings} make checks wait for the
+ *   <li>The stores are notified and probe all hosts again. Their {@code OnDemandProbing} make checks wait for the
  *       results.
  * </ol>
  *
@@ -61,7 +61,7 @@ final class RaftLeadership implements QuorumTracker.Listener {
 
     private final ConfiguredMembers members;
     private final ForcedLeadershipMonitor forced;
-    private final LeaderLogEntry.Announced announcement;
+    private final LeaderLogEntry.LeaderAnnouncement announcement;
     private final RaftNode node;
     private final Consumer<Duration> scheduleRenewal;
     private final TimeSource moments;
@@ -79,7 +79,7 @@ final class RaftLeadership implements QuorumTracker.Listener {
     RaftLeadership(
             ConfiguredMembers members,
             ForcedLeadershipMonitor forced,
-            LeaderLogEntry.Announced announcement,
+            LeaderLogEntry.LeaderAnnouncement announcement,
             RaftNode node,
             Consumer<Duration> scheduleRenewal,
             TimeSource moments,
@@ -93,7 +93,7 @@ final class RaftLeadership implements QuorumTracker.Listener {
         this.onLeaseValid = onLeaseValid;
     }
 
-    QuorumTracker quorum() {
+    QuorumTracker quorumTracker() {
         return quorum;
     }
 
@@ -116,7 +116,7 @@ final class RaftLeadership implements QuorumTracker.Listener {
      * Returns whether {@code ForceLeadership} is configured and still applies. It stops applying once this node has
      * seen a leader or a majority of its group.
      */
-    boolean mayBeForced() {
+    boolean isForceLeadershipApplicable() {
         return !forced.hasEnded();
     }
 
@@ -182,7 +182,7 @@ final class RaftLeadership implements QuorumTracker.Listener {
     }
 
     @Override
-    public void majorityConfirmed(long sinceNanos) {
+    public void onMajorityConfirmed(long sinceNanos) {
         boolean led = hasValidLease();
         lease.extendUntil(lease.epoch(), sinceNanos + QuorumTracker.LEASE.toNanos());
         if (!led && hasValidLease()) {
@@ -192,7 +192,7 @@ final class RaftLeadership implements QuorumTracker.Listener {
 
     /** Shortens the long lease of a single-node group, because the new follower may become a voter. */
     @Override
-    public void followerJoined() {
+    public void onFollowerJoined() {
         lease.shortenTo(moments.now().nanos() + QuorumTracker.LEASE.toNanos());
         scheduleRenewal.accept(Duration.ZERO);
     }
@@ -258,7 +258,7 @@ final class RaftLeadership implements QuorumTracker.Listener {
         // No follower became leader. Before leading again, announce this node in the raft log, which revokes the entry
         // that released its lease. Ratis rejects writes while a transfer is in progress, so retry.
         while (node.isLeaderReady() && !Thread.currentThread().isInterrupted()) {
-            if (commitLeaderEntry(announcement)) {
+            if (commitLeaderLogEntry(announcement)) {
                 LOG.warn("none of {} took over leadership; {} goes on", successors, members.ownName());
                 lease.resume();
                 return;
@@ -289,7 +289,7 @@ final class RaftLeadership implements QuorumTracker.Listener {
     private boolean handOverTo(List<RaftPeerId> successors) {
         long deadline = moments.now().nanos() + HAND_OVER_LIMIT.toNanos();
         // Record in the raft log that the lease is released, so that the next leader need not wait for it to expire.
-        boolean isReleaseCommitted = commitLeaderEntry(new LeaderLogEntry.Released(members.ownName()));
+        boolean isReleaseCommitted = commitLeaderLogEntry(new LeaderLogEntry.LeaseRelease(members.ownName()));
         LOG.debug(
                 "{} to be succeeded by one of {}, release in the log: {}",
                 members.ownName(),
@@ -320,7 +320,7 @@ final class RaftLeadership implements QuorumTracker.Listener {
         return leader != null && !leader.equals(members.ownName());
     }
 
-    private boolean commitLeaderEntry(LeaderLogEntry note) {
+    private boolean commitLeaderLogEntry(LeaderLogEntry note) {
         return awaitSuccess(() -> node.appendEntry(LeaderLogEntry.encode(note)), NOTE_LIMIT);
     }
 

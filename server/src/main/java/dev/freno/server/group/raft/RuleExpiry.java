@@ -42,7 +42,7 @@ final class RuleExpiry {
         long until = now.epochMillis() - RETENTION.toMillis();
         if (leadership.isElectedLeader()
                 && wallClock.isClockStable(now)
-                && !machine.storedRules().firstExpiry().isActiveAt(until)) {
+                && !machine.storedRules().earliestExpiry().isActiveAt(until)) {
             var _ = proposals.submit(new RuleCommand.DropExpired(until));
         }
     }

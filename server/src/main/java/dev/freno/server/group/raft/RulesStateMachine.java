@@ -86,7 +86,7 @@ public class RulesStateMachine extends BaseStateMachine {
      */
     private volatile @Nullable Rules uncommittedRules;
 
-    private volatile LeaderLogEntry.@Nullable Announced announced;
+    private volatile LeaderLogEntry.@Nullable LeaderAnnouncement announced;
     private volatile boolean hasUnsavedCommands;
     private final AtomicBoolean isNotificationPending = new AtomicBoolean();
 
@@ -154,12 +154,12 @@ public class RulesStateMachine extends BaseStateMachine {
     }
 
     /** Returns the name and HTTP address that a leader last announced in the raft log, or null. */
-    LeaderLogEntry.@Nullable Announced leaderAnnouncement() {
+    LeaderLogEntry.@Nullable LeaderAnnouncement leaderAnnouncement() {
         return announced;
     }
 
     /** Returns whether commands were applied after the last snapshot, so that a restart would have to replay them. */
-    boolean hasUnsavedCommands() {
+    boolean hasCommandsSinceSnapshot() {
         return hasUnsavedCommands;
     }
 
@@ -180,7 +180,7 @@ public class RulesStateMachine extends BaseStateMachine {
     private void restoreFromDisk(RaftStorage raftStorage) throws IOException {
         Path snapshots = raftStorage.getStorageDir().getStateMachineDir().toPath();
         SnapshotStore store = new SnapshotStore(Files.createDirectories(snapshots));
-        if (directory.isRenaming()) {
+        if (directory.isNodeRenameInProgress()) {
             // This single node is restarting under a new raft address. Seed its new group with the rules of the old
             // one.
             store.write(RaftDataReader.replayRules(directory.preRenameDirectory()));
@@ -190,9 +190,9 @@ public class RulesStateMachine extends BaseStateMachine {
         storage.init(raftStorage);
         if (found != null) {
             loadSnapshot(found);
-            registerSnapshot(found, store.fileOf(found));
+            registerSnapshot(found, store.snapshotPath(found));
         }
-        if (leadership.mayBeForced()) {
+        if (leadership.isForceLeadershipApplicable()) {
             // Without a leader, Ratis does not apply the entries after the snapshot, so read them from the files.
             uncommittedRules =
                     RaftDataReader.replayRules(directory.groupDirectory()).rules();
@@ -284,8 +284,8 @@ public class RulesStateMachine extends BaseStateMachine {
         try {
             byte[] bytes = entry.getStateMachineLogEntry().getLogData().toByteArray();
             if (!LeaderLogEntry.isLeaderEntry(bytes)) {
-                change = RuleCommandCodec.apply(storedRules, bytes);
-            } else if (LeaderLogEntry.decode(bytes) instanceof LeaderLogEntry.Announced by) {
+                change = RuleCommandCodec.decodeAndApply(storedRules, bytes);
+            } else if (LeaderLogEntry.decode(bytes) instanceof LeaderLogEntry.LeaderAnnouncement by) {
                 announced = by;
                 releasedTerm = NO_TERM;
             } else {

@@ -1,12 +1,12 @@
 package dev.freno.server.http.check;
 
 import dev.freno.core.check.CheckRequest;
-import dev.freno.core.check.Verdict;
+import dev.freno.core.check.CheckVerdict;
 import dev.freno.core.time.Moment;
 import dev.freno.server.config.AccessLevel;
+import dev.freno.server.http.nodes.ForwardingProtocol;
 import dev.freno.server.http.nodes.LeaderForwarder;
-import dev.freno.server.http.nodes.LeaderForwarder.Result;
-import dev.freno.server.http.nodes.NodeProtocol;
+import dev.freno.server.http.nodes.LeaderForwarder.ForwardingResult;
 import dev.freno.server.http.nodes.RequestContext;
 import dev.freno.server.http.wire.HttpAnswer;
 import dev.freno.server.http.wire.NodeComponents;
@@ -90,10 +90,10 @@ public final class CheckHandler {
                 end.run();
             } else {
                 request.response().closeHandler(gone -> end.run());
-                NodeProtocol.sendEarlyHints(request);
+                ForwardingProtocol.sendEarlyHints(request);
             }
         });
-        CompletionStage<Verdict> decided =
+        CompletionStage<CheckVerdict> decided =
                 waitingChecks.answerCheck(check, draw, context.sender().client(), untilNanos, onWait);
         return Future.fromCompletionStage(decided, loop).compose(verdict -> {
             if (context.isClosedOrAnswered()) {
@@ -104,7 +104,9 @@ public final class CheckHandler {
             // This node may have gained and lost leadership since it first forwarded the check. Forward the check again
             // only if at least half of the timeout for finding a leader remains.
             boolean isLate = nowNanos >= untilNanos + LeaderForwarder.LEADER_SEARCH_TIMEOUT.toNanos() / 2;
-            if (!(verdict instanceof Verdict.NoLeader) || !forwarder.mayForward(request) || (wasForwarded && isLate)) {
+            if (!(verdict instanceof CheckVerdict.NoLeader)
+                    || !forwarder.mayForward(request)
+                    || (wasForwarded && isLate)) {
                 return Future.succeededFuture(recordAndRespond(check, verdict, context));
             }
             return forwarder
@@ -112,9 +114,13 @@ public final class CheckHandler {
                     .compose(result -> context.isClosedOrAnswered()
                             ? CLIENT_GONE
                             : switch (result) {
-                                case Result.Answered answered -> Future.succeededFuture(answered.answer());
-                                case Result.BecameLeader _ -> answerCheck(check, draw, untilNanos, true, context);
-                                case Result.NoLeader _, Result.Busy _, Result.OutcomeUnknown _ ->
+                                case ForwardingResult.LeaderAnswered answered ->
+                                    Future.succeededFuture(answered.answer());
+                                case ForwardingResult.BecameLeader _ ->
+                                    answerCheck(check, draw, untilNanos, true, context);
+                                case ForwardingResult.NoLeader _,
+                                        ForwardingResult.TooManyRequests _,
+                                        ForwardingResult.OutcomeUnknown _ ->
                                     Future.succeededFuture(recordAndRespond(check, verdict, context));
                             });
         });
@@ -124,36 +130,36 @@ public final class CheckHandler {
      * Counts a check in the metrics, records its app for {@code /recent-apps}, and builds the HTTP response.
      * {@link FastCheckHandler} has its own version of these steps.
      */
-    private HttpAnswer recordAndRespond(CheckRequest check, Verdict verdict, RequestContext context) {
+    private HttpAnswer recordAndRespond(CheckRequest check, CheckVerdict verdict, RequestContext context) {
         HttpServerRequest request = context.request();
         boolean isHead = HttpMethod.HEAD.equals(request.method());
         boolean wantsLoad = CheckUrlParser.hasLoadParameter(request.uri());
         Moment now = checker.now();
         node.counters().checkCounters().count(check, verdict);
         if (!check.app().isEmpty()) {
-            String origin = context.client().forwardedForOrAddress(request.getHeader(NodeProtocol.FORWARDED_FOR));
+            String origin = context.client().forwardedForOrAddress(request.getHeader(ForwardingProtocol.FORWARDED_FOR));
             node.counters().recentApps().recordCheck(check.app(), origin, now);
         }
         if (!isHead || wantsLoad) {
             checker.recordLoadRequest(check, now);
         }
-        boolean isLeader = !(verdict instanceof Verdict.NoLeader);
+        boolean isLeader = !(verdict instanceof CheckVerdict.NoLeader);
         if (!isLeader) {
             forwarder.putLeaderHeader(request);
         }
-        NodeProtocol.putLeadershipHeader(request, isLeader, node.group());
+        ForwardingProtocol.putLeadershipHeader(request, isLeader, node.group());
 
         Map<CharSequence, String> headers = new LinkedHashMap<>();
         int retryAfter = checker.retryAfterSeconds(check, verdict, now);
         if (retryAfter > 0) {
             headers.put(HttpHeaderNames.RETRY_AFTER, Integer.toString(retryAfter));
         }
-        if (wantsLoad && verdict instanceof Verdict.ByMetrics measured && measured.hasLoad()) {
-            headers.put(NodeProtocol.LOAD, Double.toString(measured.load()));
-        } else if (wantsLoad && verdict instanceof Verdict.Exempt) {
+        if (wantsLoad && verdict instanceof CheckVerdict.MetricsVerdict measured && measured.hasLoad()) {
+            headers.put(ForwardingProtocol.LOAD, Double.toString(measured.load()));
+        } else if (wantsLoad && verdict instanceof CheckVerdict.Exempt) {
             // Report a load of 0 to an app that is exempt from throttling, because clients slow down as the reported
             // load rises. The JSON body also reports 0.
-            headers.put(NodeProtocol.LOAD, "0.0");
+            headers.put(ForwardingProtocol.LOAD, "0.0");
         }
         int status = VerdictFormatter.httpStatus(verdict).code();
         return new HttpAnswer(

@@ -2,8 +2,8 @@ package dev.freno.server.http.check;
 
 import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.CheckRequest;
-import dev.freno.core.check.MetricFinding;
-import dev.freno.core.check.Verdict;
+import dev.freno.core.check.CheckVerdict;
+import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.time.Moment;
 import dev.freno.server.http.wire.HttpAnswer;
 import io.netty.buffer.ByteBuf;
@@ -36,13 +36,13 @@ public final class CheckResponseCache {
      * The encoded status lines and headers of check responses, which are complete responses to HEAD. They are cached
      * for one second because of the {@code Date} header, and shared by all connections of the event loop.
      */
-    private final Map<HeaderKey, ByteBuf> heads = new HashMap<>();
+    private final Map<HeaderCacheKey, ByteBuf> heads = new HashMap<>();
 
     private long epochSecond = Long.MIN_VALUE;
     private CharSequence date = "";
     private @Nullable CachedResponse last;
 
-    private record HeaderKey(HttpResponseStatus status, int retryAfter) {}
+    private record HeaderCacheKey(HttpResponseStatus status, int retryAfter) {}
 
     /**
      * The most recently encoded response to a GET check, kept so that identical checks can reuse its bytes. A response
@@ -50,11 +50,11 @@ public final class CheckResponseCache {
      * milliseconds.
      */
     private record CachedResponse(
-            HeaderKey encodeHeaders,
+            HeaderCacheKey encodeHeaders,
             String type,
             String name,
             CheckReason reason,
-            MetricFinding finding,
+            MetricCheckResult finding,
             ByteBuf answer) {}
 
     /** Returns the value of the {@code Date} header, which RFC 9110 requires. It is formatted once a second. */
@@ -76,21 +76,21 @@ public final class CheckResponseCache {
      * @param check the check that was decided, which names the fallback store if that store answered; null for HEAD
      */
     ByteBuf encodeResponse(
-            Verdict verdict, int retryAfter, @Nullable CheckRequest check, Moment now, ByteBufAllocator buffers) {
+            CheckVerdict verdict, int retryAfter, @Nullable CheckRequest check, Moment now, ByteBufAllocator buffers) {
         CharSequence dateHeader = dateHeader(now);
         HttpResponseStatus status = VerdictFormatter.httpStatus(verdict);
-        HeaderKey kind = new HeaderKey(status, retryAfter);
+        HeaderCacheKey kind = new HeaderCacheKey(status, retryAfter);
         ByteBuf head = heads.computeIfAbsent(kind, missing -> encodeHeaders(missing, dateHeader));
         if (check == null) {
             return head.retainedDuplicate();
         }
-        if (!(verdict instanceof Verdict.ByMetrics measured)
+        if (!(verdict instanceof CheckVerdict.MetricsVerdict measured)
                 || measured.findings().size() != 1
                 || measured.required() != null) {
             return appendBody(head, VerdictFormatter.jsonBody(status.code(), verdict, check), buffers);
         }
         // A busy store gets many checks per millisecond, and the response is the same until AgeMillis changes.
-        MetricFinding finding = measured.decisive().withAge(VerdictFormatter.ageMillis(measured.decisive()));
+        MetricCheckResult finding = measured.decisive().withAge(VerdictFormatter.ageMillis(measured.decisive()));
         CachedResponse cached = last;
         if (cached == null
                 || !cached.encodeHeaders.equals(kind)
@@ -117,7 +117,7 @@ public final class CheckResponseCache {
                 .writeBytes(((BufferInternal) body).getByteBuf(), 0, body.length());
     }
 
-    private static ByteBuf encodeHeaders(HeaderKey head, CharSequence date) {
+    private static ByteBuf encodeHeaders(HeaderCacheKey head, CharSequence date) {
         String text = "HTTP/1.1 " + head.status().code() + ' ' + head.status().reasonPhrase() + "\r\ndate: " + date
                 + "\r\ncache-control: " + HttpAnswer.NO_STORE + "\r\ncontent-type: " + HttpAnswer.JSON + "\r\n"
                 + (head.retryAfter() == 0 ? "" : "retry-after: " + head.retryAfter() + "\r\n") + "\r\n";

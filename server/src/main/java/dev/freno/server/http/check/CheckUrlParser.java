@@ -33,7 +33,7 @@ public final class CheckUrlParser {
         if (!target.startsWith(PATH_PREFIX)) {
             return null;
         }
-        int end = RequestTarget.pathEnd(target);
+        int end = RequestTarget.indexOfPathEnd(target);
         String[] path = target.substring(0, end).split("/", -1);
         int segments =
                 switch (path[1]) {
@@ -52,7 +52,7 @@ public final class CheckUrlParser {
                 isRead ? RequestParameters.parseThreshold(decodeSegment(path[5])) : null,
                 path[1].endsWith("-if-exists"),
                 isLowPriority(target, end),
-                CheckRequest.Origin.CLIENT);
+                CheckRequest.CheckOrigin.CLIENT);
     }
 
     private static String decodeSegment(String segment) throws RequestRejectedException {
@@ -69,7 +69,7 @@ public final class CheckUrlParser {
 
     /** Returns the {@code wait} parameter: how long the client waits for the check to be allowed. Zero if absent. */
     public static Duration parseWaitTime(String target) throws RequestRejectedException {
-        String wait = RequestTarget.queryParameter(target, RequestTarget.pathEnd(target), WAIT);
+        String wait = RequestTarget.queryParameter(target, RequestTarget.indexOfPathEnd(target), WAIT);
         return wait == null ? Duration.ZERO : RequestParameters.parseWaitTime(wait, WaitingChecks.MAX_WAIT);
     }
 
@@ -78,19 +78,19 @@ public final class CheckUrlParser {
      * {@link FastCheckHandler} leaves such checks to Vert.x.
      */
     static boolean hasWaitOrLoadParameter(String target) throws RequestRejectedException {
-        int end = RequestTarget.pathEnd(target);
+        int end = RequestTarget.indexOfPathEnd(target);
         return end < target.length()
-                && (RequestTarget.longQueryParameter(target, end, WAIT) != null
-                        || RequestTarget.longQueryParameter(target, end, LOAD) != null);
+                && (RequestTarget.queryParameterOfAnyLength(target, end, WAIT) != null
+                        || RequestTarget.queryParameterOfAnyLength(target, end, LOAD) != null);
     }
 
     /**
      * Returns whether the query has the {@code load} parameter, which asks for the store's load in a response header.
      */
     static boolean hasLoadParameter(String target) {
-        int end = RequestTarget.pathEnd(target);
+        int end = RequestTarget.indexOfPathEnd(target);
         try {
-            return end < target.length() && RequestTarget.longQueryParameter(target, end, LOAD) != null;
+            return end < target.length() && RequestTarget.queryParameterOfAnyLength(target, end, LOAD) != null;
         } catch (RequestRejectedException brokenValue) {
             return false;
         }

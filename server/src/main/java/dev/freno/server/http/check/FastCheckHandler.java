@@ -1,7 +1,7 @@
 package dev.freno.server.http.check;
 
 import dev.freno.core.check.CheckRequest;
-import dev.freno.core.check.Verdict;
+import dev.freno.core.check.CheckVerdict;
 import dev.freno.core.time.Moment;
 import dev.freno.server.access.AccessControl.ConfiguredLogins;
 import dev.freno.server.access.Caller;
@@ -101,8 +101,8 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
         ByteBuf bytes = (ByteBuf) message;
         startNanos = loop.timer.startSample();
         while (bytes.isReadable()) {
-            SimpleCheck plain = isClientReading(ctx) ? parseRequest(bytes) : null;
-            ByteBuf answer = plain == null ? null : tryAnswer(plain, ctx.alloc());
+            SimpleCheck plain = isClientReadingResponses(ctx) ? parseRequest(bytes) : null;
+            ByteBuf answer = plain == null ? null : tryAnswerCheck(plain, ctx.alloc());
             if (plain == null || answer == null) {
                 handOverToVertx(ctx, bytes);
                 return;
@@ -119,7 +119,7 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
      * Returns whether the client reads its responses fast enough for the socket to be writable. If not, the caller
      * hands the connection over to Vert.x.
      */
-    private boolean isClientReading(ChannelHandlerContext ctx) {
+    private boolean isClientReadingResponses(ChannelHandlerContext ctx) {
         if (!ctx.channel().isWritable()) {
             flushResponses(ctx);
         }
@@ -130,7 +130,7 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
         byte[] scratch = loop.scratch;
         int length = Math.min(bytes.readableBytes(), scratch.length);
         bytes.getBytes(bytes.readerIndex(), scratch, 0, length);
-        if (last == null || !last.isPrefixOf(scratch, length)) {
+        if (last == null || !last.matchesStartOf(scratch, length)) {
             last = SimpleCheck.parseRequest(scratch, length, last);
             permittedBy = null;
             recordedSecond = Long.MIN_VALUE;
@@ -142,9 +142,9 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
      * Returns the response to a check, or null if Vert.x must handle the check. An exception also yields null, so that
      * Vert.x handles the request again and logs the error.
      */
-    private @Nullable ByteBuf tryAnswer(SimpleCheck plain, ByteBufAllocator buffers) {
+    private @Nullable ByteBuf tryAnswerCheck(SimpleCheck plain, ByteBufAllocator buffers) {
         try {
-            return decideAndEncode(plain, buffers);
+            return decideCheckAndEncodeResponse(plain, buffers);
         } catch (RuntimeException bug) {
             return null;
         }
@@ -154,15 +154,15 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
      * Decides and counts a check as {@link CheckHandler} does, and returns the encoded response. Returns null if the check
      * must wait for fresh metric values, needs a full authentication, or must be forwarded to the leader.
      */
-    private @Nullable ByteBuf decideAndEncode(SimpleCheck plain, ByteBufAllocator buffers) {
+    private @Nullable ByteBuf decideCheckAndEncodeResponse(SimpleCheck plain, ByteBufAllocator buffers) {
         Checker checker = loop.node.checker();
         CheckRequest check = checker.resolveFallbackStore(plain.check);
-        if (checker.needsNewReadings(check) || !isPermitted(plain)) {
+        if (checker.needsNewReadings(check) || !isClientAuthorized(plain)) {
             return null;
         }
         Moment now = checker.now();
-        Verdict verdict = checker.check(check, now);
-        if (verdict instanceof Verdict.NoLeader) {
+        CheckVerdict verdict = checker.check(check, now);
+        if (verdict instanceof CheckVerdict.NoLeader) {
             return null;
         }
         // If a client repeats the same check, record its app and look up its counters only once a second. The lookup is
@@ -192,7 +192,7 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
     }
 
     /** Returns whether the client may send this check. A positive result is cached until the logins are reloaded. */
-    private boolean isPermitted(SimpleCheck plain) {
+    private boolean isClientAuthorized(SimpleCheck plain) {
         ConfiguredLogins identities = loop.node.access().identities();
         if (permittedBy != identities) {
             String login = loop.node.access().authorizationToVerify(plain.headers.authorization());
@@ -254,19 +254,19 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
 
         final CheckRequest check;
 
-        final Headers headers;
+        final ParsedHeaders headers;
 
         /**
          * The bytes of an HTTP request from the end of the URL to the empty line, with the header values that a check
          * needs. They are kept apart from the URL, because a client usually sends the same headers with different
          * checks.
          */
-        record Headers(
+        record ParsedHeaders(
                 String text,
                 @Nullable String forwardedFor,
                 @Nullable String authorization) {
             /** Parses the headers of a request. Returns null if they are incomplete or unsuitable for the fast path. */
-            static @Nullable Headers parseRequest(String request, int from) {
+            static @Nullable ParsedHeaders parseRequest(String request, int from) {
                 int end = request.indexOf(LINE_END + LINE_END, from);
                 String[] lines =
                         end < 0 ? new String[0] : request.substring(from, end).split(LINE_END, -1);
@@ -306,12 +306,13 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
                     forwardedFor = name.equals("x-forwarded-for") && forwardedFor == null ? value : forwardedFor;
                 }
                 return hosts == 1
-                        ? new Headers(request.substring(from, end + 2 * LINE_END.length()), forwardedFor, authorization)
+                        ? new ParsedHeaders(
+                                request.substring(from, end + 2 * LINE_END.length()), forwardedFor, authorization)
                         : null;
             }
         }
 
-        private SimpleCheck(byte[] bytes, boolean isHead, CheckRequest check, Headers headers) {
+        private SimpleCheck(byte[] bytes, boolean isHead, CheckRequest check, ParsedHeaders headers) {
             this.bytes = bytes;
             this.isHead = isHead;
             this.check = check;
@@ -333,9 +334,9 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
                 return null;
             }
             String target = request.substring(begin, end);
-            Headers headers = before != null && request.startsWith(before.headers.text(), end)
+            ParsedHeaders headers = before != null && request.startsWith(before.headers.text(), end)
                     ? before.headers
-                    : Headers.parseRequest(request, end);
+                    : ParsedHeaders.parseRequest(request, end);
             if (headers == null || !TARGET.matcher(target).matches()) {
                 return null;
             }
@@ -354,7 +355,7 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
          * Returns whether the received bytes start with exactly this check's request, so that they need not be parsed
          * again.
          */
-        boolean isPrefixOf(byte[] from, int length) {
+        boolean matchesStartOf(byte[] from, int length) {
             return length >= bytes.length && Arrays.equals(from, 0, bytes.length, bytes, 0, bytes.length);
         }
     }

@@ -27,12 +27,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FastCheckTransport implements io.vertx.core.transport.Transport, InvocationHandler {
     private final io.vertx.core.transport.Transport delegate;
-    private final Map<ListenerKey, Consumer<Channel>> servers = new ConcurrentHashMap<>();
+    private final Map<PortAndEventLoop, Consumer<Channel>> servers = new ConcurrentHashMap<>();
 
     /**
      * A port and an event loop that accepts connections on it. Vert.x distributes a port's connections among the loops.
      */
-    private record ListenerKey(int port, EventLoop loop) {}
+    private record PortAndEventLoop(int port, EventLoop loop) {}
 
     private FastCheckTransport(io.vertx.core.transport.Transport delegate) {
         this.delegate = delegate;
@@ -60,7 +60,7 @@ public final class FastCheckTransport implements io.vertx.core.transport.Transpo
      * @param port the port as it was given to Vert.x, which may be negative
      */
     public void registerAcceptListener(int port, EventLoop loop, Consumer<Channel> server) {
-        servers.put(new ListenerKey(port, loop), server);
+        servers.put(new PortAndEventLoop(port, loop), server);
     }
 
     @Override
@@ -116,7 +116,7 @@ public final class FastCheckTransport implements io.vertx.core.transport.Transpo
                 connection.pipeline().addFirst(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel registered) {
-                        Consumer<Channel> server = servers.get(new ListenerKey(port, registered.eventLoop()));
+                        Consumer<Channel> server = servers.get(new PortAndEventLoop(port, registered.eventLoop()));
                         if (server != null) {
                             server.accept(registered);
                         }

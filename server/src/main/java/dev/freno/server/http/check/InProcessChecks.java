@@ -25,7 +25,7 @@ public final class InProcessChecks {
      * @param status the HTTP status code
      * @param body the JSON body, identical to the one sent over HTTP
      */
-    public record Reply(int status, String body) {}
+    public record CheckReply(int status, String body) {}
 
     /**
      * Answers a check at once or, if the target has a {@code wait} parameter, as soon as the check is allowed or the
@@ -34,7 +34,7 @@ public final class InProcessChecks {
      * @param target the path and query, as over HTTP
      * @return fails with an {@link IllegalArgumentException} if the target is not a valid check
      */
-    public CompletableFuture<Reply> answerCheck(String target) {
+    public CompletableFuture<CheckReply> answerCheck(String target) {
         try {
             CheckRequest parsed = CheckUrlParser.parse(target);
             if (parsed == null) {
@@ -47,7 +47,7 @@ public final class InProcessChecks {
             return waiting.answerCheck(check, checker.newFixedRandom(), check.app(), untilNanos, end -> {})
                     .thenApply(verdict -> {
                         int status = VerdictFormatter.httpStatus(verdict).code();
-                        return new Reply(
+                        return new CheckReply(
                                 status,
                                 VerdictFormatter.jsonBody(status, verdict, check)
                                         .toString());

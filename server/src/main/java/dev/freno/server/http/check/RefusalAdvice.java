@@ -1,10 +1,10 @@
 package dev.freno.server.http.check;
 
 import dev.freno.core.check.CheckReason;
-import dev.freno.core.check.MetricFinding;
-import dev.freno.core.check.Verdict;
-import dev.freno.core.reading.FailureKind;
+import dev.freno.core.check.CheckVerdict;
+import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.reading.KnownProblem;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.server.stores.report.StoreReport;
 import org.jspecify.annotations.Nullable;
 
@@ -20,17 +20,17 @@ public record RefusalAdvice(String cause, String remedy) {
      *
      * @param store the report of the checked store; null if there is no such store
      */
-    public static @Nullable RefusalAdvice of(Verdict verdict, @Nullable StoreReport store) {
-        if (verdict.allows()) {
+    public static @Nullable RefusalAdvice of(CheckVerdict verdict, @Nullable StoreReport store) {
+        if (verdict.isAllowed()) {
             return null;
         }
-        if (!(verdict instanceof Verdict.ByMetrics measured)) {
+        if (!(verdict instanceof CheckVerdict.MetricsVerdict measured)) {
             return of(verdict.reason());
         }
         if (measured.blocker() != null) {
             return of(measured.blocker().verdict(), null);
         }
-        MetricFinding finding = VerdictFormatter.mostRelevantFinding(measured);
+        MetricCheckResult finding = VerdictFormatter.mostRelevantMetricResult(measured);
         KnownProblem cause = store == null ? null : store.causeOf(finding);
         return cause != null ? of(cause) : finding.failure() != null ? of(finding.failure()) : of(verdict.reason());
     }
@@ -110,7 +110,7 @@ public record RefusalAdvice(String cause, String remedy) {
         };
     }
 
-    public static RefusalAdvice of(FailureKind failure) {
+    public static RefusalAdvice of(ProbeFailureKind failure) {
         return switch (failure) {
             case CONNECT ->
                 new RefusalAdvice(

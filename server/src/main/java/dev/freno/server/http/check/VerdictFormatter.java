@@ -2,9 +2,9 @@ package dev.freno.server.http.check;
 
 import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.CheckRequest;
-import dev.freno.core.check.MetricFinding;
-import dev.freno.core.check.Verdict;
-import dev.freno.core.reading.FailureKind;
+import dev.freno.core.check.CheckVerdict;
+import dev.freno.core.check.MetricCheckResult;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.rules.Exemption;
 import dev.freno.core.store.StoreKey;
 import dev.freno.server.events.EventText;
@@ -37,10 +37,10 @@ public final class VerdictFormatter {
     private VerdictFormatter() {}
 
     /** Returns the HTTP status for a verdict, which is 200 only if the check is allowed. */
-    public static HttpResponseStatus httpStatus(Verdict verdict) {
+    public static HttpResponseStatus httpStatus(CheckVerdict verdict) {
         return switch (verdict.reason()) {
             case OK, EXEMPT -> HttpResponseStatus.OK;
-            case NO_SUCH_STORE -> verdict.allows() ? HttpResponseStatus.OK : HttpResponseStatus.NOT_FOUND;
+            case NO_SUCH_STORE -> verdict.isAllowed() ? HttpResponseStatus.OK : HttpResponseStatus.NOT_FOUND;
             case NOT_COLLECTED_YET, NO_LEADER -> HttpResponseStatus.NOT_FOUND;
             case NO_APP, APP_DENIED, LOW_PRIORITY -> HttpResponseStatus.EXPECTATION_FAILED;
             case THRESHOLD_EXCEEDED, THRESHOLD_AHEAD, READ_ONLY, RECOVERING, SHARE_DOMAIN ->
@@ -72,8 +72,8 @@ public final class VerdictFormatter {
      * Returns the {@code Message} text of a check's response. For a failed probe, the text includes the kind of
      * failure, and for a growing lag the predicted peak.
      */
-    public static String messageFor(CheckReason reason, MetricFinding finding) {
-        FailureKind failure = finding.failure();
+    public static String messageFor(CheckReason reason, MetricCheckResult finding) {
+        ProbeFailureKind failure = finding.failure();
         if (reason == CheckReason.PROBE_FAILED && failure != null) {
             return "Probe failed: " + failure.description();
         }
@@ -92,49 +92,51 @@ public final class VerdictFormatter {
      * Builds the JSON body of the response to a check: first the keys of the original freno in their original order,
      * then the details of the verdict. Keys without a value are omitted.
      */
-    static Buffer jsonBody(int status, Verdict verdict, CheckRequest check) {
+    static Buffer jsonBody(int status, CheckVerdict verdict, CheckRequest check) {
         VerdictFormatter body = new VerdictFormatter();
         String store = check.storeType() + '/' + check.storeName();
-        Verdict.RequiredStoreVerdict blocker =
-                verdict instanceof Verdict.ByMetrics measured ? measured.blocker() : null;
+        CheckVerdict.RequiredStoreVerdict blocker =
+                verdict instanceof CheckVerdict.MetricsVerdict measured ? measured.blocker() : null;
         String blocking = blocker == null ? store : blocker.store().toString();
-        body.putVerdict(status, verdict, store, status == 200 ? null : blocking);
+        body.putVerdictFields(status, verdict, store, status == 200 ? null : blocking);
         return body.json.finish();
     }
 
-    private void putVerdict(int status, Verdict verdict, String store, @Nullable String blocking) {
-        Verdict.ByMetrics found =
+    private void putVerdictFields(int status, CheckVerdict verdict, String store, @Nullable String blocking) {
+        CheckVerdict.MetricsVerdict found =
                 switch (verdict) {
-                    case Verdict.ByMetrics measured -> measured;
-                    case Verdict.Exempt exempt -> exempt.refusal();
+                    case CheckVerdict.MetricsVerdict measured -> measured;
+                    case CheckVerdict.Exempt exempt -> exempt.refusal();
                     default -> null;
                 };
         double threshold =
                 switch (verdict) {
-                    case Verdict.ByMetrics measured ->
-                        topLevelFinding(measured, status).threshold();
-                    case Verdict.Exempt exempt ->
-                        topLevelFinding(exempt.refusal(), status).threshold();
-                    case Verdict.AppDenied denied -> denied.threshold();
-                    case Verdict.LowPriorityDenied denied -> denied.threshold();
-                    case Verdict.UnknownStore unknown -> unknown.threshold();
-                    case Verdict.NoApp _, Verdict.NoLeader _ -> 0;
+                    case CheckVerdict.MetricsVerdict measured ->
+                        metricResultToReport(measured, status).threshold();
+                    case CheckVerdict.Exempt exempt ->
+                        metricResultToReport(exempt.refusal(), status).threshold();
+                    case CheckVerdict.AppDenied denied -> denied.threshold();
+                    case CheckVerdict.LowPriorityDenied denied -> denied.threshold();
+                    case CheckVerdict.UnknownStore unknown -> unknown.threshold();
+                    case CheckVerdict.NoApp _, CheckVerdict.NoLeader _ -> 0;
                 };
-        boolean namesStore = !(verdict instanceof Verdict.NoApp
-                || verdict instanceof Verdict.NoLeader
-                || (verdict instanceof Verdict.UnknownStore unknown && !unknown.typeKnown()));
+        boolean namesStore = !(verdict instanceof CheckVerdict.NoApp
+                || verdict instanceof CheckVerdict.NoLeader
+                || (verdict instanceof CheckVerdict.UnknownStore unknown && !unknown.typeKnown()));
         json.put("StatusCode", status)
-                .put("Value", found == null ? 0 : topLevelFinding(found, status).value())
+                .put(
+                        "Value",
+                        found == null ? 0 : metricResultToReport(found, status).value())
                 .put("Threshold", threshold)
                 .put("Message", message(verdict))
                 .putIfNotNull("MetricName", namesStore ? store : null);
-        if (!verdict.dependencies().isEmpty()) {
+        if (!verdict.requiredStoreVerdicts().isEmpty()) {
             json.openArray("Dependencies");
-            for (Verdict.RequiredStoreVerdict other : verdict.dependencies()) {
-                Verdict shown =
+            for (CheckVerdict.RequiredStoreVerdict other : verdict.requiredStoreVerdicts()) {
+                CheckVerdict shown =
                         expandedStores.add(other.store()) ? other.verdict() : withoutDependencies(other.verdict());
                 json.openObject();
-                putVerdict(
+                putVerdictFields(
                         httpStatus(other.verdict()).code(), shown, other.store().toString(), null);
                 json.closeObject();
             }
@@ -146,11 +148,11 @@ public final class VerdictFormatter {
             // store or another freno group, because then no host of the checked store is the cause.
             if (status == HttpResponseStatus.OK.code()
                     || found.reason() == found.decisive().reason()) {
-                putHostAndMetric(topLevelFinding(found, status));
+                putHostAndMetric(metricResultToReport(found, status));
             }
             if (found.findings().size() > 1) {
                 json.openArray("Metrics");
-                for (MetricFinding finding : found.findings()) {
+                for (MetricCheckResult finding : found.findings()) {
                     json.openObject()
                             .put("Value", finding.value())
                             .put("Threshold", finding.threshold())
@@ -162,8 +164,8 @@ public final class VerdictFormatter {
             }
         }
         switch (verdict) {
-            case Verdict.ByMetrics measured when measured.hasLoad() -> json.put("Load", measured.load());
-            case Verdict.Exempt(Exemption rule, Verdict.ByMetrics _) ->
+            case CheckVerdict.MetricsVerdict measured when measured.hasLoad() -> json.put("Load", measured.load());
+            case CheckVerdict.Exempt(Exemption rule, CheckVerdict.MetricsVerdict _) ->
                 // Report a load of 0 to an app that is exempt from throttling. Clients pause longer as the reported
                 // load rises, and an exempt app should not pause.
                 json.put("Load", 0)
@@ -171,7 +173,7 @@ public final class VerdictFormatter {
                         .putIfNotNull("RuleReason", rule.origin().reason())
                         .putIfNotNull("RuleBy", rule.origin().who())
                         .put("RuleUntil", Instant.ofEpochMilli(rule.expiry().epochMillis()));
-            case Verdict.AppDenied denied ->
+            case CheckVerdict.AppDenied denied ->
                 json.put("Rule", denied.rule().name())
                         .putIfNotNull("RuleReason", denied.rule().origin().reason());
             default -> {}
@@ -182,7 +184,7 @@ public final class VerdictFormatter {
      * Returns the metric result whose value and threshold appear at the top level of a check's JSON body: the lag if
      * the app may write, and otherwise the metric that caused the refusal.
      */
-    private static MetricFinding topLevelFinding(Verdict.ByMetrics verdict, int status) {
+    private static MetricCheckResult metricResultToReport(CheckVerdict.MetricsVerdict verdict, int status) {
         return status == HttpResponseStatus.OK.code() ? verdict.lag() : verdict.decisive();
     }
 
@@ -190,11 +192,11 @@ public final class VerdictFormatter {
      * Returns the {@code Message} text for a check's verdict. If the check was refused because of another store that
      * the checked store requires, the text is that of the other store.
      */
-    public static String message(Verdict verdict) {
-        if (!(verdict instanceof Verdict.ByMetrics measured)) {
+    public static String message(CheckVerdict verdict) {
+        if (!(verdict instanceof CheckVerdict.MetricsVerdict measured)) {
             return messageFor(verdict.reason());
         }
-        Verdict.RequiredStoreVerdict blocker = measured.blocker();
+        CheckVerdict.RequiredStoreVerdict blocker = measured.blocker();
         return blocker == null ? messageFor(verdict.reason(), measured.decisive()) : message(blocker.verdict());
     }
 
@@ -202,26 +204,26 @@ public final class VerdictFormatter {
      * Returns a copy of a check's result without the results of the other stores on which the checked store depends.
      * The reason code is unchanged, even if one of those stores caused the refusal.
      */
-    private static Verdict withoutDependencies(Verdict verdict) {
+    private static CheckVerdict withoutDependencies(CheckVerdict verdict) {
         return switch (verdict) {
-            case Verdict.ByMetrics all -> all.withoutDependencies();
-            case Verdict.Exempt(Exemption rule, Verdict.ByMetrics all) ->
-                new Verdict.Exempt(rule, all.withoutDependencies());
+            case CheckVerdict.MetricsVerdict all -> all.withoutRequiredStores();
+            case CheckVerdict.Exempt(Exemption rule, CheckVerdict.MetricsVerdict all) ->
+                new CheckVerdict.Exempt(rule, all.withoutRequiredStores());
             default -> verdict;
         };
     }
 
-    private void putHostAndMetric(MetricFinding finding) {
+    private void putHostAndMetric(MetricCheckResult finding) {
         json.putIfNotNull("Host", finding.host()).put("Metric", finding.metric());
-        if (finding.ageNanos() != MetricFinding.NO_AGE) {
+        if (finding.ageNanos() != MetricCheckResult.NO_AGE) {
             json.put("AgeMillis", ageMillis(finding));
         }
     }
 
-    /** Returns the age of a metric's measured value in milliseconds, or {@link MetricFinding#NO_AGE} if it has none. */
-    static long ageMillis(MetricFinding finding) {
+    /** Returns the age of a metric's measured value in milliseconds, or {@link MetricCheckResult#NO_AGE} if it has none. */
+    static long ageMillis(MetricCheckResult finding) {
         long nanos = finding.ageNanos();
-        return nanos == MetricFinding.NO_AGE ? nanos : Math.max(0, nanos) / NANOS_PER_MILLI;
+        return nanos == MetricCheckResult.NO_AGE ? nanos : Math.max(0, nanos) / NANOS_PER_MILLI;
     }
 
     /**
@@ -229,8 +231,8 @@ public final class VerdictFormatter {
      * refuses the login, the failed probe is returned rather than the other metrics that are "not collected yet" as a
      * result.
      */
-    public static MetricFinding mostRelevantFinding(Verdict.ByMetrics verdict) {
-        MetricFinding decisive = verdict.decisive();
+    public static MetricCheckResult mostRelevantMetricResult(CheckVerdict.MetricsVerdict verdict) {
+        MetricCheckResult decisive = verdict.decisive();
         return decisive.reason() != CheckReason.NOT_COLLECTED_YET
                 ? decisive
                 : verdict.findings().stream()

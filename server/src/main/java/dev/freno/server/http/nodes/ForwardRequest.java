@@ -2,7 +2,7 @@ package dev.freno.server.http.nodes;
 
 import dev.freno.server.access.Caller;
 import dev.freno.server.config.AccessLevel;
-import dev.freno.server.counters.ForwardMeters.ForwardedRequestKind;
+import dev.freno.server.counters.ForwardedRequestMeters.ForwardedRequestKind;
 import dev.freno.server.http.wire.RequestTarget;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
@@ -80,12 +80,12 @@ public record ForwardRequest(
     }
 
     /** Returns whether this request changes state, and so must never be sent twice. */
-    boolean isCommand() {
+    boolean isStateChanging() {
         return level.compareTo(AccessLevel.OPERATE) >= 0;
     }
 
     ForwardedRequestKind kind() {
-        return isCommand() ? ForwardedRequestKind.COMMAND : ForwardedRequestKind.CHECK;
+        return isStateChanging() ? ForwardedRequestKind.COMMAND : ForwardedRequestKind.CHECK;
     }
 
     /**
@@ -93,18 +93,18 @@ public record ForwardRequest(
      * request without identifying itself, and this node would then mark the leader as failed. One client could thus
      * disrupt forwarding for all others.
      */
-    boolean isTooLong() {
+    boolean exceedsSizeLimits() {
         int headers = authorization == null ? 0 : authorization.length();
         for (String from : forwardedFor) {
             headers += HEADER_NAME + from.length();
         }
         return headers > MAX_HEADERS
-                || encodedTarget().length() > (hasWaitTime() ? MAX_TARGET - WAIT_PARAMETER_LENGTH : MAX_TARGET);
+                || encodedPathAndQuery().length() > (hasWaitTime() ? MAX_TARGET - WAIT_PARAMETER_LENGTH : MAX_TARGET);
     }
 
     /** Returns how long this request may spend finding a leader, in addition to the client's own wait. */
     Duration leaderSearchTimeout() {
-        return HttpMethod.HEAD.equals(method) && !isCommand()
+        return HttpMethod.HEAD.equals(method) && !isStateChanging()
                 ? LeaderForwarder.LEADER_SEARCH_TIMEOUT_FOR_HEAD
                 : LeaderForwarder.LEADER_SEARCH_TIMEOUT;
     }
@@ -114,7 +114,7 @@ public record ForwardRequest(
     }
 
     /** Returns whether this request is a check with a {@code wait} parameter whose client has disconnected. */
-    boolean isAbandoned() {
+    boolean isAbandonedByClient() {
         return hasWaitTime() && isClientDone.getAsBoolean();
     }
 
@@ -123,7 +123,7 @@ public record ForwardRequest(
      * put first in the query, where it overrides the one that the client sent.
      */
     ForwardRequest withRemainingWait(Duration remaining) {
-        int path = RequestTarget.pathEnd(target);
+        int path = RequestTarget.indexOfPathEnd(target);
         String query = "?wait=" + remaining.toMillis() + "ms&" + target.substring(Math.min(path + 1, target.length()));
         return new ForwardRequest(
                 level,
@@ -137,7 +137,7 @@ public record ForwardRequest(
     }
 
     /** Returns the path and query, with every character percent-encoded that is not allowed in an HTTP request line. */
-    String encodedTarget() {
+    String encodedPathAndQuery() {
         StringBuilder wire = new StringBuilder(target.length());
         for (int i = 0; i < target.length(); i++) {
             char c = target.charAt(i);

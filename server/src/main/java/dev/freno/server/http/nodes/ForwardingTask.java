@@ -1,6 +1,6 @@
 package dev.freno.server.http.nodes;
 
-import dev.freno.server.http.nodes.LeaderForwarder.Result;
+import dev.freno.server.http.nodes.LeaderForwarder.ForwardingResult;
 import dev.freno.server.http.nodes.LeaderTracker.Leader;
 import dev.freno.server.http.wire.HttpAnswer;
 import dev.freno.server.net.ByteBudget;
@@ -22,7 +22,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forwards one request to the leader. {@link #poll} is called repeatedly to find the leader, send the request and watch
+ * Forwards one request to the leader. {@link #sendOrMonitorRequest} is called repeatedly to find the leader, send the request and watch
  * the deadline, until a leader answers, this node becomes the leader, or the time runs out. Confined to the event loop
  * that received the request.
  */
@@ -52,7 +52,7 @@ final class ForwardingTask {
     private final LeaderTracker leaders;
     private final ForwardRequest request;
     private final HttpClient client;
-    private final Promise<Result> result = Promise.promise();
+    private final Promise<ForwardingResult> result = Promise.promise();
     private final long pollTimer;
 
     /**
@@ -61,7 +61,7 @@ final class ForwardingTask {
      */
     private long waitsUntil;
 
-    private @Nullable Attempt attempt;
+    private @Nullable ForwardingAttempt attempt;
     private boolean wasAttempted;
     private boolean hasLostConnection;
 
@@ -70,12 +70,12 @@ final class ForwardingTask {
      *
      * @param budget the memory budget for the leader's response bodies
      */
-    record SharedResources(Vertx vertx, LeaderTracker leaders, NodeProtocol nodes, ByteBudget budget) {}
+    record SharedResources(Vertx vertx, LeaderTracker leaders, ForwardingProtocol nodes, ByteBudget budget) {}
 
     /** One attempt to send the request to a leader and receive the response. */
-    private final class Attempt implements HttpExchange.Listener {
+    private final class ForwardingAttempt implements HttpExchange.Listener {
         final Leader leader;
-        final NodeProtocol.SignedRequest signedRequest;
+        final ForwardingProtocol.SignedRequest signedRequest;
         final HttpExchange exchange = new HttpExchange(MAX_BODY, shared.budget(), this);
         final long startNanos = nowNanos();
         volatile @Nullable Long sentNanos;
@@ -88,7 +88,7 @@ final class ForwardingTask {
         /** Why this attempt to forward the request was cancelled; null if it was not cancelled. */
         @Nullable String cancelReason;
 
-        Attempt(Leader leader) {
+        ForwardingAttempt(Leader leader) {
             long remainingNanos = Math.max(0, waitsUntil - nowNanos());
             this.leader = leader;
             this.signedRequest = shared.nodes()
@@ -130,13 +130,13 @@ final class ForwardingTask {
         this.pollTimer = shared.vertx()
                 .setPeriodic(
                         (request.hasWaitTime() ? SLOW_POLL_INTERVAL : POLL_INTERVAL).toMillis(),
-                        id -> runOrFail(this::poll));
+                        id -> runStepOrFailRequest(this::sendOrMonitorRequest));
         if (Context.isOnEventLoopThread()) {
-            runOrFail(this::poll);
+            runStepOrFailRequest(this::sendOrMonitorRequest);
         } else {
             // Start forwarding on the event loop. Commands arrive on a worker thread, which could race with the event
             // loop's timer and send a command twice.
-            shared.vertx().runOnContext(first -> runOrFail(this::poll));
+            shared.vertx().runOnContext(first -> runStepOrFailRequest(this::sendOrMonitorRequest));
         }
     }
 
@@ -144,7 +144,7 @@ final class ForwardingTask {
      * Runs one step of forwarding, and fails the client's request if the step throws. Otherwise, a bug could make the
      * request hang or be sent twice.
      */
-    private void runOrFail(Runnable step) {
+    private void runStepOrFailRequest(Runnable step) {
         try {
             step.run();
         } catch (RuntimeException bug) {
@@ -158,7 +158,7 @@ final class ForwardingTask {
      * Sends the request to the current leader or, if the request is already under way, cancels it when no response can
      * be expected. Called periodically until forwarding has a result.
      */
-    private void poll() {
+    private void sendOrMonitorRequest() {
         if (attempt != null) {
             cancelIfNoResponseExpected(attempt);
             return;
@@ -167,32 +167,32 @@ final class ForwardingTask {
         // Find the leader.
         Leader leader = leaders.findLeader();
         if (leaders.isThisNodeLeader()) {
-            complete(new Result.BecameLeader());
+            complete(new ForwardingResult.BecameLeader());
             return;
         }
         waitsUntil = leaders.isShuttingDown() ? Math.min(waitsUntil, nowNanos()) : waitsUntil;
         boolean mayWaitForLeader = nowNanos() < waitsUntil || leaders.hadLeaderRecently();
         long endsAt = waitsUntil + request.leaderSearchTimeout().toNanos();
         if (nowNanos() >= endsAt
-                || request.isAbandoned()
+                || request.isAbandonedByClient()
                 || leaders.isClosed()
                 || (!mayWaitForLeader && (leader == null || wasAttempted))) {
-            complete(new Result.NoLeader());
+            complete(new ForwardingResult.NoLeader());
             return;
         }
-        if (leader == null || (mayWaitForLeader && !leaders.maySendTo(leader, this))) {
+        if (leader == null || (mayWaitForLeader && !leaders.maySendToLeader(leader, this))) {
             return;
         }
 
         // Send the request to the leader.
-        Attempt next = new Attempt(leader);
+        ForwardingAttempt next = new ForwardingAttempt(leader);
         attempt = next;
         wasAttempted = true;
         next.signedRequest
                 .options()
                 .setConnectTimeout(
                         Math.clamp((endsAt - nowNanos()) / 1_000_000, 1, LeaderForwarder.RESPONSE_TIMEOUT.toMillis()));
-        next.exchange.responseFuture().onComplete(answer -> runOrFail(() -> onAttemptEnded(next, answer)));
+        next.exchange.responseFuture().onComplete(answer -> runStepOrFailRequest(() -> onAttemptEnded(next, answer)));
         next.exchange.start(client, next.signedRequest.options());
     }
 
@@ -200,7 +200,7 @@ final class ForwardingTask {
      * Cancels the request to the leader if it has timed out, the leader has changed, the client has disconnected, or
      * this node is stopping.
      */
-    private void cancelIfNoResponseExpected(Attempt attempt) {
+    private void cancelIfNoResponseExpected(ForwardingAttempt attempt) {
         long now = nowNanos();
         Leader leader = leaders.findLeader();
         if (leaders.isThisNodeLeader() || (leader != null && !leader.equals(attempt.leader))) {
@@ -208,14 +208,14 @@ final class ForwardingTask {
         }
         // The leader may already have applied a command that was sent, and its response may be in transit, so a sent
         // command gets a longer deadline than a check.
-        Long sentNanos = request.isCommand() ? attempt.sentNanos : null;
+        Long sentNanos = request.isStateChanging() ? attempt.sentNanos : null;
         long graceNanos = sentNanos == null ? 0 : OLD_LEADER_GRACE.toNanos();
         long deadline = sentNanos == null ? responseDeadline(attempt) : sentNanos + SENT_COMMAND_LIMIT.toNanos();
         if (leaders.isClosed()) {
             attempt.cancelReason = "this node stops";
         } else if (attempt.leaderChangedNanos != Long.MAX_VALUE && now - attempt.leaderChangedNanos >= graceNanos) {
             attempt.cancelReason = "the leader that it was sent to leads no more";
-        } else if (request.isAbandoned() || (leaders.isShuttingDown() && now < waitsUntil)) {
+        } else if (request.isAbandonedByClient() || (leaders.isShuttingDown() && now < waitsUntil)) {
             attempt.cancelReason = "its client waits no more";
         } else if (now >= deadline) {
             attempt.cancelReason = "no answer in time";
@@ -227,7 +227,7 @@ final class ForwardingTask {
     }
 
     /** Returns the deadline for the leader's response to a check. */
-    private long responseDeadline(Attempt attempt) {
+    private long responseDeadline(ForwardingAttempt attempt) {
         return Math.min(
                 Math.max(waitsUntil, attempt.startNanos) + LeaderForwarder.RESPONSE_TIMEOUT.toNanos(),
                 waitsUntil + request.leaderSearchTimeout().toNanos());
@@ -237,12 +237,12 @@ final class ForwardingTask {
      * Handles the end of one attempt to reach the leader: completes the client's request, or records the failure so
      * that the request can be retried.
      */
-    private void onAttemptEnded(Attempt ended, AsyncResult<HttpExchange.HttpResponse> answer) {
+    private void onAttemptEnded(ForwardingAttempt ended, AsyncResult<HttpExchange.HttpResponse> answer) {
         attempt = null;
         leaders.releaseRetryPermit(this);
         ended.exchange.releaseBuffer();
         if (answer.succeeded()) {
-            Result outcome = toResult(ended, answer.result());
+            ForwardingResult outcome = toForwardingResult(ended, answer.result());
             if (outcome != null) {
                 complete(outcome);
             }
@@ -252,7 +252,7 @@ final class ForwardingTask {
         boolean wasSent = ended.sentNanos != null;
         // The leader may have just closed an idle connection, so retry a check once without marking the leader as
         // failed.
-        boolean isRetryable = cancelReason == null && wasSent && !request.isCommand() && !hasLostConnection;
+        boolean isRetryable = cancelReason == null && wasSent && !request.isStateChanging() && !hasLostConnection;
         hasLostConnection |= isRetryable;
         if (cancelReason == null && !isRetryable) {
             leaders.recordFailure(
@@ -260,42 +260,42 @@ final class ForwardingTask {
                     ended.startNanos,
                     String.valueOf(answer.cause().getMessage()));
         }
-        if (wasSent && request.isCommand()) {
-            complete(new Result.OutcomeUnknown(
+        if (wasSent && request.isStateChanging()) {
+            complete(new ForwardingResult.OutcomeUnknown(
                     cancelReason == null ? "the connection to the leader was lost" : cancelReason));
         } else if (cancelReason != null || isRetryable) {
-            poll();
+            sendOrMonitorRequest();
         }
     }
 
     /** Converts a node's response into a result. Returns null if the node is no longer the leader and did nothing. */
-    private @Nullable Result toResult(Attempt attempt, HttpExchange.HttpResponse answer) {
+    private @Nullable ForwardingResult toForwardingResult(ForwardingAttempt attempt, HttpExchange.HttpResponse answer) {
         Leader leader = attempt.leader;
         HttpClientResponse head = answer.head();
-        String leading = head.getHeader(NodeProtocol.LEADING);
+        String leading = head.getHeader(ForwardingProtocol.LEADING);
         boolean hasValidSignature = shared.nodes().hasValidSignature(attempt.signedRequest, answer);
-        if (hasValidSignature && NodeProtocol.isResponseFromLeader(leader.id(), head)) {
+        if (hasValidSignature && ForwardingProtocol.isResponseFromLeader(leader.id(), head)) {
             leaders.recordSuccess(leader);
-            if (!request.isCommand() && nowNanos() >= responseDeadline(attempt)) {
+            if (!request.isStateChanging() && nowNanos() >= responseDeadline(attempt)) {
                 // The response came after its deadline, for example because this node was paused. The check's result
                 // may be outdated by now, so it is not passed on to the client.
-                return new Result.NoLeader();
+                return new ForwardingResult.NoLeader();
             }
             Map<CharSequence, String> headers = new LinkedHashMap<>();
-            for (CharSequence name : List.of(HttpHeaderNames.RETRY_AFTER, NodeProtocol.LOAD)) {
+            for (CharSequence name : List.of(HttpHeaderNames.RETRY_AFTER, ForwardingProtocol.LOAD)) {
                 String value = head.getHeader(name);
                 if (value != null) {
                     headers.put(name, value);
                 }
             }
-            headers.put(NodeProtocol.LEADER, NodeProtocol.toHeaderValue(leader.id()));
-            return new Result.Answered(new HttpAnswer(
+            headers.put(ForwardingProtocol.LEADER, ForwardingProtocol.toHeaderValue(leader.id()));
+            return new ForwardingResult.LeaderAnswered(new HttpAnswer(
                     head.statusCode(),
                     head.getHeader(HttpHeaders.CONTENT_TYPE),
                     HttpMethod.HEAD.equals(request.method()) ? null : answer.body(),
                     headers));
         }
-        if (hasValidSignature && NodeProtocol.NO.equals(leading)) {
+        if (hasValidSignature && ForwardingProtocol.NO.equals(leading)) {
             leaders.recordLostLeadership(leader);
             return null;
         }
@@ -305,15 +305,15 @@ final class ForwardingTask {
                         : (hasValidSignature ? " is not" : " does not prove by GroupSecret that it is") + " the leader "
                                 + leader.id());
         leaders.recordFailure(leader, attempt.startNanos, why);
-        return request.isCommand() ? new Result.OutcomeUnknown(why) : new Result.NoLeader();
+        return request.isStateChanging() ? new ForwardingResult.OutcomeUnknown(why) : new ForwardingResult.NoLeader();
     }
 
     /** Returns the future that completes with the result of forwarding. */
-    Future<Result> result() {
+    Future<ForwardingResult> result() {
         return result.future();
     }
 
-    private void complete(Result outcome) {
+    private void complete(ForwardingResult outcome) {
         shared.vertx().cancelTimer(pollTimer);
         result.tryComplete(outcome);
     }

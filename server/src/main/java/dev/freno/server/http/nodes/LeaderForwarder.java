@@ -3,8 +3,8 @@ package dev.freno.server.http.nodes;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.AccessLevel;
 import dev.freno.server.config.NodeConfig;
-import dev.freno.server.counters.ForwardMeters;
-import dev.freno.server.counters.ForwardMeters.ForwardOutcome;
+import dev.freno.server.counters.ForwardedRequestMeters;
+import dev.freno.server.counters.ForwardedRequestMeters.ForwardOutcome;
 import dev.freno.server.group.Group;
 import dev.freno.server.group.GroupStatus;
 import dev.freno.server.http.wire.HttpAnswer;
@@ -52,8 +52,8 @@ public final class LeaderForwarder {
     private final Vertx vertx;
     private final Group group;
     private final NodeConfig config;
-    private final ForwardMeters meters;
-    private final NodeProtocol nodes;
+    private final ForwardedRequestMeters meters;
+    private final ForwardingProtocol nodes;
     private final RequestPool checks;
     private final RequestPool commands;
     private final RequestPool waits;
@@ -70,43 +70,43 @@ public final class LeaderForwarder {
      * @param waits the number of waiting checks, each of which has its own connection. Further checks are forwarded
      *     without their wait
      */
-    public record Limits(int connections, int checks, int commands, int waits) {
+    public record ForwardingLimits(int connections, int checks, int commands, int waits) {
         /** The forwarding limits used in production; tests use smaller ones. */
-        public static final Limits DEFAULT = new Limits(64, 1024, 256, 4096);
+        public static final ForwardingLimits DEFAULT = new ForwardingLimits(64, 1024, 256, 4096);
     }
 
     /** The result of forwarding a request to the leader. Immutable. */
-    public sealed interface Result {
+    public sealed interface ForwardingResult {
         /**
          * The result of a forwarded request that the leader answered. The response has a header that names the leader.
          */
-        record Answered(HttpAnswer answer) implements Result {}
+        record LeaderAnswered(HttpAnswer answer) implements ForwardingResult {}
 
         /**
          * This node has become the leader and no other node has executed the request, so it must be handled locally.
          */
-        record BecameLeader() implements Result {}
+        record BecameLeader() implements ForwardingResult {}
 
         /** No leader could be reached, and the request was not executed. */
-        record NoLeader() implements Result {}
+        record NoLeader() implements ForwardingResult {}
 
         /** Too many requests are being forwarded, and this request was not executed. */
-        record Busy() implements Result {}
+        record TooManyRequests() implements ForwardingResult {}
 
         /**
          * A command was sent to the leader, but it is unknown whether the leader applied it.
          *
          * @param why the explanation for the client
          */
-        record OutcomeUnknown(String why) implements Result {}
+        record OutcomeUnknown(String why) implements ForwardingResult {}
 
         /** Returns the label under which this forwarding result is counted in freno's metrics. */
         default ForwardOutcome outcome() {
             return switch (this) {
-                case Answered answered -> ForwardOutcome.ANSWERED;
+                case LeaderAnswered answered -> ForwardOutcome.ANSWERED;
                 case BecameLeader here -> ForwardOutcome.DONE_HERE;
                 case NoLeader none -> ForwardOutcome.NO_LEADER;
-                case Busy busy -> ForwardOutcome.BUSY;
+                case TooManyRequests busy -> ForwardOutcome.BUSY;
                 case OutcomeUnknown unknown -> ForwardOutcome.UNKNOWN;
             };
         }
@@ -122,10 +122,10 @@ public final class LeaderForwarder {
             Vertx vertx,
             Group group,
             NodeConfig config,
-            NodeProtocol nodes,
+            ForwardingProtocol nodes,
             TimeSource moments,
-            ForwardMeters meters,
-            Limits limits) {
+            ForwardedRequestMeters meters,
+            ForwardingLimits limits) {
         this.vertx = vertx;
         this.group = group;
         this.config = config;
@@ -154,7 +154,7 @@ public final class LeaderForwarder {
      * Returns whether this request may be forwarded: forwarding is enabled, and no other node has forwarded it already.
      */
     public boolean mayForward(HttpServerRequest request) {
-        return isForwardingEnabled() && !NodeProtocol.isForwarded(request);
+        return isForwardingEnabled() && !ForwardingProtocol.isForwarded(request);
     }
 
     /**
@@ -163,9 +163,9 @@ public final class LeaderForwarder {
      * @param target the path and query, including all parameters of a command
      * @param wait how long the client waits for a check to be allowed, even if the leader changes meanwhile
      */
-    public Future<Result> forward(AccessLevel level, String target, Duration wait, RequestContext context) {
+    public Future<ForwardingResult> forward(AccessLevel level, String target, Duration wait, RequestContext context) {
         ForwardRequest request = ForwardRequest.of(context, level, target, wait);
-        return request.isTooLong()
+        return request.exceedsSizeLimits()
                 ? Future.failedFuture(RequestRejectedException.withStatus(
                         HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE,
                         "the request is too long to be passed on to the leader: nothing has been done"))
@@ -173,33 +173,33 @@ public final class LeaderForwarder {
     }
 
     /** Forwards a request to the leader. Call it on an event loop, on which the future also completes. */
-    public Future<Result> forward(ForwardRequest request) {
+    public Future<ForwardingResult> forward(ForwardRequest request) {
         if (leaders.isClosed() || !isForwardingEnabled()) {
-            return refuseForwarding(request, new Result.NoLeader());
+            return refuseForwarding(request, new ForwardingResult.NoLeader());
         }
         boolean waitsOnLeader = request.hasWaitTime()
                 && !leaders.isShuttingDown()
                 && waits.permits().tryAcquire();
-        RequestPool pool = waitsOnLeader ? waits : request.isCommand() ? commands : checks;
+        RequestPool pool = waitsOnLeader ? waits : request.isStateChanging() ? commands : checks;
         if (!waitsOnLeader && !pool.permits().tryAcquire()) {
-            return refuseForwarding(request, new Result.Busy());
+            return refuseForwarding(request, new ForwardingResult.TooManyRequests());
         }
         meters.incrementPending();
         ForwardRequest forwarded =
                 request.hasWaitTime() && !waitsOnLeader ? request.withRemainingWait(Duration.ZERO) : request;
         return new ForwardingTask(shared, forwarded, pool.client()).result().onComplete((result, bug) -> {
-            if (result instanceof Result.NoLeader) {
+            if (result instanceof ForwardingResult.NoLeader) {
                 leaders.logForwardingFailure();
             }
             meters.decrementPending();
             pool.permits().release();
-            if (result != null && !forwarded.isAbandoned()) {
+            if (result != null && !forwarded.isAbandonedByClient()) {
                 meters.count(forwarded.kind(), result.outcome());
             }
         });
     }
 
-    private Future<Result> refuseForwarding(ForwardRequest request, Result result) {
+    private Future<ForwardingResult> refuseForwarding(ForwardRequest request, ForwardingResult result) {
         meters.count(request.kind(), result.outcome());
         return Future.succeededFuture(result);
     }
@@ -208,13 +208,13 @@ public final class LeaderForwarder {
      * Adds a response header that names the leader, if another node is known to lead, so that the client can go there.
      */
     public void putLeaderHeader(HttpServerRequest request) {
-        String leader = otherLeader();
+        String leader = remoteLeaderName();
         if (leader != null) {
-            request.response().putHeader(NodeProtocol.LEADER, NodeProtocol.toHeaderValue(leader));
+            request.response().putHeader(ForwardingProtocol.LEADER, ForwardingProtocol.toHeaderValue(leader));
         }
     }
 
-    private @Nullable String otherLeader() {
+    private @Nullable String remoteLeaderName() {
         GroupStatus status = group.status();
         String leader = status.leader();
         return leader == null || leader.equals(status.serviceId()) ? null : leader;
@@ -222,7 +222,7 @@ public final class LeaderForwarder {
 
     /** Returns the error message for a command that was not executed because this node is not the leader. */
     public String noLeaderMessage() {
-        String leader = isForwardingEnabled() ? null : otherLeader();
+        String leader = isForwardingEnabled() ? null : remoteLeaderName();
         return leader == null
                 ? "No leader: nothing has changed"
                 : "This node does not lead: nothing has changed. Ask the leader, " + leader;

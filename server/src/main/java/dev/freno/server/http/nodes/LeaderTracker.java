@@ -35,7 +35,7 @@ final class LeaderTracker {
      */
     private final AtomicReference<@Nullable ForwardingTask> retryingRequest = new AtomicReference<>();
 
-    private volatile @Nullable Failure failure;
+    private volatile @Nullable LeaderFailure failure;
     private volatile long answeredNanos;
     private volatile long leaderSeenNanos;
     private volatile boolean isShuttingDown;
@@ -49,7 +49,7 @@ final class LeaderTracker {
         }
     }
 
-    private record Failure(Leader leader, String why, long atNanos) {}
+    private record LeaderFailure(Leader leader, String why, long atNanos) {}
 
     LeaderTracker(Group group, @Nullable InstanceKey ownHttp, TimeSource moments) {
         this.group = group;
@@ -64,7 +64,7 @@ final class LeaderTracker {
     }
 
     boolean isThisNodeLeader() {
-        return group.isLeading();
+        return group.isLeader();
     }
 
     /** Returns the current leader, or null if there is none or this node is the leader. */
@@ -77,7 +77,7 @@ final class LeaderTracker {
         Leader leader = id == null || http == null || id.equals(status.serviceId()) || http.equals(ownHttp)
                 ? null
                 : new Leader(id, http);
-        if (isThisNodeLeader() || (leader != null && !isFailing(leader))) {
+        if (isThisNodeLeader() || (leader != null && !isLeaderFailing(leader))) {
             leaderSeenNanos = nowNanos();
         }
         return leader;
@@ -95,12 +95,12 @@ final class LeaderTracker {
      * Returns whether this request may be sent to the leader. Only one request at a time retries a leader that has
      * failed, and the other requests wait for the outcome.
      */
-    boolean maySendTo(Leader leader, ForwardingTask request) {
-        return !isFailing(leader) || retryingRequest.compareAndSet(null, request);
+    boolean maySendToLeader(Leader leader, ForwardingTask request) {
+        return !isLeaderFailing(leader) || retryingRequest.compareAndSet(null, request);
     }
 
-    private boolean isFailing(Leader leader) {
-        Failure last = failure;
+    private boolean isLeaderFailing(Leader leader) {
+        LeaderFailure last = failure;
         return last != null
                 && last.leader().equals(leader)
                 && nowNanos() - last.atNanos() < LEADER_WAIT_PERIOD.toNanos();
@@ -129,20 +129,20 @@ final class LeaderTracker {
      */
     void recordFailure(Leader leader, long startNanos, String why) {
         if (answeredNanos <= startNanos) {
-            failure = new Failure(leader, why, nowNanos());
+            failure = new LeaderFailure(leader, why, nowNanos());
         }
     }
 
     /** Records that the presumed leader has responded that it is no longer the leader. */
     void recordLostLeadership(Leader leader) {
-        failure = new Failure(leader, "it says that it does not lead", nowNanos());
+        failure = new LeaderFailure(leader, "it says that it does not lead", nowNanos());
     }
 
     /**
      * Logs why the leader cannot be reached, once per outage. Called when a client's request could not be forwarded.
      */
     void logForwardingFailure() {
-        Failure last = failure;
+        LeaderFailure last = failure;
         if (!isClosed && last != null && last.leader().equals(findLeader()) && outage.recordFailure(last.leader())) {
             LOG.warn(
                     "cannot pass requests to the leader {}: {}. Until that works, checks here are answered NO_LEADER"

@@ -32,7 +32,7 @@ public final class PeerQueryClient {
 
     private final Vertx vertx;
     private final Group group;
-    private final NodeProtocol nodes;
+    private final ForwardingProtocol nodes;
     private final HttpClient client;
     private final int maxAnswer;
     private final ByteBudget budget;
@@ -45,9 +45,9 @@ public final class PeerQueryClient {
      * @param answers the total size of the responses that are incomplete or are waiting for other nodes' responses
      * @param maxRequests the maximum number of concurrent requests, each to one node
      */
-    public record Limits(int answer, int answers, int maxRequests) {
+    public record PeerQueryLimits(int answer, int answers, int maxRequests) {
         /** The limits on queries to other nodes that are used in production. */
-        public static final Limits DEFAULT = new Limits(8 << 20, 64 << 20, 256);
+        public static final PeerQueryLimits DEFAULT = new PeerQueryLimits(8 << 20, 64 << 20, 256);
     }
 
     /** The result of querying one other node. Immutable. */
@@ -71,7 +71,7 @@ public final class PeerQueryClient {
         }
     }
 
-    public PeerQueryClient(Vertx vertx, Group group, NodeProtocol nodes, Limits limits) {
+    public PeerQueryClient(Vertx vertx, Group group, ForwardingProtocol nodes, PeerQueryLimits limits) {
         this.vertx = vertx;
         this.group = group;
         this.maxAnswer = limits.answer();
@@ -90,7 +90,7 @@ public final class PeerQueryClient {
      *     itself
      */
     public Future<List<PeerReply>> queryNodes(RequestContext context, String target, Predicate<MemberStatus> selected) {
-        if (NodeProtocol.isForwarded(context.request())) {
+        if (ForwardingProtocol.isForwarded(context.request())) {
             return Future.succeededFuture(List.of());
         }
         return queryNodes(ForwardRequest.of(context, AccessLevel.OBSERVE, target, Duration.ZERO), selected);
@@ -128,7 +128,7 @@ public final class PeerQueryClient {
         }
         HttpExchange exchange = new HttpExchange(maxAnswer, budget, new HttpExchange.Listener() {});
         exchanges.add(exchange);
-        NodeProtocol.SignedRequest signedRequest = nodes.buildRequest(request, member.name(), member.http());
+        ForwardingProtocol.SignedRequest signedRequest = nodes.buildRequest(request, member.name(), member.http());
         exchange.start(client, signedRequest.options());
         return exchange.responseFuture()
                 .andThen((done, failure) -> permits.release())
@@ -144,7 +144,7 @@ public final class PeerQueryClient {
     }
 
     private PeerReply toReply(
-            MemberStatus member, NodeProtocol.SignedRequest signedRequest, HttpExchange.HttpResponse answer) {
+            MemberStatus member, ForwardingProtocol.SignedRequest signedRequest, HttpExchange.HttpResponse answer) {
         if (!nodes.hasValidSignature(signedRequest, answer)) {
             return new PeerReply.Failed(
                     member, "does not prove by GroupSecret that it is the node that answers at " + member.http());
@@ -153,9 +153,9 @@ public final class PeerQueryClient {
             return new PeerReply.Failed(
                     member,
                     "answers with status " + answer.head().statusCode(),
-                    NodeProtocol.isResponseFromLeader(member.name(), answer.head()));
+                    ForwardingProtocol.isResponseFromLeader(member.name(), answer.head()));
         }
-        return NodeProtocol.isResponseFrom(member.name(), answer.head())
+        return ForwardingProtocol.isResponseFromNode(member.name(), answer.head())
                 ? new PeerReply.Answered(member, answer.body())
                 : new PeerReply.Failed(member, "is not the node that answers at " + member.http());
     }

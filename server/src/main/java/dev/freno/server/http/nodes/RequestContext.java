@@ -30,7 +30,7 @@ public record RequestContext(
      */
     public RequestSender sender() {
         String peer = client.remoteAddress();
-        List<String> forwardedFor = request.headers().getAll(NodeProtocol.FORWARDED_FOR);
+        List<String> forwardedFor = request.headers().getAll(ForwardingProtocol.FORWARDED_FOR);
         return new RequestSender(
                 caller.name(),
                 proxies.findClientAddress(peer, caller.source() == Caller.AuthenticationSource.NODE, forwardedFor),
@@ -46,8 +46,8 @@ public record RequestContext(
         if (!caller.mayUseAppName(app)) {
             throw RequestRejectedException.withStatus(
                     HttpResponseStatus.FORBIDDEN,
-                    RequestRejectedException.quote(String.valueOf(caller.name())) + " may not speak for "
-                            + (app.isEmpty() ? "all apps" : RequestRejectedException.quote(app)));
+                    RequestRejectedException.quoteAndTruncate(String.valueOf(caller.name())) + " may not speak for "
+                            + (app.isEmpty() ? "all apps" : RequestRejectedException.quoteAndTruncate(app)));
         }
     }
 
@@ -67,7 +67,7 @@ public record RequestContext(
     }
 
     private List<String> forwardedForAddresses() {
-        return request.headers().getAll(NodeProtocol.FORWARDED_FOR).stream()
+        return request.headers().getAll(ForwardingProtocol.FORWARDED_FOR).stream()
                 .filter(origin -> !origin.isEmpty())
                 .toList();
     }

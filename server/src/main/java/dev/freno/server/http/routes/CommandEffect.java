@@ -42,7 +42,7 @@ record CommandEffect(NodeComponents node, RuleCommand command, Rules before, Rul
     private static final int MAX_TYPOS = 2;
 
     /** Describes what the command did, and which rules still refuse the app's checks. */
-    String describe() {
+    String describeEffect() {
         String summary = EventText.describe(command) + ".";
         return switch (command) {
             case RuleCommand.UnthrottleApp it
@@ -57,7 +57,7 @@ record CommandEffect(NodeComponents node, RuleCommand command, Rules before, Rul
             case RuleCommand.ExemptApp it -> summary + describeRemainingThrottles(it, true);
             case RuleCommand.RecoverHost it ->
                 (containsSkippedHost(before, it.host()) ? summary : it.host() + " was not skipped.")
-                        + describeRemainingSkips(it);
+                        + describeRemainingSkippedHosts(it);
             case RuleCommand.SkipHost it -> summary + describeAffectedStores(it);
             case RuleCommand.ThrottleApp it
             when it.alert() == null && it.ratio() != null ->
@@ -67,7 +67,7 @@ record CommandEffect(NodeComponents node, RuleCommand command, Rules before, Rul
     }
 
     /** Returns a warning about a likely mistake in the command, such as a misspelled name, or null if there is none. */
-    @Nullable String warning() {
+    @Nullable String findLikelyMistake() {
         return switch (command) {
             case RuleCommand.AppCommand it when it.alert() != null -> null;
             case RuleCommand.UnthrottleApp it ->
@@ -147,7 +147,8 @@ record CommandEffect(NodeComponents node, RuleCommand command, Rules before, Rul
         Stream<String> stores = command.store() == null
                 ? Stream.concat(
                         Stream.of(""),
-                        node.stores().all().stream().map(store -> store.key().name()))
+                        node.stores().allStores().stream()
+                                .map(store -> store.key().name()))
                 : Stream.of(command.store());
         return EventText.describeRemainingThrottles(stores.map(
                         store -> after.findThrottle(app, store, command.origin().atMillis()))
@@ -178,7 +179,7 @@ record CommandEffect(NodeComponents node, RuleCommand command, Rules before, Rul
      */
     private String describeMilderThrottles(RuleCommand.ThrottleApp command, double ratio) {
         String app = AppName.normalize(command.app());
-        return EventText.describeMilderThrottles(after.throttles().stream()
+        return EventText.describeLooserThrottles(after.throttles().stream()
                 .filter(rule -> rule.ratio() < ratio)
                 .filter(rule -> rule.store() == null
                         || command.store() == null
@@ -212,12 +213,13 @@ record CommandEffect(NodeComponents node, RuleCommand command, Rules before, Rul
      */
     private String describeAffectedStores(RuleCommand.SkipHost command) {
         Rules rule = Rules.of(List.of(new SkippedHost(command.host(), Expiry.NEVER, command.origin())));
-        return EventText.describeWhereSkipped(node.stores().all().stream()
+        return EventText.describeStoresSkippingHost(node.stores().allStores().stream()
                 .map(LiveStore::key)
                 .filter(store -> {
                     StoreReport report = node.reports().apply(store);
                     return report != null
-                            && serversOf(report).stream().anyMatch(host -> rule.isSkipped(host, store.name(), 0));
+                            && serversOfStore(report).stream()
+                                    .anyMatch(host -> rule.isHostSkipped(host, store.name(), 0));
                 })
                 .map(StoreKey::toString)
                 .sorted()
@@ -225,14 +227,14 @@ record CommandEffect(NodeComponents node, RuleCommand command, Rules before, Rul
     }
 
     /** Returns the hosts of a store and their replication sources: {@code skip-host} applies to both. */
-    private static List<InstanceKey> serversOf(StoreReport report) {
+    private static List<InstanceKey> serversOfStore(StoreReport report) {
         return Stream.concat(
                         report.hosts().stream().flatMap(List::stream).map(HostReading::host),
                         report.replicationSources().stream())
                 .toList();
     }
 
-    private String describeRemainingSkips(RuleCommand.RecoverHost command) {
+    private String describeRemainingSkippedHosts(RuleCommand.RecoverHost command) {
         String host = command.host().toLowerCase(Locale.ROOT);
         return EventText.describeRemainingSkipRules(after.skippedHosts().stream()
                 .map(SkippedHost::host)
@@ -259,7 +261,7 @@ record CommandEffect(NodeComponents node, RuleCommand command, Rules before, Rul
      */
     private boolean isKnownStore(@Nullable String store) {
         return store == null
-                || node.stores().all().stream()
+                || node.stores().allStores().stream()
                         .anyMatch(live -> live.key().name().equals(store)
                                 || live.state().spec().policy().fallback());
     }
@@ -269,7 +271,7 @@ record CommandEffect(NodeComponents node, RuleCommand command, Rules before, Rul
      * {@code postgresql/main}.
      */
     private List<String> storesNamed(@Nullable String store) {
-        return node.stores().all().stream()
+        return node.stores().allStores().stream()
                 .map(LiveStore::key)
                 .filter(key -> key.name().equals(store))
                 .map(StoreKey::toString)
@@ -277,8 +279,9 @@ record CommandEffect(NodeComponents node, RuleCommand command, Rules before, Rul
     }
 
     private String unknownStoreWarning(@Nullable String store) {
-        List<String> names =
-                node.stores().all().stream().map(live -> live.key().name()).toList();
+        List<String> names = node.stores().allStores().stream()
+                .map(live -> live.key().name())
+                .toList();
         return appendSuggestion("There is no store " + store + ".", suggestName(String.valueOf(store), names, ""));
     }
 
@@ -298,10 +301,10 @@ record CommandEffect(NodeComponents node, RuleCommand command, Rules before, Rul
     private @Nullable String unknownHostWarning(String host) {
         Set<String> hosts = new TreeSet<>();
         boolean isKnownHost = false;
-        for (LiveStore store : node.stores().all()) {
+        for (LiveStore store : node.stores().allStores()) {
             StoreReport report = node.reports().apply(store.key());
             if (report != null) {
-                for (InstanceKey server : serversOf(report)) {
+                for (InstanceKey server : serversOfStore(report)) {
                     for (String name : List.of(server.host(), server.toString())) {
                         String inStore =
                                 name + SkippedHost.STORE_SIGN + store.key().name();
@@ -336,14 +339,14 @@ record CommandEffect(NodeComponents node, RuleCommand command, Rules before, Rul
         int maxTypos = Math.min(MAX_TYPOS, wanted.length() / LETTERS_PER_TYPO);
         return names.stream()
                 .filter(name -> !name.equalsIgnoreCase(wanted))
-                .filter(name -> isExtensionOf(wanted, name)
+                .filter(name -> isNameWithSuffix(wanted, name)
                         || (editDistance(wanted, name) <= maxTypos && !differsOnlyInDigits(wanted, name)))
                 .min(Comparator.comparingInt(name -> editDistance(wanted, name)))
                 .map(name -> "Did you mean " + name + suffix + "?")
                 .orElse(null);
     }
 
-    private static boolean isExtensionOf(String wanted, String name) {
+    private static boolean isNameWithSuffix(String wanted, String name) {
         return name.length() > wanted.length()
                 && name.toLowerCase(Locale.ROOT).startsWith(wanted)
                 && ".:".indexOf(name.charAt(wanted.length())) >= 0;

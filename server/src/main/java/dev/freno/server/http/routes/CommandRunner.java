@@ -9,9 +9,9 @@ import dev.freno.server.counters.RecentApps;
 import dev.freno.server.events.Event;
 import dev.freno.server.events.Event.CommandOutcome;
 import dev.freno.server.group.CommandResult;
+import dev.freno.server.http.nodes.ForwardingProtocol;
 import dev.freno.server.http.nodes.LeaderForwarder;
-import dev.freno.server.http.nodes.LeaderForwarder.Result;
-import dev.freno.server.http.nodes.NodeProtocol;
+import dev.freno.server.http.nodes.LeaderForwarder.ForwardingResult;
 import dev.freno.server.http.nodes.RequestContext;
 import dev.freno.server.http.routes.RouteTable.RouteRequest;
 import dev.freno.server.http.wire.HttpAnswer;
@@ -50,7 +50,7 @@ public final class CommandRunner {
                 context.caller().name(),
                 RecentApps.sanitizeAddress(context.sender().client()),
                 node.moments().now().epochMillis(),
-                RequestParameters.parseReason(call.longQueryParameter("reason")));
+                RequestParameters.parseReason(call.queryParameterOfAnyLength("reason")));
     }
 
     /**
@@ -60,32 +60,33 @@ public final class CommandRunner {
     public HttpAnswer execute(RouteRequest call, RuleCommand command) throws RequestRejectedException {
         RequestContext context = call.context();
         Rules before = node.group().rules();
-        CommandResult result = node.group().isLeading() ? propose(command, context) : new CommandResult.NoLeader();
+        CommandResult result =
+                node.group().isLeader() ? validateAndSubmit(command, context) : new CommandResult.NoLeader();
         if (result instanceof CommandResult.NoLeader && forwarder.mayForward(context.request())) {
             CommandResult rateLimited = refuseIfRateLimited(command, context);
             if (rateLimited != null) {
                 return reportResult(context, command, rateLimited, before);
             }
-            Result forwardResult =
-                    RouteTable.await(forwarder.forward(AccessLevel.OPERATE, call.target(), Duration.ZERO, context));
-            if (forwardResult instanceof Result.Answered(HttpAnswer leaderAnswer)
+            ForwardingResult forwardResult = RouteTable.awaitResult(
+                    forwarder.forward(AccessLevel.OPERATE, call.target(), Duration.ZERO, context));
+            if (forwardResult instanceof ForwardingResult.LeaderAnswered(HttpAnswer leaderAnswer)
                     && !isUnsupportedByLeader(command, leaderAnswer)) {
                 return leaderAnswer;
             }
-            result = forwardResult instanceof Result.BecameLeader
-                    ? propose(command, context)
+            result = forwardResult instanceof ForwardingResult.BecameLeader
+                    ? validateAndSubmit(command, context)
                     : toCommandResult(forwardResult, command);
         }
         return reportResult(context, command, result, before);
     }
 
-    private CommandResult propose(RuleCommand command, RequestContext context) {
+    private CommandResult validateAndSubmit(RuleCommand command, RequestContext context) {
         Rules rules = node.group().rules();
         if (rules.size() >= RuleRateLimit.MIN_RULES_TO_LIMIT) {
             // Enforce the limit on the number of rules before the command enters the raft log. Nodes of an older
             // version reserve no room for throttles with ratio 1, and would apply a command that this node refuses.
             String refusal =
-                    rules.apply(rules.expandCommand(command).getFirst()).refusal();
+                    rules.applyCommand(rules.expandCommand(command).getFirst()).refusal();
             if (refusal != null) {
                 return new CommandResult.Refused(refusal);
             }
@@ -95,20 +96,20 @@ public final class CommandRunner {
             return rateLimited;
         }
         try {
-            node.events().recordBeforeExecution(command, context.sender());
+            node.events().recordCommandBeforeExecution(command, context.sender());
         } catch (IOException e) {
             return new CommandResult.Failed(
                     "it cannot be written into the audit file, which Audit.Required demands (" + e.getMessage() + ")");
         }
-        return submit(node.group().rules().expandCommand(command));
+        return submitInOrder(node.group().rules().expandCommand(command));
     }
 
     /** Refuses a command that adds a rule if its client has recently added too many. Returns null if it may proceed. */
     private @Nullable CommandResult refuseIfRateLimited(RuleCommand command, RequestContext context) {
         Rules rules = node.group().rules();
-        boolean isNode = node.config().group().secrets().isEmpty() && NodeProtocol.isForwarded(context.request());
+        boolean isNode = node.config().group().secrets().isEmpty() && ForwardingProtocol.isForwarded(context.request());
         return rules.size() < RuleRateLimit.MIN_RULES_TO_LIMIT
-                        || !rules.addsRule(rules.expandCommand(command).getFirst())
+                        || !rules.wouldAddRule(rules.expandCommand(command).getFirst())
                         || rateLimit.tryAcquire(context.sender(), isNode)
                 ? null
                 : new CommandResult.Busy("there are " + rules.size() + " rules, and one client can add "
@@ -122,7 +123,7 @@ public final class CommandRunner {
      * spellings of a name, such as {@code Archive} and {@code archive}. A failure after the first commit is reported as
      * an unknown outcome, because "nothing has changed" would be false.
      */
-    private CommandResult submit(List<RuleCommand> commands) {
+    private CommandResult submitInOrder(List<RuleCommand> commands) {
         boolean hasChanged = false;
         for (RuleCommand command : commands) {
             long startNanos = node.moments().now().nanos();
@@ -141,17 +142,17 @@ public final class CommandRunner {
     }
 
     /** Converts a forwarding failure, such as "no leader" or "outcome unknown", into the result of the rule command. */
-    private static CommandResult toCommandResult(Result forwardResult, RuleCommand command) {
+    private static CommandResult toCommandResult(ForwardingResult forwardResult, RuleCommand command) {
         return switch (forwardResult) {
             // Answer an alert with HTTP 503 rather than 400, because Alertmanager retries only after a server error.
-            case Result.Answered _
+            case ForwardingResult.LeaderAnswered _
             when isFromAlert(command) -> new CommandResult.Failed("the leader runs an older freno: upgrade it first");
-            case Result.Answered _ ->
+            case ForwardingResult.LeaderAnswered _ ->
                 new CommandResult.Refused(
                         "the leader runs an older freno, which does not know exemptions: upgrade it first");
-            case Result.Busy _ -> new CommandResult.Busy("too many commands wait for the leader");
-            case Result.OutcomeUnknown(String why) -> new CommandResult.OutcomeUnknown(why);
-            case Result.NoLeader _, Result.BecameLeader _ -> new CommandResult.NoLeader();
+            case ForwardingResult.TooManyRequests _ -> new CommandResult.Busy("too many commands wait for the leader");
+            case ForwardingResult.OutcomeUnknown(String why) -> new CommandResult.OutcomeUnknown(why);
+            case ForwardingResult.NoLeader _, ForwardingResult.BecameLeader _ -> new CommandResult.NoLeader();
         };
     }
 
@@ -175,8 +176,8 @@ public final class CommandRunner {
     private HttpAnswer reportResult(RequestContext context, RuleCommand given, CommandResult result, Rules before) {
         HttpServerRequest request = context.request();
         boolean isLeader = !(result instanceof CommandResult.NoLeader);
-        NodeProtocol.putLeadershipHeader(request, isLeader, node.group());
-        RuleCommand command = result instanceof CommandResult.Committed ? withEffectiveValues(given) : given;
+        ForwardingProtocol.putLeadershipHeader(request, isLeader, node.group());
+        RuleCommand command = result instanceof CommandResult.Committed ? withEffectiveRatioAndExpiry(given) : given;
         CommandOutcome outcome =
                 switch (result) {
                     case CommandResult.Committed committed -> CommandOutcome.DONE;
@@ -186,24 +187,26 @@ public final class CommandRunner {
                     case CommandResult.NoLeader none -> new CommandOutcome.NotDone("no leader");
                     case CommandResult.OutcomeUnknown unknown -> new CommandOutcome.Unknown(unknown.reason());
                 };
-        boolean shouldPublish = node.events().wantsAllCommands()
+        boolean shouldPublish = node.events().wantsNoOpCommands()
                 || !before.isRedundantAlertCommand(given)
                 || !(outcome instanceof CommandOutcome.Done);
-        if ((isLeader || !NodeProtocol.isForwarded(request)) && shouldPublish) {
+        if ((isLeader || !ForwardingProtocol.isForwarded(request)) && shouldPublish) {
             node.events().publish(new Event.RuleCommandHandled(command, context.sender(), outcome));
         }
         return switch (result) {
             case CommandResult.Committed committed -> successResponse(command, request.method(), before);
             case CommandResult.Refused refused ->
                 HttpAnswer.withMessage(HttpResponseStatus.BAD_REQUEST.code(), refused.reason());
-            case CommandResult.Busy busy -> serviceUnavailable("Too busy, nothing has changed: " + busy.reason());
-            case CommandResult.Failed failed -> serviceUnavailable("Not done, nothing has changed: " + failed.reason());
+            case CommandResult.Busy busy ->
+                serviceUnavailableResponse("Too busy, nothing has changed: " + busy.reason());
+            case CommandResult.Failed failed ->
+                serviceUnavailableResponse("Not done, nothing has changed: " + failed.reason());
             case CommandResult.OutcomeUnknown unknown ->
-                serviceUnavailable(
+                serviceUnavailableResponse(
                         "Outcome unknown, the command may or may not have been applied: " + unknown.reason());
             case CommandResult.NoLeader none -> {
                 forwarder.putLeaderHeader(request);
-                yield serviceUnavailable(
+                yield serviceUnavailableResponse(
                         node.group().status().forced()
                                 ? "No leader: nothing has changed. Leadership is forced here, which commits nothing:"
                                         + " commands need the group"
@@ -212,7 +215,7 @@ public final class CommandRunner {
         };
     }
 
-    private static HttpAnswer serviceUnavailable(String message) {
+    private static HttpAnswer serviceUnavailableResponse(String message) {
         return HttpAnswer.withMessage(HttpResponseStatus.SERVICE_UNAVAILABLE.code(), message);
     }
 
@@ -225,16 +228,16 @@ public final class CommandRunner {
                 node.group().rules().withoutExpiredRules(node.moments().now().epochMillis());
         CommandEffect effect = new CommandEffect(
                 node, command, before.withoutExpiredRules(command.origin().atMillis()), after);
-        String warning = effect.warning();
+        String warning = effect.findLikelyMistake();
         boolean isRead = HttpMethod.GET.equals(method) || HttpMethod.HEAD.equals(method);
         return isRead && warning == null
                 ? HttpAnswer.OK
                 : HttpAnswer.json(new StatusResponse(
-                        HttpResponseStatus.OK.code(), "OK", isRead ? null : effect.describe(), warning));
+                        HttpResponseStatus.OK.code(), "OK", isRead ? null : effect.describeEffect(), warning));
     }
 
     /** Fills in the ratio and expiry of a throttle command from the resulting rule, if the command omitted them. */
-    private RuleCommand withEffectiveValues(RuleCommand command) {
+    private RuleCommand withEffectiveRatioAndExpiry(RuleCommand command) {
         if (!(command instanceof RuleCommand.ThrottleApp throttle)
                 || (throttle.ratio() != null && throttle.expiry() != null)) {
             return command;

@@ -158,7 +158,7 @@ final class ControlRoutes {
         if (store != null) {
             appendToQuery(target, STORE, store);
         }
-        RouteRequest withQuery = call.withTarget(target.toString());
+        RouteRequest withQuery = call.withPathAndQuery(target.toString());
         return runner.execute(withQuery, parser.parse(withQuery));
     }
 
@@ -170,12 +170,12 @@ final class ControlRoutes {
             String key = field.getKey();
             Object value = field.getValue();
             if (!allowedKeys.contains(key)) {
-                throw RequestRejectedException.badRequest(RequestRejectedException.quote(key)
+                throw RequestRejectedException.badRequest(RequestRejectedException.quoteAndTruncate(key)
                         + " is no key here; possible keys: " + String.join(", ", allowedKeys));
             }
             if (value instanceof Map || value instanceof List) {
-                throw RequestRejectedException.badRequest(
-                        RequestRejectedException.quote(key) + " has a value that is neither a text nor a number");
+                throw RequestRejectedException.badRequest(RequestRejectedException.quoteAndTruncate(key)
+                        + " has a value that is neither a text nor a number");
             }
             if (value != null) {
                 appendToQuery(target, key, value);

@@ -31,7 +31,7 @@ final class CrossSiteGuard {
      * Rejects a request that a page of another web site has made a browser send. The {@code Host} header is verified
      * from the access level {@code OBSERVE} upwards, and the origin of the page from {@code OPERATE} upwards.
      */
-    static void rejectCrossSite(NodeComponents node, HttpServerRequest request, AccessLevel access)
+    static void rejectCrossSiteRequest(NodeComponents node, HttpServerRequest request, AccessLevel access)
             throws RequestRejectedException {
         if (access.compareTo(AccessLevel.OBSERVE) >= 0) {
             rejectUnknownHost(node, request);
@@ -67,7 +67,8 @@ final class CrossSiteGuard {
                 || isHostOf(status.leaderHttp(), name)
                 || status.serviceId().toLowerCase(Locale.ROOT).startsWith(name + ":");
         if (!isKnown) {
-            throw forbidden("Hosts in the configuration has no " + RequestRejectedException.quote(name));
+            throw forbiddenException(
+                    "Hosts in the configuration has no " + RequestRejectedException.quoteAndTruncate(name));
         }
     }
 
@@ -87,8 +88,8 @@ final class CrossSiteGuard {
                 ? page != null && !hasSameHostAndPort(page, request.authority())
                 : !ALLOWED_FETCH_SITES.contains(site);
         if (isCrossSite) {
-            throw forbidden("a page of another web site sends this command"
-                    + (page == null ? "" : ": " + RequestRejectedException.quote(page)));
+            throw forbiddenException("a page of another web site sends this command"
+                    + (page == null ? "" : ": " + RequestRejectedException.quoteAndTruncate(page)));
         }
     }
 
@@ -105,7 +106,7 @@ final class CrossSiteGuard {
         }
     }
 
-    private static RequestRejectedException forbidden(String why) {
+    private static RequestRejectedException forbiddenException(String why) {
         return RequestRejectedException.withStatus(HttpResponseStatus.FORBIDDEN, why + ": nothing has changed");
     }
 }

@@ -8,8 +8,8 @@ import static dev.freno.server.config.AccessLevel.OPERATE;
 import dev.freno.core.rules.Rules;
 import dev.freno.server.config.AccessLevel;
 import dev.freno.server.group.MemberStatus;
+import dev.freno.server.http.nodes.ForwardingProtocol;
 import dev.freno.server.http.nodes.LeaderForwarder;
-import dev.freno.server.http.nodes.NodeProtocol;
 import dev.freno.server.http.nodes.PeerQueryClient;
 import dev.freno.server.http.nodes.RequestContext;
 import dev.freno.server.http.wire.HttpAnswer;
@@ -55,7 +55,7 @@ public final class RouteTable {
      * The maximum number of commands such as {@code throttle-app} that run at once, each on its own thread. It equals
      * the number of commands that a node can forward to the leader at once.
      */
-    public static final int MAX_COMMANDS = LeaderForwarder.Limits.DEFAULT.commands();
+    public static final int MAX_COMMANDS = LeaderForwarder.ForwardingLimits.DEFAULT.commands();
 
     private final WorkerExecutor reportThread;
     private final WorkerExecutor historyThread;
@@ -93,7 +93,7 @@ public final class RouteTable {
      */
     public record RouteRequest(Map<String, String> parameters, String target, RequestContext context, Buffer body) {
         /** Returns a copy of this request with a different path and query, and with an empty body. */
-        public RouteRequest withTarget(String other) {
+        public RouteRequest withPathAndQuery(String other) {
             return new RouteRequest(parameters, other, context, Buffer.buffer());
         }
 
@@ -113,12 +113,12 @@ public final class RouteTable {
 
         /** Returns a query parameter that may be no longer than a name (128 characters), or null if it is absent. */
         public @Nullable String queryParameter(String name) throws RequestRejectedException {
-            return RequestTarget.queryParameter(target, RequestTarget.pathEnd(target), name);
+            return RequestTarget.queryParameter(target, RequestTarget.indexOfPathEnd(target), name);
         }
 
         /** Returns a query parameter of any length, or null if it is absent. */
-        public @Nullable String longQueryParameter(String name) throws RequestRejectedException {
-            return RequestTarget.longQueryParameter(target, RequestTarget.pathEnd(target), name);
+        public @Nullable String queryParameterOfAnyLength(String name) throws RequestRejectedException {
+            return RequestTarget.queryParameterOfAnyLength(target, RequestTarget.indexOfPathEnd(target), name);
         }
     }
 
@@ -149,11 +149,11 @@ public final class RouteTable {
         this.historyThread = vertx.createSharedWorkerExecutor("freno-history", 1);
         this.blockingThreads = vertx.createSharedWorkerExecutor("freno-waiting", MAX_BLOCKING_THREADS);
         this.peerRequestThreads = vertx.createSharedWorkerExecutor("freno-asked", MAX_BLOCKING_THREADS);
-        NodeRoutes nodeRoutes = new NodeRoutes(parts);
+        NodeStatusRoutes nodeRoutes = new NodeStatusRoutes(parts);
         this.commandThreads = vertx.createSharedWorkerExecutor("freno-commands", MAX_COMMANDS);
         this.commandRunner = new CommandRunner(parts, forwarder);
         ControlRoutes control = new ControlRoutes(parts, commandRunner);
-        RuleRoutes rules = new RuleRoutes(parts);
+        RuleListRoutes rules = new RuleListRoutes(parts);
         StoreRoutes stores = new StoreRoutes(parts, forwarder);
 
         addEventLoopRoute("/lb-check", OPEN, call -> HttpAnswer.OK);
@@ -241,23 +241,23 @@ public final class RouteTable {
     private void routeCommand(String pattern, SyncHandler reply, @Nullable SyncHandler undo) {
         Map<HttpMethod, AsyncHandler> handlers = new LinkedHashMap<>();
         if (mutatingGet) {
-            handlers.put(HttpMethod.GET, onCommandThread(reply));
-            handlers.put(HttpMethod.HEAD, onCommandThread(reply));
+            handlers.put(HttpMethod.GET, wrapForCommandThread(reply));
+            handlers.put(HttpMethod.HEAD, wrapForCommandThread(reply));
         }
-        handlers.put(HttpMethod.POST, onCommandThread(reply));
+        handlers.put(HttpMethod.POST, wrapForCommandThread(reply));
         if (undo != null) {
-            handlers.put(HttpMethod.DELETE, onCommandThread(undo));
+            handlers.put(HttpMethod.DELETE, wrapForCommandThread(undo));
         }
         addRoute(pattern, OPERATE, handlers);
     }
 
     /** Adds a command route that accepts only POST. */
     public void addPostRoute(String pattern, SyncHandler reply) {
-        addRoute(pattern, OPERATE, Map.of(HttpMethod.POST, onCommandThread(reply)));
+        addRoute(pattern, OPERATE, Map.of(HttpMethod.POST, wrapForCommandThread(reply)));
     }
 
     /** Runs a handler on a command thread once the whole body has arrived, so that a slow client occupies no thread. */
-    private AsyncHandler onCommandThread(SyncHandler reply) {
+    private AsyncHandler wrapForCommandThread(SyncHandler reply) {
         return call -> call.context()
                 .body()
                 .completeBody()
@@ -296,7 +296,7 @@ public final class RouteTable {
     public void addBlockingRoute(String pattern, AccessLevel access, SyncHandler reply) {
         addRoute(pattern, access, call -> {
             WorkerExecutor threads =
-                    NodeProtocol.isForwarded(call.context().request()) ? peerRequestThreads : blockingThreads;
+                    ForwardingProtocol.isForwarded(call.context().request()) ? peerRequestThreads : blockingThreads;
             return threads.executeBlocking(() -> reply.respondTo(call), false).map(Objects::requireNonNull);
         });
     }
@@ -306,7 +306,7 @@ public final class RouteTable {
      * must not be called on an event loop.
      */
     public <T> T runOnReportThread(Callable<T> report) throws RequestRejectedException {
-        return await(reportThread.executeBlocking(report, false));
+        return awaitResult(reportThread.executeBlocking(report, false));
     }
 
     /**
@@ -314,7 +314,7 @@ public final class RouteTable {
      * delay the reports that monitoring and other nodes request. Blocks, so it must not be called on an event loop.
      */
     public <T> T runOnHistoryThread(Callable<T> report) throws RequestRejectedException {
-        return await(historyThread.executeBlocking(report, false));
+        return awaitResult(historyThread.executeBlocking(report, false));
     }
 
     /**
@@ -325,14 +325,14 @@ public final class RouteTable {
             RouteRequest call, String target, Predicate<MemberStatus> selected) throws RequestRejectedException {
         return "this".equals(call.queryParameter("nodes"))
                 ? List.of()
-                : await(otherNodes.queryNodes(call.context(), target, selected));
+                : awaitResult(otherNodes.queryNodes(call.context(), target, selected));
     }
 
     /**
      * Blocks until the future completes. This method has no timeout, so the future needs its own. Must not be called on
      * an event loop.
      */
-    static <T> T await(Future<T> future) throws RequestRejectedException {
+    static <T> T awaitResult(Future<T> future) throws RequestRejectedException {
         try {
             return Objects.requireNonNull(
                     future.toCompletionStage().toCompletableFuture().join());
@@ -363,12 +363,12 @@ public final class RouteTable {
         if (route == null) {
             throw RequestRejectedException.notFound();
         }
-        CrossSiteGuard.rejectCrossSite(node, context.request(), route.access());
+        CrossSiteGuard.rejectCrossSiteRequest(node, context.request(), route.access());
         if (asksForMethods) {
             return Future.succeededFuture(HttpAnswer.forOptionsRequest(route.allowedMethods()));
         }
         Map<String, String> parameters = new HashMap<>();
-        Matcher path = route.path().matcher(target.substring(0, RequestTarget.pathEnd(target)));
+        Matcher path = route.path().matcher(target.substring(0, RequestTarget.indexOfPathEnd(target)));
         for (int i = 1; path.matches() && i <= path.groupCount(); i++) {
             String name = route.parameters().get(i - 1);
             int limit = name.equals("hostName") ? RequestTarget.MAX_HOST_LENGTH : RequestTarget.MAX_NAME_LENGTH;
@@ -400,7 +400,7 @@ public final class RouteTable {
     }
 
     private @Nullable Route findRoute(String target) {
-        String path = target.substring(0, RequestTarget.pathEnd(target));
+        String path = target.substring(0, RequestTarget.indexOfPathEnd(target));
         return routes.stream()
                 .filter(route -> route.path().matcher(path).matches())
                 .findFirst()

@@ -1,21 +1,21 @@
 package dev.freno.server.http.routes;
 
 import dev.freno.core.check.CheckRequest;
-import dev.freno.core.check.MetricFinding;
-import dev.freno.core.check.Verdict;
-import dev.freno.core.reading.FailureKind;
+import dev.freno.core.check.CheckVerdict;
+import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.reading.HostReading;
 import dev.freno.core.reading.HostStatus;
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.time.Moment;
 import dev.freno.server.access.Caller;
 import dev.freno.server.config.AccessLevel;
 import dev.freno.server.group.GroupStatus;
 import dev.freno.server.http.check.VerdictFormatter;
+import dev.freno.server.http.nodes.ForwardingProtocol;
 import dev.freno.server.http.nodes.LeaderForwarder;
-import dev.freno.server.http.nodes.LeaderForwarder.Result;
-import dev.freno.server.http.nodes.NodeProtocol;
+import dev.freno.server.http.nodes.LeaderForwarder.ForwardingResult;
 import dev.freno.server.http.routes.RouteTable.RouteRequest;
 import dev.freno.server.http.wire.HttpAnswer;
 import dev.freno.server.http.wire.NodeComponents;
@@ -51,10 +51,10 @@ final class StoreRoutes {
 
     HttpAnswer listStores() {
         JsonWriter json = JsonWriter.startObject();
-        for (LiveStore store : node.stores().all()) {
+        for (LiveStore store : node.stores().allStores()) {
             StoreReport report = node.reports().apply(store.key());
             if (report != null) {
-                putStore(json.openObject(store.key().toString()), report);
+                writeStoreJson(json.openObject(store.key().toString()), report);
             }
         }
         return HttpAnswer.json(json);
@@ -63,12 +63,12 @@ final class StoreRoutes {
     HttpAnswer showStore(RouteRequest call) {
         String type = call.pathParameter("storeType");
         String name = call.pathParameter("storeName");
-        StoreReport report = findReport(type, name);
+        StoreReport report = findStoreReport(type, name);
         return report == null
                 ? HttpAnswer.withMessage(
                         HttpResponseStatus.NOT_FOUND.code(),
-                        "No store " + RequestRejectedException.quote(type + "/" + name))
-                : HttpAnswer.json(putStore(JsonWriter.startObject(), report));
+                        "No store " + RequestRejectedException.quoteAndTruncate(type + "/" + name))
+                : HttpAnswer.json(writeStoreJson(JsonWriter.startObject(), report));
     }
 
     /**
@@ -84,14 +84,14 @@ final class StoreRoutes {
                         null,
                         false,
                         "low".equals(call.queryParameter("p")),
-                        CheckRequest.Origin.CLIENT));
+                        CheckRequest.CheckOrigin.CLIENT));
         HttpServerRequest request = call.context().request();
-        if (!node.group().isLeading() && forwarder.mayForward(request)) {
-            Result forwardResult = RouteTable.await(forwarder.forward(
+        if (!node.group().isLeader() && forwarder.mayForward(request)) {
+            ForwardingResult forwardResult = RouteTable.awaitResult(forwarder.forward(
                     AccessLevel.OBSERVE, RequestTarget.pathAndQuery(request.uri()), Duration.ZERO, call.context()));
             // Without a GroupSecret, the leader responds with 401 to a token that only this node accepts. In that case,
             // explain the check from this node's own measurements.
-            if (forwardResult instanceof Result.Answered answered
+            if (forwardResult instanceof ForwardingResult.LeaderAnswered answered
                     && (answered.answer().status() != HttpResponseStatus.UNAUTHORIZED.code()
                             || call.context().caller().source() != Caller.AuthenticationSource.LOCAL_TOKEN)) {
                 return answered.answer();
@@ -102,9 +102,9 @@ final class StoreRoutes {
 
     private HttpAnswer explainCheck(CheckRequest check, HttpServerRequest request) {
         GroupStatus status = node.group().status();
-        NodeProtocol.putLeadershipHeader(request, node.group().isLeading(), node.group());
+        ForwardingProtocol.putLeadershipHeader(request, node.group().isLeader(), node.group());
         Moment now = node.moments().now();
-        StoreReport found = findReport(check.storeType(), check.storeName());
+        StoreReport found = findStoreReport(check.storeType(), check.storeName());
         StoreReport report = found == null ? null : found.withLastKnownValues(now);
         CheckExplanation explained = node.checker()
                 .explain(
@@ -112,20 +112,20 @@ final class StoreRoutes {
                         report == null ? null : report.state(),
                         report == null ? Map.of() : report.required(),
                         now);
-        String leader = explained.collectEvidence().leading() ? status.serviceId() : status.leader();
-        return HttpAnswer.json(new ExplanationWriter(explained, report, leader == null ? "" : leader).toResponse());
+        String leader = explained.evidence().leading() ? status.serviceId() : status.leader();
+        return HttpAnswer.json(new CheckExplainer(explained, report, leader == null ? "" : leader).toResponse());
     }
 
-    private @Nullable StoreReport findReport(String type, String name) {
-        LiveStore store = node.stores().find(type, name);
+    private @Nullable StoreReport findStoreReport(String type, String name) {
+        LiveStore store = node.stores().findStore(type, name);
         return store == null ? null : node.reports().apply(store.key());
     }
 
     /** Writes the fields of a store into the open JSON object, and closes the object. */
-    private JsonWriter putStore(JsonWriter json, StoreReport report) {
+    private JsonWriter writeStoreJson(JsonWriter json, StoreReport report) {
         Moment now = node.moments().now();
-        Verdict.ByMetrics verdict = report.verdict(now);
-        Verdict.RequiredStoreVerdict blocker = verdict.blocker();
+        CheckVerdict.MetricsVerdict verdict = report.verdict(now);
+        CheckVerdict.RequiredStoreVerdict blocker = verdict.blocker();
         json.put("Reason", verdict.reason())
                 .put("Message", VerdictFormatter.message(verdict))
                 .putIfNotNull("BlockingMetricName", blocker == null ? null : blocker.store())
@@ -134,7 +134,7 @@ final class StoreRoutes {
         List<MetricSpec> metrics = report.state().spec().metrics();
         for (int i = 0; i < metrics.size(); i++) {
             MetricSpec metric = metrics.get(i);
-            MetricFinding finding = verdict.findings().get(i);
+            MetricCheckResult finding = verdict.findings().get(i);
             boolean hasValue = finding.reason().hasValue();
             json.openObject(metric.name())
                     .putIfNotNull("Value", hasValue ? finding.value() : null)
@@ -145,9 +145,9 @@ final class StoreRoutes {
                     .putIfNotNull("Host", finding.host())
                     .putIfNotNull(
                             "AgeMillis",
-                            finding.ageNanos() == MetricFinding.NO_AGE ? null : toMillis(finding.ageNanos()))
+                            finding.ageNanos() == MetricCheckResult.NO_AGE ? null : toMillis(finding.ageNanos()))
                     .openObject("Hosts");
-            report.hosts(metric, now).forEach(host -> putHost(json, host, metric, now));
+            report.hosts(metric, now).forEach(host -> writeHostJson(json, host, metric, now));
             json.closeObject().closeObject();
         }
         json.closeObject();
@@ -164,23 +164,23 @@ final class StoreRoutes {
                 .closeObject();
     }
 
-    private static void putHost(JsonWriter json, HostReading host, MetricSpec metric, Moment now) {
+    private static void writeHostJson(JsonWriter json, HostReading host, MetricSpec metric, Moment now) {
         HostStatus status = host.status(metric.freshnessNanos(), now.nanos());
         json.openObject(host.host().toString())
                 .put("Counted", status == HostStatus.COUNTED)
                 .putIfNotNull("Why", status == HostStatus.COUNTED ? null : status)
                 .putIfNotNull("Awaits", host.joiningReason(metric, now.nanos()));
         switch (host.reading()) {
-            case Reading.Value value -> {
+            case MetricReading.Value value -> {
                 long age = now.nanos() - value.atNanos();
                 json.put("Value", value.value());
                 if (age > metric.freshnessNanos()) {
-                    putFailure(json, FailureKind.STALE);
+                    writeFailureJson(json, ProbeFailureKind.STALE);
                 }
                 json.put("AgeMillis", toMillis(age)).putIfNotNull("Detail", value.note());
             }
-            case Reading.Failure failure ->
-                putFailure(json, failure.kind())
+            case MetricReading.Failure failure ->
+                writeFailureJson(json, failure.kind())
                         .put("AgeMillis", toMillis(now.nanos() - failure.atNanos()))
                         .put("Detail", failure.detail());
             case null -> {}
@@ -188,7 +188,7 @@ final class StoreRoutes {
         json.closeObject();
     }
 
-    private static JsonWriter putFailure(JsonWriter json, FailureKind kind) {
+    private static JsonWriter writeFailureJson(JsonWriter json, ProbeFailureKind kind) {
         return json.put("Failure", kind).put("Message", kind.description());
     }
 

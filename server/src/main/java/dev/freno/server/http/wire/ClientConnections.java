@@ -48,7 +48,7 @@ public final class ClientConnections {
     private static final RecvByteBufAllocator READ_BUFFER_ALLOCATOR = new AdaptiveRecvByteBufAllocator(64, 2048, 8192);
 
     private final Map<Channel, ClientConnection> clients = new LinkedHashMap<>();
-    private final Limits limits;
+    private final ConnectionLimits limits;
     private final HttpMeters meters;
     private final Consumer<Throwable> onError;
     private int streams;
@@ -63,7 +63,7 @@ public final class ClientConnections {
      * @param bytes the total size of incomplete requests; beyond it, the connections with the largest are closed
      * @param streams the maximum number of open HTTP/2 requests; beyond it, the connection with the most is closed
      */
-    public record Limits(int sweepsForFirst, int sweepsForNext, int connections, int bytes, int streams) {}
+    public record ConnectionLimits(int sweepsForFirst, int sweepsForNext, int connections, int bytes, int streams) {}
 
     /** The state of one client connection. */
     public final class ClientConnection {
@@ -106,7 +106,7 @@ public final class ClientConnections {
         }
 
         /** Returns the connection's idle time as a fraction of its idle timeout. */
-        private double idleFraction() {
+        private double elapsedFractionOfIdleTimeout() {
             return (double) idleSweeps / maxIdleSweeps;
         }
 
@@ -158,7 +158,7 @@ public final class ClientConnections {
     }
 
     /** Creates the connection tracker of one event loop. {@code onError} is called for each connection that fails. */
-    public ClientConnections(Limits limits, HttpMeters meters, Consumer<Throwable> onError) {
+    public ClientConnections(ConnectionLimits limits, HttpMeters meters, Consumer<Throwable> onError) {
         this.limits = limits;
         this.meters = meters;
         this.onError = onError;
@@ -182,7 +182,7 @@ public final class ClientConnections {
         });
         if (clients.size() > limits.connections()) {
             // Among equally idle connections the oldest are closed first, so that a new one can send its request.
-            closeWorstConnections(ClientConnection::idleFraction);
+            closeHighestRankedConnections(ClientConnection::elapsedFractionOfIdleTimeout);
         }
         return client;
     }
@@ -249,7 +249,7 @@ public final class ClientConnections {
         client.forceClose();
     }
 
-    private void closeWorstConnections(ToDoubleFunction<ClientConnection> score) {
+    private void closeHighestRankedConnections(ToDoubleFunction<ClientConnection> score) {
         List<ClientConnection> worst = clients.values().stream()
                 .sorted(Comparator.comparingDouble(score).reversed())
                 .limit(1 + clients.size() / CLOSE_ONE_IN)
@@ -286,7 +286,7 @@ public final class ClientConnections {
                 client.hasNewRequest = false;
                 bufferedBytes += client.bufferedBytes - before;
                 if (bufferedBytes > limits.bytes()) {
-                    closeWorstConnections(other -> other.bufferedBytes);
+                    closeHighestRankedConnections(other -> other.bufferedBytes);
                 }
             }
         }

@@ -41,7 +41,7 @@ public final class CsvResponse {
         }
         if (!format.equals(FORMAT) && !format.equals("json")) {
             throw RequestRejectedException.badRequest(
-                    RequestRejectedException.quote(format) + " is not a format: json or csv");
+                    RequestRejectedException.quoteAndTruncate(format) + " is not a format: json or csv");
         }
         return format.equals(FORMAT);
     }
@@ -65,7 +65,7 @@ public final class CsvResponse {
         };
     }
 
-    public HttpAnswer toAnswer() {
+    public HttpAnswer toHttpAnswer() {
         return HttpAnswer.text(HttpResponseStatus.OK.code(), TYPE, text.toString());
     }
 }

@@ -135,7 +135,7 @@ public final class RequestBody {
             throw RequestRejectedException.withStatus(
                     HttpResponseStatus.UNSUPPORTED_MEDIA_TYPE,
                     "the body of a command is JSON: Content-Type: application/json, not "
-                            + RequestRejectedException.quote(type));
+                            + RequestRejectedException.quoteAndTruncate(type));
         }
     }
 

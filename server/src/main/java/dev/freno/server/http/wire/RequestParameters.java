@@ -47,7 +47,8 @@ public final class RequestParameters {
     private static double parseNumber(String text, double max, String description) throws RequestRejectedException {
         double number = NUMBER.matcher(text).matches() ? Double.parseDouble(text) : Double.NaN;
         if (!(number >= 0 && number <= max)) {
-            throw RequestRejectedException.badRequest(RequestRejectedException.quote(text) + " is not " + description);
+            throw RequestRejectedException.badRequest(
+                    RequestRejectedException.quoteAndTruncate(text) + " is not " + description);
         }
         return number + 0.0; // adding 0.0 turns -0.0 into 0.0
     }
@@ -93,7 +94,8 @@ public final class RequestParameters {
             throws RequestRejectedException {
         long number = WHOLE_NUMBER.matcher(text).matches() ? Long.parseLong(text) : -1;
         if (number < min || number > max) {
-            throw RequestRejectedException.badRequest(RequestRejectedException.quote(text) + " is not " + description);
+            throw RequestRejectedException.badRequest(
+                    RequestRejectedException.quoteAndTruncate(text) + " is not " + description);
         }
         return number;
     }
@@ -107,7 +109,7 @@ public final class RequestParameters {
         try {
             return ZoneId.of(text == null || text.isEmpty() ? "UTC" : text);
         } catch (DateTimeException none) {
-            throw RequestRejectedException.badRequest(RequestRejectedException.quote(String.valueOf(text))
+            throw RequestRejectedException.badRequest(RequestRejectedException.quoteAndTruncate(String.valueOf(text))
                     + " is not a time zone, such as Europe/Berlin");
         }
     }
@@ -119,7 +121,7 @@ public final class RequestParameters {
     public static Duration parseWaitTime(String text, Duration longest) throws RequestRejectedException {
         Matcher wait = WAIT.matcher(text);
         if (!wait.matches()) {
-            throw RequestRejectedException.badRequest(RequestRejectedException.quote(text)
+            throw RequestRejectedException.badRequest(RequestRejectedException.quoteAndTruncate(text)
                     + " is not a time to wait: whole seconds, or such as 500ms, 5s or 1m");
         }
         long number = Long.parseLong(wait.group(1));
@@ -130,8 +132,8 @@ public final class RequestParameters {
                     default -> 1_000;
                 };
         if (number > longest.toMillis() / millis) {
-            throw RequestRejectedException.badRequest(
-                    RequestRejectedException.quote(text) + " is too long a wait: " + longest.toSeconds() + "s at most");
+            throw RequestRejectedException.badRequest(RequestRejectedException.quoteAndTruncate(text)
+                    + " is too long a wait: " + longest.toSeconds() + "s at most");
         }
         return Duration.ofMillis(number * millis);
     }
@@ -149,8 +151,9 @@ public final class RequestParameters {
         long begin = from == null || from.isEmpty() ? end - DEFAULT_RANGE.toMillis() : parseInstant(from, nowMillis);
         if (begin >= end) {
             throw RequestRejectedException.badRequest(
-                    "from " + (from == null ? "(not given)" : RequestRejectedException.quote(from))
-                            + " is not before to " + (to == null ? "(not given)" : RequestRejectedException.quote(to)));
+                    "from " + (from == null ? "(not given)" : RequestRejectedException.quoteAndTruncate(from))
+                            + " is not before to "
+                            + (to == null ? "(not given)" : RequestRejectedException.quoteAndTruncate(to)));
         }
         return new TimeRange(begin, end);
     }
@@ -173,9 +176,9 @@ public final class RequestParameters {
         try {
             return OffsetDateTime.parse(text).toInstant().toEpochMilli();
         } catch (DateTimeException | ArithmeticException e) {
-            throw RequestRejectedException.badRequest(
-                    RequestRejectedException.quote(text) + " is not a time: 2026-01-02T03:04:05Z, 2026-01-02T03:04Z,"
-                            + " milliseconds since 1970, or how long ago, like -30m or -2h");
+            throw RequestRejectedException.badRequest(RequestRejectedException.quoteAndTruncate(text)
+                    + " is not a time: 2026-01-02T03:04:05Z, 2026-01-02T03:04Z,"
+                    + " milliseconds since 1970, or how long ago, like -30m or -2h");
         }
     }
 
@@ -183,7 +186,7 @@ public final class RequestParameters {
     public static String parseAppName(String name) throws RequestRejectedException {
         if (name.isBlank()) {
             throw RequestRejectedException.badRequest(
-                    RequestRejectedException.quote(name) + " is not an app: a name is needed");
+                    RequestRejectedException.quoteAndTruncate(name) + " is not an app: a name is needed");
         }
         return name.strip();
     }
@@ -195,8 +198,8 @@ public final class RequestParameters {
      */
     public static String parseNonInternalAppName(String name, String description) throws RequestRejectedException {
         if (AppName.isInternal(name)) {
-            throw RequestRejectedException.badRequest(
-                    RequestRejectedException.quote(name) + " is an internal app of freno: it cannot be " + description);
+            throw RequestRejectedException.badRequest(RequestRejectedException.quoteAndTruncate(name)
+                    + " is an internal app of freno: it cannot be " + description);
         }
         return parseAppName(name);
     }
@@ -206,8 +209,8 @@ public final class RequestParameters {
      */
     public static @Nullable String parseStoreName(@Nullable String name) throws RequestRejectedException {
         if (name != null && name.indexOf('/') >= 0) {
-            throw RequestRejectedException.badRequest(
-                    RequestRejectedException.quote(name) + " is not a store name: it has no type and no slash");
+            throw RequestRejectedException.badRequest(RequestRejectedException.quoteAndTruncate(name)
+                    + " is not a store name: it has no type and no slash");
         }
         return name == null || name.isEmpty() ? null : name;
     }
@@ -215,7 +218,7 @@ public final class RequestParameters {
     /** Validates the reason given for a command. Returns null if the text is absent or blank. */
     public static @Nullable String parseReason(@Nullable String text) throws RequestRejectedException {
         if (text != null && text.codePointCount(0, text.length()) > RuleOrigin.MAX_REASON) {
-            throw RequestRejectedException.badRequest(RequestRejectedException.quote(text)
+            throw RequestRejectedException.badRequest(RequestRejectedException.quoteAndTruncate(text)
                     + " is too long: a reason has up to " + RuleOrigin.MAX_REASON + " characters");
         }
         return text == null || text.isBlank() ? null : text.strip();
@@ -240,7 +243,7 @@ public final class RequestParameters {
             return key.host().equals(name.strip()) ? key.host() : key.toString();
         } catch (IllegalArgumentException e) {
             throw RequestRejectedException.badRequest(
-                    RequestRejectedException.quote(text) + " is not a host name, an address, or host:port");
+                    RequestRejectedException.quoteAndTruncate(text) + " is not a host name, an address, or host:port");
         }
     }
 }

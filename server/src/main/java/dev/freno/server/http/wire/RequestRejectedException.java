@@ -31,7 +31,7 @@ public final class RequestRejectedException extends Exception {
     }
 
     /** Quotes client-supplied text for an error message, and truncates it if it is long. */
-    public static String quote(String text) {
+    public static String quoteAndTruncate(String text) {
         return text.length() <= MAX_QUOTED ? "'" + text + "'" : "'" + text.substring(0, MAX_QUOTED) + "…'";
     }
 
@@ -40,7 +40,7 @@ public final class RequestRejectedException extends Exception {
         return String.valueOf(getMessage());
     }
 
-    public HttpAnswer answer() {
+    public HttpAnswer errorResponse() {
         return answer;
     }
 }

@@ -35,7 +35,7 @@ public final class RequestTarget {
      * Returns the index at which the path of a URL ends: the index of the {@code ?}, or the length if there is no
      * query.
      */
-    public static int pathEnd(String target) {
+    public static int indexOfPathEnd(String target) {
         int query = target.indexOf('?');
         return query < 0 ? target.length() : query;
     }
@@ -62,8 +62,8 @@ public final class RequestTarget {
 
     private static String requireMaxLength(String name, int limit) throws RequestRejectedException {
         if (name.length() > limit && name.codePointCount(0, name.length()) > limit) {
-            throw RequestRejectedException.badRequest(
-                    RequestRejectedException.quote(name) + " is too long: names have up to " + limit + " characters");
+            throw RequestRejectedException.badRequest(RequestRejectedException.quoteAndTruncate(name)
+                    + " is too long: names have up to " + limit + " characters");
         }
         return name;
     }
@@ -75,12 +75,12 @@ public final class RequestTarget {
      */
     public static @Nullable String queryParameter(String target, int pathEnd, String name)
             throws RequestRejectedException {
-        String value = longQueryParameter(target, pathEnd, name);
+        String value = queryParameterOfAnyLength(target, pathEnd, name);
         return value == null ? null : requireMaxLength(value, MAX_NAME_LENGTH);
     }
 
     /** Returns the first value of a query parameter without limiting its length, or null if the parameter is absent. */
-    public static @Nullable String longQueryParameter(String target, int pathEnd, String name)
+    public static @Nullable String queryParameterOfAnyLength(String target, int pathEnd, String name)
             throws RequestRejectedException {
         String query = pathEnd < target.length() ? target.substring(pathEnd + 1) : "";
         for (String parameter : query.split("&", -1)) {
@@ -111,8 +111,8 @@ public final class RequestTarget {
                 int high = i + 2 < raw.length() ? Character.digit(raw.charAt(i + 1), 16) : -1;
                 int low = i + 2 < raw.length() ? Character.digit(raw.charAt(i + 2), 16) : -1;
                 if (high < 0 || low < 0) {
-                    throw RequestRejectedException.badRequest(
-                            RequestRejectedException.quote(raw) + " has a bad escape: % needs two hexadecimal digits");
+                    throw RequestRejectedException.badRequest(RequestRejectedException.quoteAndTruncate(raw)
+                            + " has a bad escape: % needs two hexadecimal digits");
                 }
                 bytes[length++] = (byte) (high << 4 | low);
                 i += 2;
@@ -131,6 +131,7 @@ public final class RequestTarget {
         } catch (CharacterCodingException e) {
             // Treat invalid UTF-8 like a control character, so that the parameter is rejected.
         }
-        throw RequestRejectedException.badRequest(RequestRejectedException.quote(raw) + " is not printable UTF-8 text");
+        throw RequestRejectedException.badRequest(
+                RequestRejectedException.quoteAndTruncate(raw) + " is not printable UTF-8 text");
     }
 }

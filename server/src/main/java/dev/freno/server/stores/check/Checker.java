@@ -1,11 +1,11 @@
 package dev.freno.server.stores.check;
 
+import dev.freno.core.check.CheckInputs;
 import dev.freno.core.check.CheckRequest;
+import dev.freno.core.check.CheckVerdict;
 import dev.freno.core.check.Decision;
-import dev.freno.core.check.DecisionInputs;
 import dev.freno.core.check.RetryAfter;
 import dev.freno.core.check.StoreState;
-import dev.freno.core.check.Verdict;
 import dev.freno.core.rules.AppName;
 import dev.freno.core.rules.Exemption;
 import dev.freno.core.rules.Rules;
@@ -81,8 +81,8 @@ public final class Checker {
             return false;
         }
         Map<StoreKey, LiveStore> others = stores.requiredStores(store);
-        if ((others.isEmpty() && !store.freshReadings().mayCheckHaveToWait(request.threshold()))
-                || !group.isLeading()) {
+        if ((others.isEmpty() && !store.onDemandProbing().mayNeedNewReadings(request.threshold()))
+                || !group.isLeader()) {
             return false;
         }
         Moment now = moments.now();
@@ -116,9 +116,9 @@ public final class Checker {
         if (store == null) {
             return CompletableFuture.completedStage(null);
         }
-        CompletionStage<Void> all = store.freshReadings().awaitNewReadings();
+        CompletionStage<Void> all = store.onDemandProbing().awaitNewReadings();
         for (LiveStore other : stores.requiredStores(store).values()) {
-            all = all.runAfterBoth(other.freshReadings().awaitNewReadings(), () -> {});
+            all = all.runAfterBoth(other.onDemandProbing().awaitNewReadings(), () -> {});
         }
         return all;
     }
@@ -130,9 +130,9 @@ public final class Checker {
     public void recordLoadRequest(CheckRequest request, Moment now) {
         LiveStore store = findStore(request);
         if (store != null) {
-            store.freshReadings().recordLoadRequest(now.nanos());
+            store.onDemandProbing().recordLoadRequest(now.nanos());
             stores.requiredStores(store)
-                    .forEach((key, other) -> other.freshReadings().recordLoadRequest(now.nanos()));
+                    .forEach((key, other) -> other.onDemandProbing().recordLoadRequest(now.nanos()));
         }
     }
 
@@ -145,7 +145,7 @@ public final class Checker {
      * Returns whether a refused check may be allowed later, so that waiting is useful. For example, waiting is useful
      * for a store that a reload has just added and whose hosts are still being probed.
      */
-    public boolean isWorthWaiting(CheckRequest request, Verdict verdict) {
+    public boolean isWorthWaiting(CheckRequest request, CheckVerdict verdict) {
         return Decision.isWorthWaiting(verdict)
                 && (request.allowsUnknownStore()
                         || stores.latestState(request.storeType(), request.storeName()) != null);
@@ -153,7 +153,7 @@ public final class Checker {
 
     /** Returns the store that a check names; null if no such store is running. */
     public @Nullable LiveStore findStore(CheckRequest request) {
-        return stores.find(request.storeType(), request.storeName());
+        return stores.findStore(request.storeType(), request.storeName());
     }
 
     /**
@@ -183,12 +183,12 @@ public final class Checker {
     }
 
     /** Decides a check now. A refusal can also block low-priority checks of the store for a while. */
-    public Verdict check(CheckRequest request) {
+    public CheckVerdict check(CheckRequest request) {
         return check(request, now());
     }
 
     /** Decides a check at the given instant. A refusal can also block low-priority checks of the store for a while. */
-    public Verdict check(CheckRequest request, Moment now) {
+    public CheckVerdict check(CheckRequest request, Moment now) {
         return check(request, now, random);
     }
 
@@ -196,12 +196,13 @@ public final class Checker {
      * Decides a check, using the given random generator for partial throttles. A waiting check gets its generator from
      * {@link #newFixedRandom}.
      */
-    public Verdict check(CheckRequest request, Moment now, RandomGenerator draw) {
+    public CheckVerdict check(CheckRequest request, Moment now, RandomGenerator draw) {
         LiveStore store = findStore(request);
-        DecisionInputs evidence = collectEvidence(request, store, store == null ? null : store.state(), Map.of(), now);
-        Verdict verdict = Decision.decide(request, evidence, draw);
+        CheckInputs evidence =
+                collectDecisionInputs(request, store, store == null ? null : store.state(), Map.of(), now);
+        CheckVerdict verdict = Decision.decide(request, evidence, draw);
         if (store != null) {
-            blockLowPriority(store, request, verdict, now);
+            blockLowPriorityChecks(store, request, verdict, now);
         }
         return verdict;
     }
@@ -210,14 +211,14 @@ public final class Checker {
      * After a check was refused, refuses all low-priority checks for a short time, so that normal jobs go first. This
      * applies to each store whose metrics caused the refusal: the checked store, or a store that it depends on.
      */
-    private void blockLowPriority(LiveStore store, CheckRequest request, Verdict verdict, Moment now) {
+    private void blockLowPriorityChecks(LiveStore store, CheckRequest request, CheckVerdict verdict, Moment now) {
         if (Decision.blocksLowPriorityChecks(request, verdict)) {
-            store.blockLowPriority(now.nanos());
+            store.blockLowPriorityChecks(now.nanos());
         }
-        for (Verdict.RequiredStoreVerdict other : verdict.dependencies()) {
-            LiveStore required = stores.find(other.store());
+        for (CheckVerdict.RequiredStoreVerdict other : verdict.requiredStoreVerdicts()) {
+            LiveStore required = stores.findStore(other.store());
             if (required != null) {
-                blockLowPriority(required, request, other.verdict(), now);
+                blockLowPriorityChecks(required, request, other.verdict(), now);
             }
         }
     }
@@ -226,9 +227,9 @@ public final class Checker {
      * Evaluates each metric of a store as a check would, ignoring leadership, rules and required stores. No side
      * effects.
      */
-    public static Verdict.ByMetrics evaluateStore(StoreState store, Moment now) {
-        Verdict.ByMetrics all = evaluateStore(store, Map.of(), Set.of(), now);
-        return new Verdict.ByMetrics(all.decisive().reason(), all.decisive(), all.findings());
+    public static CheckVerdict.MetricsVerdict evaluateStore(StoreState store, Moment now) {
+        CheckVerdict.MetricsVerdict all = evaluateStore(store, Map.of(), Set.of(), now);
+        return new CheckVerdict.MetricsVerdict(all.decisive().reason(), all.decisive(), all.findings());
     }
 
     /**
@@ -237,19 +238,19 @@ public final class Checker {
      * @param required the states of the stores that this store requires, from {@link StoreRegistry#requiredStores}
      * @param unhealthyElsewhere the stores that another leader of the share domain reports as unhealthy
      */
-    public static Verdict.ByMetrics evaluateStore(
+    public static CheckVerdict.MetricsVerdict evaluateStore(
             StoreState store, Map<StoreKey, StoreState> required, Set<StoreKey> unhealthyElsewhere, Moment now) {
         StoreKey key = store.spec().key();
-        Map<StoreKey, DecisionInputs.RequiredStore> others = required.isEmpty() ? Map.of() : new HashMap<>();
+        Map<StoreKey, CheckInputs.RequiredStore> others = required.isEmpty() ? Map.of() : new HashMap<>();
         required.forEach((name, other) ->
-                others.put(name, new DecisionInputs.RequiredStore(other, false, !unhealthyElsewhere.contains(name))));
-        DecisionInputs evidence = new DecisionInputs(
-                true, true, store, false, !unhealthyElsewhere.contains(key), Rules.NONE, now, others);
+                others.put(name, new CheckInputs.RequiredStore(other, false, !unhealthyElsewhere.contains(name))));
+        CheckInputs evidence =
+                new CheckInputs(true, true, store, false, !unhealthyElsewhere.contains(key), Rules.NONE, now, others);
         // Evaluate the store as if a client had sent the check. A check marked as internal would ignore the store's
         // health as reported by other freno deployments with the same ShareDomain.
         CheckRequest check = CheckRequest.writeCheck(AppName.SELF_CHECK, key.type(), key.name());
-        Verdict verdict = Decision.decide(check, evidence, NEVER_THROTTLED);
-        if (verdict instanceof Verdict.ByMetrics measured) {
+        CheckVerdict verdict = Decision.decide(check, evidence, NEVER_THROTTLED);
+        if (verdict instanceof CheckVerdict.MetricsVerdict measured) {
             return measured;
         }
         throw new IllegalStateException("a check of a known store without rules was answered " + verdict.reason());
@@ -263,21 +264,27 @@ public final class Checker {
     /** @param threshold a custom threshold for the first metric; null for the configured one */
     static CheckRequest internalCheckRequest(StoreKey store, @Nullable Double threshold) {
         return new CheckRequest(
-                AppName.SELF_CHECK, store.type(), store.name(), threshold, false, false, CheckRequest.Origin.INTERNAL);
+                AppName.SELF_CHECK,
+                store.type(),
+                store.name(),
+                threshold,
+                false,
+                false,
+                CheckRequest.CheckOrigin.INTERNAL);
     }
 
     /**
      * Returns whether a store and the stores that it requires are within their thresholds, ignoring leadership and
      * rules.
      */
-    public boolean isHealthy(LiveStore store, Moment now) {
-        return isHealthy(internalCheckRequest(store.key()), store, now);
+    public boolean isStoreHealthy(LiveStore store, Moment now) {
+        return isStoreHealthy(internalCheckRequest(store.key()), store, now);
     }
 
     /** Returns whether a check would be allowed if there were no rules and this node were the leader. */
-    public boolean isHealthy(CheckRequest check, LiveStore store, Moment now) {
+    public boolean isStoreHealthy(CheckRequest check, LiveStore store, Moment now) {
         boolean isHealthyElsewhere = stores.isHealthyInShareDomain(store.key(), now.nanos());
-        DecisionInputs evidence = new DecisionInputs(
+        CheckInputs evidence = new CheckInputs(
                 true,
                 true,
                 store.state(),
@@ -285,18 +292,18 @@ public final class Checker {
                 isHealthyElsewhere,
                 Rules.NONE,
                 now,
-                evidenceOfRequiredStores(store, Map.of(), now));
-        return Decision.decide(check, evidence, NEVER_THROTTLED).allows();
+                inputsOfRequiredStores(store, Map.of(), now));
+        return Decision.decide(check, evidence, NEVER_THROTTLED).isAllowed();
     }
 
     /** Returns the number of seconds after which the client should retry a refused check; 0 if the check is allowed. */
-    public int retryAfterSeconds(CheckRequest request, Verdict verdict, Moment now) {
-        if (verdict.allows()) {
+    public int retryAfterSeconds(CheckRequest request, CheckVerdict verdict, Moment now) {
+        if (verdict.isAllowed()) {
             return 0;
         }
-        Verdict.RequiredStoreVerdict blocker =
-                verdict instanceof Verdict.ByMetrics measured ? measured.blocker() : null;
-        LiveStore store = blocker == null ? findStore(request) : stores.find(blocker.store());
+        CheckVerdict.RequiredStoreVerdict blocker =
+                verdict instanceof CheckVerdict.MetricsVerdict measured ? measured.blocker() : null;
+        LiveStore store = blocker == null ? findStore(request) : stores.findStore(blocker.store());
         return RetryAfter.delaySeconds(
                 blocker == null ? verdict : blocker.verdict(),
                 store == null ? 0 : store.refusalDurationNanos(now.nanos()),
@@ -312,37 +319,37 @@ public final class Checker {
      */
     public CheckExplanation explain(
             CheckRequest request, @Nullable StoreState state, Map<StoreKey, StoreState> required, Moment now) {
-        DecisionInputs evidence = collectEvidence(request, findStore(request), state, required, now);
+        CheckInputs evidence = collectDecisionInputs(request, findStore(request), state, required, now);
         Throttle rule = request.findThrottle(evidence.rules(), now.epochMillis());
         Exemption exemption = request.findExemption(evidence.rules(), now.epochMillis());
         return new CheckExplanation(
                 request, evidence, Decision.decide(request, evidence, NEVER_THROTTLED), rule, exemption);
     }
 
-    private DecisionInputs collectEvidence(
+    private CheckInputs collectDecisionInputs(
             CheckRequest request,
             @Nullable LiveStore store,
             @Nullable StoreState state,
             Map<StoreKey, StoreState> required,
             Moment now) {
-        return new DecisionInputs(
-                group.isLeading(),
+        return new CheckInputs(
+                group.isLeader(),
                 stores.hasStoreType(request.storeType()),
                 state == null ? stores.latestState(request.storeType(), request.storeName()) : state,
                 store != null && store.isLowPriorityBlocked(now.nanos()),
                 store == null || stores.isHealthyInShareDomain(store.key(), now.nanos()),
                 group.rules(),
                 now,
-                store == null ? Map.of() : evidenceOfRequiredStores(store, required, now));
+                store == null ? Map.of() : inputsOfRequiredStores(store, required, now));
     }
 
-    private Map<StoreKey, DecisionInputs.RequiredStore> evidenceOfRequiredStores(
+    private Map<StoreKey, CheckInputs.RequiredStore> inputsOfRequiredStores(
             LiveStore store, Map<StoreKey, StoreState> states, Moment now) {
         Map<StoreKey, LiveStore> required = stores.requiredStores(store);
-        Map<StoreKey, DecisionInputs.RequiredStore> others = required.isEmpty() ? Map.of() : new HashMap<>();
+        Map<StoreKey, CheckInputs.RequiredStore> others = required.isEmpty() ? Map.of() : new HashMap<>();
         required.forEach((key, other) -> others.put(
                 key,
-                new DecisionInputs.RequiredStore(
+                new CheckInputs.RequiredStore(
                         states.getOrDefault(key, other.state()),
                         other.isLowPriorityBlocked(now.nanos()),
                         stores.isHealthyInShareDomain(key, now.nanos()))));
@@ -352,14 +359,14 @@ public final class Checker {
     /**
      * The answer that a check would get, with the evidence behind it.
      *
-     * @param evaluateStore the answer, assuming that the check passes a throttle with a ratio below 1
+     * @param verdict the answer, assuming that the check passes a throttle with a ratio below 1
      * @param rule the throttle that applies to the app on the store; null if there is none
      * @param exemption the exemption that applies to the app on the store; null if there is none
      */
     public record CheckExplanation(
             CheckRequest request,
-            DecisionInputs collectEvidence,
-            Verdict evaluateStore,
+            CheckInputs evidence,
+            CheckVerdict verdict,
             @Nullable Throttle rule,
             @Nullable Exemption exemption) {
         /**

@@ -36,9 +36,9 @@ public record DormancySettings(Duration idleTimeout, Duration wakeLimit, boolean
     }
 
     /** Creates, for a new store, the object that records its checks and decides when the store becomes dormant. */
-    public FreshReadings newReadingsTracker(StoreConfig store, long nowNanos) {
+    public OnDemandProbing newOnDemandProbing(StoreConfig store, long nowNanos) {
         if (sharesHealth || !canBecomeDormant(store)) {
-            return new FreshReadings();
+            return new OnDemandProbing();
         }
         // Limit the wait of a check to the time for which a reading stays valid. Otherwise the first host's reading
         // could expire before the last host's reading arrives.
@@ -47,7 +47,7 @@ public record DormancySettings(Duration idleTimeout, Duration wakeLimit, boolean
                 .min()
                 .orElseThrow();
         Duration limit = Duration.ofNanos(Math.min(freshnessNanos, wakeLimit.toNanos()));
-        return new FreshReadings(idleTimeout, limit, nowNanos);
+        return new OnDemandProbing(idleTimeout, limit, nowNanos);
     }
 
     /**

@@ -5,7 +5,7 @@ import dev.freno.core.check.StoreState;
 import dev.freno.core.reading.HostReading;
 import dev.freno.core.reading.HostStatus;
 import dev.freno.core.reading.MetricAggregate;
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricReading;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricSpec.ProbeTarget;
@@ -41,18 +41,18 @@ public final class LiveStore {
     private volatile long lowPriorityUntilNanos = -1;
     private volatile RefusalPeriod refusal = RefusalPeriod.NONE;
     private final Set<Runnable> stateListeners = new CopyOnWriteArraySet<>();
-    private final FreshReadings readings;
+    private final OnDemandProbing readings;
     private final @Nullable OverloadRecovery recovery;
     /** Whether several changes to the store are being applied as a batch, which checks must see only as a whole. */
     private boolean isInBatch;
 
     /** Creates the state of a store that has no readings yet and never becomes dormant. */
     public LiveStore(StoreSpec spec) {
-        this(spec, new FreshReadings());
+        this(spec, new OnDemandProbing());
     }
 
     /** Creates the state of a store that has no readings yet. */
-    public LiveStore(StoreSpec spec, FreshReadings readings) {
+    public LiveStore(StoreSpec spec, OnDemandProbing readings) {
         this.spec = spec;
         this.readings = readings;
         StoreSpec.RecoveryPeriod settings = spec.policy().recovery();
@@ -88,7 +88,7 @@ public final class LiveStore {
     }
 
     /** Returns the tracker that makes checks wait for newer readings. Thread-safe. */
-    public FreshReadings freshReadings() {
+    public OnDemandProbing onDemandProbing() {
         return readings;
     }
 
@@ -103,19 +103,19 @@ public final class LiveStore {
     }
 
     /** Refuses low-priority checks of the store for a short time from now. Thread-safe. */
-    public void blockLowPriority(long nowNanos) {
+    public void blockLowPriorityChecks(long nowNanos) {
         lowPriorityUntilNanos = nowNanos + Decision.LOW_PRIORITY_MARK_NANOS;
     }
 
     /**
      * Sets the time since which the store's own metrics have caused checks to be refused. Requires the store's lock.
      */
-    public void setRefusal(RefusalPeriod latest) {
+    public void setRefusalPeriod(RefusalPeriod latest) {
         refusal = latest;
     }
 
     /** Returns since when the store has refused writes. Thread-safe. */
-    public RefusalPeriod refusal() {
+    public RefusalPeriod refusalPeriod() {
         return refusal;
     }
 
@@ -136,7 +136,7 @@ public final class LiveStore {
         if (recovery != null) {
             recovery.inheritFrom(before.recovery);
         }
-        publishState();
+        updateStateSnapshot();
     }
 
     /**
@@ -161,7 +161,7 @@ public final class LiveStore {
             Function<MetricSpec, Collection<InstanceKey>> hosts, @Nullable InstanceKey readOnly, Moment now) {
         readOnlyPrimary = readOnly;
         metrics.forEach(metric -> metric.setHosts(hosts.apply(metric.spec()), statuses, now.nanos()));
-        publishState();
+        updateStateSnapshot();
     }
 
     /**
@@ -171,7 +171,7 @@ public final class LiveStore {
     public void updateHostStatuses(BiFunction<MetricSpec, InstanceKey, HostStatus> latest, Moment now) {
         statuses = latest;
         metrics.forEach(metric -> metric.updateHostStatuses(latest, now.nanos()));
-        publishState();
+        updateStateSnapshot();
     }
 
     /** Applies several changes to the store's hosts and readings, and publishes them to checks as one new state. */
@@ -182,7 +182,7 @@ public final class LiveStore {
         } finally {
             isInBatch = false;
         }
-        publishState();
+        updateStateSnapshot();
         releaseWaitingChecks(now);
     }
 
@@ -197,36 +197,36 @@ public final class LiveStore {
     }
 
     /** Records a host's new reading of a metric. A reading from a host that has left the store is dropped. */
-    public void recordReading(InstanceKey host, int metric, Reading reading, Moment now) {
+    public void recordReading(InstanceKey host, int metric, MetricReading reading, Moment now) {
         if (metrics.get(metric).recordReading(host, reading, now.nanos())) {
-            publishState();
+            updateStateSnapshot();
         }
         releaseWaitingChecks(now);
     }
 
     /** Returns whether a host's latest reading is a value rather than a failure. Requires the store's lock. */
-    public boolean hasValue(InstanceKey host, int metric) {
+    public boolean hasMetricValue(InstanceKey host, int metric) {
         return metrics.get(metric).hasValue(host);
     }
 
     /** Recomputes each metric's value over all hosts if a host's reading has expired. Cheap if none has expired. */
-    public void reviewExpiredReadings(Moment now) {
-        updateMetricsAndPublish(metric -> metric.reviewExpiredReadings(now.nanos()));
+    public void reaggregateIfReadingsExpired(Moment now) {
+        updateMetricsAndSnapshot(metric -> metric.reaggregateIfReadingsExpired(now.nanos()));
         releaseWaitingChecks(now);
     }
 
     /**
-     * Returns when {@link #reviewExpiredReadings} must next be called, in monotonic nanoseconds. The result is
+     * Returns when {@link #reaggregateIfReadingsExpired} must next be called, in monotonic nanoseconds. The result is
      * {@link Long#MAX_VALUE} if no reading will expire, and {@link Long#MIN_VALUE} (at once) while checks wait for
      * fresh probes. Requires the store's lock.
      */
-    public long nextReviewNanos() {
+    public long nextAggregationDueNanos() {
         if (readings.isProbeRoundRunning()) {
             return Long.MIN_VALUE;
         }
         long soonest = Long.MAX_VALUE;
         for (MetricState metric : metrics) {
-            soonest = Math.min(soonest, metric.nextReviewNanos());
+            soonest = Math.min(soonest, metric.nextAggregationDueNanos());
         }
         return soonest;
     }
@@ -244,7 +244,7 @@ public final class LiveStore {
                     if (hasAllReadings) {
                         // Recompute each metric's value over all hosts, so that the waiting checks see all new
                         // readings.
-                        updateMetricsAndPublish(metric -> metric.runPendingAggregation(now.nanos()));
+                        updateMetricsAndSnapshot(metric -> metric.runPendingAggregation(now.nanos()));
                     }
                     return hasAllReadings;
                 },
@@ -252,13 +252,13 @@ public final class LiveStore {
     }
 
     /** Applies an update to every metric, and publishes a new state if any update returns true. */
-    private void updateMetricsAndPublish(Predicate<MetricState> update) {
+    private void updateMetricsAndSnapshot(Predicate<MetricState> update) {
         boolean changed = false;
         for (MetricState metric : metrics) {
             changed |= update.test(metric);
         }
         if (changed) {
-            publishState();
+            updateStateSnapshot();
         }
     }
 
@@ -301,7 +301,7 @@ public final class LiveStore {
                 Set.of());
     }
 
-    private void publishState() {
+    private void updateStateSnapshot() {
         if (isInBatch) {
             return;
         }

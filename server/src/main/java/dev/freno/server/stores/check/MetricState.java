@@ -1,12 +1,12 @@
 package dev.freno.server.stores.check;
 
 import dev.freno.core.reading.AggregationResult;
-import dev.freno.core.reading.Aggregator;
-import dev.freno.core.reading.FailureKind;
 import dev.freno.core.reading.HostReading;
 import dev.freno.core.reading.HostStatus;
 import dev.freno.core.reading.MetricAggregate;
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricAggregator;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
@@ -46,7 +46,7 @@ final class MetricState {
 
     private final MetricSpec metric;
     private final IgnoreRules ignore;
-    private final NewHostGrace grace;
+    private final NewHostGracePeriods grace;
     private final Map<InstanceKey, HostReading> hosts = new HashMap<>();
     /** When the metric's value was last computed from the readings of all hosts. */
     private long lastAggregationNanos;
@@ -66,7 +66,7 @@ final class MetricState {
     MetricState(MetricSpec metric, StoreSpec store) {
         this.metric = metric;
         this.ignore = store.ignoreRules(metric);
-        this.grace = new NewHostGrace(
+        this.grace = new NewHostGracePeriods(
                 metric.probeTarget().isReadFromEachHost() ? store.joinGraceNanos() : 0, metric.threshold());
     }
 
@@ -88,7 +88,7 @@ final class MetricState {
      * a primary without replicas, whose lag is 0, and the only series of a Prometheus metric, even if {@code skip-host}
      * or {@code IgnoreHosts} excludes that host.
      */
-    private boolean countsIfNoOtherHost(HostReading host) {
+    private boolean isFallbackHost(HostReading host) {
         return switch (host.status()) {
             case PRIMARY -> metric.probeTarget() == ProbeTarget.ALL;
             case IGNORED, SKIPPED -> metric.probeTarget() == ProbeTarget.ELSEWHERE;
@@ -98,7 +98,7 @@ final class MetricState {
 
     private List<HostReading> hostsIncludingFallbacks() {
         return hosts.values().stream()
-                .map(host -> countsIfNoOtherHost(host) ? host.withStatus(HostStatus.COUNTED) : host)
+                .map(host -> isFallbackHost(host) ? host.withStatus(HostStatus.COUNTED) : host)
                 .toList();
     }
 
@@ -107,7 +107,7 @@ final class MetricState {
         inventoryKnown = true;
         boolean areFirst = hosts.isEmpty();
         Set<InstanceKey> kept = Set.copyOf(latest);
-        hosts.values().removeIf(existing -> removeIfGone(existing, kept, nowNanos));
+        hosts.values().removeIf(existing -> recordDepartureIfRemoved(existing, kept, nowNanos));
         hasFirstReadings &= !hosts.isEmpty();
         for (InstanceKey host : latest) {
             hosts.computeIfAbsent(
@@ -118,7 +118,7 @@ final class MetricState {
         aggregate(nowNanos);
     }
 
-    private boolean removeIfGone(HostReading existing, Set<InstanceKey> kept, long nowNanos) {
+    private boolean recordDepartureIfRemoved(HostReading existing, Set<InstanceKey> kept, long nowNanos) {
         boolean leaves = !kept.contains(existing.host());
         if (leaves) {
             grace.recordDeparture(existing, nowNanos);
@@ -143,20 +143,21 @@ final class MetricState {
                 && host.status() != HostStatus.JOINING;
         HostReading after = host.withStatus(latest);
         return countsAgain
-                ? after.withReading(new Reading.Failure(FailureKind.TIMEOUT, "no first reading", nowNanos), metric)
+                ? after.withReading(
+                        new MetricReading.Failure(ProbeFailureKind.TIMEOUT, "no first reading", nowNanos), metric)
                 : after;
     }
 
     /** Records a host's new reading, and returns whether the metric's value over all hosts may have changed. */
-    boolean recordReading(InstanceKey host, Reading reading, long nowNanos) {
+    boolean recordReading(InstanceKey host, MetricReading reading, long nowNanos) {
         HostReading before = hosts.get(host);
         if (before == null) {
-            return reviewExpiredReadings(nowNanos);
+            return reaggregateIfReadingsExpired(nowNanos);
         }
         HostReading after = before.withReading(reading, metric);
         hosts.put(host, after);
         MetricAggregate previousAggregate = aggregate();
-        AggregationResult advanced = Aggregator.updateIncrementally(
+        AggregationResult advanced = MetricAggregator.updateIncrementally(
                 aggregation, before, after, ignore, metric.freshnessNanos(), nextAggregationNanos, nowNanos);
         boolean mayAggregate = nowNanos >= nextAggregationNanos;
         if (advanced == null
@@ -186,7 +187,7 @@ final class MetricState {
 
     boolean hasValue(InstanceKey host) {
         HostReading existing = hosts.get(host);
-        return existing != null && existing.reading() instanceof Reading.Value;
+        return existing != null && existing.reading() instanceof MetricReading.Value;
     }
 
     /**
@@ -194,10 +195,10 @@ final class MetricState {
      */
     boolean hasReadingsSince(long nanos) {
         return hosts.values().stream()
-                .filter(host -> host.status() == HostStatus.COUNTED || countsIfNoOtherHost(host))
+                .filter(host -> host.status() == HostStatus.COUNTED || isFallbackHost(host))
                 .allMatch(host -> switch (host.reading()) {
-                    case Reading.Value value -> value.atNanos() >= nanos;
-                    case Reading.Failure failure -> failure.atNanos() >= nanos;
+                    case MetricReading.Value value -> value.atNanos() >= nanos;
+                    case MetricReading.Failure failure -> failure.atNanos() >= nanos;
                     case null -> false;
                 });
     }
@@ -207,7 +208,7 @@ final class MetricState {
         return inventoryKnown
                 && hosts.values().stream().allMatch(host -> switch (host.status()) {
                     case IGNORED, SKIPPED, HTTP_CHECK_404, PRIMARY, ABANDONED ->
-                        !countsIfNoOtherHost(host) || host.reading() != null;
+                        !isFallbackHost(host) || host.reading() != null;
                     case JOINING -> false;
                     case COUNTED -> host.reading() != null;
                 });
@@ -225,8 +226,8 @@ final class MetricState {
      * Recomputes the metric's value over all hosts if a reading has expired or a postponed recomputation is due, and
      * returns whether it did.
      */
-    boolean reviewExpiredReadings(long nowNanos) {
-        if (nowNanos < nextReviewNanos()) {
+    boolean reaggregateIfReadingsExpired(long nowNanos) {
+        if (nowNanos < nextAggregationDueNanos()) {
             return false;
         }
         aggregate(nowNanos);
@@ -237,7 +238,7 @@ final class MetricState {
      * Returns when the metric's value must next be recomputed if no new reading arrives, for example because a reading
      * expires.
      */
-    long nextReviewNanos() {
+    long nextAggregationDueNanos() {
         return aggregation.exact()
                 ? aggregation.recomputeAtNanos()
                 : Math.min(aggregation.recomputeAtNanos(), nextAggregationNanos);
@@ -257,7 +258,8 @@ final class MetricState {
         boolean hadHosts = before.stream().anyMatch(other -> !other.hosts.isEmpty());
         hosts.replaceAll((host, reading) -> {
             HostReading existing = findEarlierReading(host, before);
-            boolean isWithin = reading.reading() instanceof Reading.Value value && value.value() <= metric.threshold();
+            boolean isWithin =
+                    reading.reading() instanceof MetricReading.Value value && value.value() <= metric.threshold();
             return isWithin
                     ? reading
                     : existing == null
@@ -288,13 +290,13 @@ final class MetricState {
     private void aggregate(long nowNanos) {
         lastAggregationNanos = nowNanos;
         if (inventoryKnown) {
-            aggregation = Aggregator.aggregate(hosts.values(), ignore, metric.freshnessNanos(), nowNanos);
+            aggregation = MetricAggregator.aggregate(hosts.values(), ignore, metric.freshnessNanos(), nowNanos);
             boolean hasNone = aggregation.aggregate() instanceof MetricAggregate.NoHosts
                     || aggregation.aggregate() instanceof MetricAggregate.NotCollected;
-            usesFallbackHosts = hasNone && hosts.values().stream().anyMatch(this::countsIfNoOtherHost);
+            usesFallbackHosts = hasNone && hosts.values().stream().anyMatch(this::isFallbackHost);
             if (usesFallbackHosts) {
-                aggregation =
-                        Aggregator.aggregate(hostsIncludingFallbacks(), ignore, metric.freshnessNanos(), nowNanos);
+                aggregation = MetricAggregator.aggregate(
+                        hostsIncludingFallbacks(), ignore, metric.freshnessNanos(), nowNanos);
             }
             if (!hasFirstReadings && !hosts.isEmpty()) {
                 hasFirstReadings = hosts.values().stream().noneMatch(host -> isFirstReadingPending(host, nowNanos));
@@ -315,7 +317,7 @@ final class MetricState {
      * <p>A host that was away for less than {@link #MIN_ABSENCE} only keeps the rest of its earlier grace period.
      * Otherwise, flapping host discovery could exclude a lagging host forever.
      */
-    static final class NewHostGrace {
+    static final class NewHostGracePeriods {
         static final Duration MIN_ABSENCE = Duration.ofMinutes(1);
 
         /**
@@ -333,7 +335,7 @@ final class MetricState {
 
         private record Departure(long graceUntilNanos, long atNanos) {}
 
-        public NewHostGrace(long graceNanos, double threshold) {
+        public NewHostGracePeriods(long graceNanos, double threshold) {
             this.graceNanos = graceNanos;
             this.threshold = threshold;
         }
@@ -364,7 +366,7 @@ final class MetricState {
          * Inherits, from before a reload, the hosts that recently left the store, and whether the metric has ever been
          * within its threshold.
          */
-        void inheritFrom(NewHostGrace before) {
+        void inheritFrom(NewHostGracePeriods before) {
             wasHealthy |= before.wasHealthy;
             before.departures.forEach(departures::putIfAbsent);
         }

@@ -1,8 +1,8 @@
 package dev.freno.server.stores.check;
 
 import dev.freno.core.check.StoreState;
-import dev.freno.core.reading.FailureKind;
 import dev.freno.core.reading.MetricAggregate;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreSpec;
 import java.time.Duration;
@@ -58,7 +58,7 @@ final class OverloadRecovery {
                 case MetricAggregate.HighestValue found ->
                     exceedsThreshold |= lowestPossibleValue(metric, found, isProbedSlowly) > metric.threshold();
                 case MetricAggregate.Failed failed
-                when isProbedSlowly && failed.failure().kind() == FailureKind.STALE -> {
+                when isProbedSlowly && failed.failure().kind() == ProbeFailureKind.STALE -> {
                     return isRecovering;
                 }
                 case MetricAggregate.Failed failed -> hasMissingValue = true;
@@ -81,7 +81,7 @@ final class OverloadRecovery {
      * the measured lag can be too high by up to one probe interval.
      */
     private double lowestPossibleValue(MetricSpec metric, MetricAggregate.HighestValue found, boolean isProbedSlowly) {
-        return isProbedSlowly && metric.isAgeOfLastWrite() ? found.value() - slowIntervalSeconds : found.value();
+        return isProbedSlowly && metric.measuresAgeOfLastWrite() ? found.value() - slowIntervalSeconds : found.value();
     }
 
     private void recordState(MetricAggregate.HighestValue first) {

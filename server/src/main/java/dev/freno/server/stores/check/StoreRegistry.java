@@ -1,7 +1,7 @@
 package dev.freno.server.stores.check;
 
+import dev.freno.core.check.CheckVerdict;
 import dev.freno.core.check.StoreState;
-import dev.freno.core.check.Verdict;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The index of the stores that this node serves. A lookup costs one volatile read and two hash lookups. Thread-safe;
- * call {@link #all} once for a consistent view of several stores.
+ * call {@link #allStores} once for a consistent view of several stores.
  */
 public final class StoreRegistry {
     private final Set<String> types;
@@ -111,14 +111,14 @@ public final class StoreRegistry {
     }
 
     /** Returns the store with this type and name; null if no such store is running. */
-    public @Nullable LiveStore find(String type, String name) {
+    public @Nullable LiveStore findStore(String type, String name) {
         Map<String, LiveStore> named = index.byType().get(type);
         return named == null ? null : named.get(name);
     }
 
     /** Returns the store with this key; null if no such store is running. */
-    public @Nullable LiveStore find(StoreKey store) {
-        return find(store.type(), store.name());
+    public @Nullable LiveStore findStore(StoreKey store) {
+        return findStore(store.type(), store.name());
     }
 
     /**
@@ -131,7 +131,7 @@ public final class StoreRegistry {
                         && state.spec().key().name().equals(name))
                 .findFirst()
                 .orElse(null);
-        LiveStore served = find(type, name); // look up last, in case a reload has just started to serve it
+        LiveStore served = findStore(type, name); // look up last, in case a reload has just started to serve it
         return served == null ? pendingStates : served.state();
     }
 
@@ -143,25 +143,25 @@ public final class StoreRegistry {
     }
 
     /** Returns all running stores, sorted by key. */
-    public List<LiveStore> all() {
+    public List<LiveStore> allStores() {
         return index.all();
     }
 
     /** Evaluates a store and its required stores as a check would, ignoring leadership and rules. */
-    public Verdict.ByMetrics evaluateStore(LiveStore store, Moment now) {
+    public CheckVerdict.MetricsVerdict evaluateStore(LiveStore store, Moment now) {
         return Checker.evaluateStore(
-                store.state(), requiredStates(store), unhealthyInShareDomain(store, now.nanos()), now);
+                store.state(), statesOfRequiredStores(store), unhealthyInShareDomain(store, now.nanos()), now);
     }
 
     /** Returns since when a store, or any store that it requires, has refused writes. */
     public RefusalPeriod refusalPeriod(LiveStore store) {
         return requiredStores(store).values().stream()
-                .map(LiveStore::refusal)
-                .reduce(store.refusal(), RefusalPeriod::earliestOf);
+                .map(LiveStore::refusalPeriod)
+                .reduce(store.refusalPeriod(), RefusalPeriod::earliestOf);
     }
 
     /** Returns the latest states of the stores that a store requires. */
-    public Map<StoreKey, StoreState> requiredStates(LiveStore store) {
+    public Map<StoreKey, StoreState> statesOfRequiredStores(LiveStore store) {
         return requiredStores(store).entrySet().stream()
                 .collect(Collectors.toUnmodifiableMap(
                         Map.Entry::getKey, other -> other.getValue().state()));
@@ -179,7 +179,7 @@ public final class StoreRegistry {
         Map<StoreKey, LiveStore> found = new HashMap<>();
         Deque<StoreKey> next = new ArrayDeque<>(own);
         while (!next.isEmpty()) {
-            LiveStore other = find(next.pop());
+            LiveStore other = findStore(next.pop());
             if (other != null && found.putIfAbsent(other.key(), other) == null) {
                 next.addAll(other.state().spec().policy().required());
             }

@@ -44,7 +44,7 @@ public final class WaitingCheckCounts {
     }
 
     /** Causes all waiting checks to be decided again soon. Called when the rules or the leadership have changed. */
-    public void triggerReevaluation() {
+    public void reevaluateWaitingChecks() {
         changeListener.run();
     }
 

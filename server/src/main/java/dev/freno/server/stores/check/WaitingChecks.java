@@ -2,8 +2,8 @@ package dev.freno.server.stores.check;
 
 import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.CheckRequest;
+import dev.freno.core.check.CheckVerdict;
 import dev.freno.core.check.Decision;
-import dev.freno.core.check.Verdict;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.Moment;
 import java.time.Duration;
@@ -69,7 +69,7 @@ public final class WaitingChecks implements AutoCloseable {
 
     private final Checker checker;
     private final ScheduledExecutorService thread;
-    private final Map<StoreKey, StoreQueue> queues = new HashMap<>();
+    private final Map<StoreKey, WaitingCheckQueue> queues = new HashMap<>();
     private final Map<String, Integer> clients = new HashMap<>();
     private int size;
     private boolean closed;
@@ -78,7 +78,7 @@ public final class WaitingChecks implements AutoCloseable {
         private final CheckRequest request;
         private final RandomGenerator draw;
         private final String client;
-        private final CompletableFuture<Verdict> verdict = new CompletableFuture<>();
+        private final CompletableFuture<CheckVerdict> verdict = new CompletableFuture<>();
         private @Nullable Future<?> limit;
 
         private WaitingCheck(CheckRequest request, RandomGenerator draw, String client) {
@@ -88,7 +88,7 @@ public final class WaitingChecks implements AutoCloseable {
         }
 
         /** Returns a stage that completes with the check's final verdict, on one of freno's threads. It never fails. */
-        public CompletionStage<Verdict> verdict() {
+        public CompletionStage<CheckVerdict> verdict() {
             return verdict.minimalCompletionStage();
         }
     }
@@ -101,8 +101,8 @@ public final class WaitingChecks implements AutoCloseable {
         this.checker = checker;
         this.thread = thread;
         checker.waitingCheckCounts()
-                .setReevaluationListener(() ->
-                        thread.execute(() -> List.copyOf(queues.values()).forEach(StoreQueue::scheduleReleaseSoon)));
+                .setReevaluationListener(() -> thread.execute(
+                        () -> List.copyOf(queues.values()).forEach(WaitingCheckQueue::scheduleReleaseSoon)));
     }
 
     private static ScheduledExecutorService newExecutor() {
@@ -124,15 +124,15 @@ public final class WaitingChecks implements AutoCloseable {
      * @param cancelActionReceiver receives a thread-safe action that cancels the wait, if the check starts waiting to be allowed
      * @return a stage that never fails, and completes at once or on one of freno's threads
      */
-    public CompletionStage<Verdict> answerCheck(
+    public CompletionStage<CheckVerdict> answerCheck(
             CheckRequest check,
             RandomGenerator draw,
             String client,
             long untilNanos,
             Consumer<Runnable> cancelActionReceiver) {
-        Supplier<CompletionStage<Verdict>> decided = () -> {
+        Supplier<CompletionStage<CheckVerdict>> decided = () -> {
             Moment now = checker.now();
-            Verdict verdict = checker.check(check, now, draw);
+            CheckVerdict verdict = checker.check(check, now, draw);
             if (untilNanos <= now.nanos() || !checker.isWorthWaiting(check, verdict)) {
                 return CompletableFuture.completedStage(verdict);
             }
@@ -157,7 +157,7 @@ public final class WaitingChecks implements AutoCloseable {
      * @param refusal the present verdict, which is returned if too many checks are waiting
      */
     public WaitingCheck startWaiting(
-            CheckRequest request, RandomGenerator draw, String client, Verdict refusal, Duration atMost) {
+            CheckRequest request, RandomGenerator draw, String client, CheckVerdict refusal, Duration atMost) {
         WaitingCheck waiter = new WaitingCheck(request, draw, client);
         thread.execute(() -> {
             if (closed || size >= MAX_WAITING || clients.getOrDefault(client, 0) >= MAX_WAITING_PER_CLIENT) {
@@ -170,23 +170,23 @@ public final class WaitingChecks implements AutoCloseable {
                     thread.schedule(() -> answerWithCurrentVerdict(waiter), atMost.toNanos(), TimeUnit.NANOSECONDS);
             StoreKey store = new StoreKey(request.storeType(), request.storeName());
             checker.waitingCheckCounts().recordWaitStart(store, request.app());
-            queues.computeIfAbsent(store, added -> new StoreQueue()).add(waiter);
+            queues.computeIfAbsent(store, added -> new WaitingCheckQueue()).add(waiter);
         });
         return waiter;
     }
 
     /** Cancels a waiting check whose answer is no longer needed. */
     public void cancelWait(WaitingCheck waiter) {
-        thread.execute(() -> completeWait(waiter, new Verdict.NoLeader()));
+        thread.execute(() -> completeWait(waiter, new CheckVerdict.NoLeader()));
     }
 
     private void answerWithCurrentVerdict(WaitingCheck waiter) {
         completeWait(waiter, checker.check(checker.resolveStoreAgain(waiter.request), checker.now(), waiter.draw));
     }
 
-    private void completeWait(WaitingCheck waiter, Verdict verdict) {
+    private void completeWait(WaitingCheck waiter, CheckVerdict verdict) {
         StoreKey store = new StoreKey(waiter.request.storeType(), waiter.request.storeName());
-        StoreQueue queue = queues.get(store);
+        WaitingCheckQueue queue = queues.get(store);
         if (queue == null || !queue.remove(waiter)) {
             return;
         }
@@ -220,7 +220,7 @@ public final class WaitingChecks implements AutoCloseable {
      * again, and releases a few checks if they are allowed. The groups take turns, so a job with a thousand workers
      * cannot starve other apps.
      */
-    private final class StoreQueue {
+    private final class WaitingCheckQueue {
         /** The waiting checks grouped by identical request, each group with its oldest check first. */
         private final Map<CheckRequest, SequencedSet<WaitingCheck>> groups = new HashMap<>();
 
@@ -310,27 +310,27 @@ public final class WaitingChecks implements AutoCloseable {
                 WaitingCheck first = Objects.requireNonNull(groups.get(request)).getFirst();
                 CheckRequest latest = checker.resolveStoreAgain(request);
                 boolean needsNewReadings = checker.needsNewReadings(latest);
-                Verdict verdict = checker.check(latest, now, first.draw);
+                CheckVerdict verdict = checker.check(latest, now, first.draw);
                 // A check for an unknown store waits on the fallback store. If a reload has since added the requested
                 // store, end the wait and return the answer of the requested store.
                 if (latest.equals(request) && (needsNewReadings || checker.isWorthWaiting(request, verdict))) {
                     refused.add(request);
-                    highestThreshold = Math.max(highestThreshold, awaitedThreshold(verdict));
+                    highestThreshold = Math.max(highestThreshold, thresholdForRelease(verdict));
                 } else {
                     turns.addLast(request);
-                    remainingReleases -= verdict.allows() ? 1 : 0;
+                    remainingReleases -= verdict.isAllowed() ? 1 : 0;
                     completeWait(first, verdict);
                 }
             }
             // While checks of normal priority are still waiting for their release, keep low-priority checks blocked,
             // even if the threshold is no longer exceeded.
             if (!watched.isEmpty() && turns.stream().anyMatch(request -> !request.isRead() && !request.lowPriority())) {
-                watched.getFirst().blockLowPriority(now.nanos());
+                watched.getFirst().blockLowPriorityChecks(now.nanos());
             }
             isReleaseScheduled = !turns.isEmpty();
             perStep = isReleaseScheduled ? perStep : 0;
             turns.addAll(refused);
-            wakeWhenBelow(highestThreshold);
+            releaseWhenBelowThreshold(highestThreshold);
             if (waiters > 0) {
                 scheduleReleaseAfter((isReleaseScheduled ? RELEASE_INTERVAL : REVIEW_INTERVAL).toNanos());
             }
@@ -340,20 +340,20 @@ public final class WaitingChecks implements AutoCloseable {
          * Returns the threshold below which the store's first metric must fall to allow a refused check; negative if no
          * new reading can allow the check.
          */
-        private static double awaitedThreshold(Verdict refusal) {
-            if (!(refusal instanceof Verdict.ByMetrics measured)) {
+        private static double thresholdForRelease(CheckVerdict refusal) {
+            if (!(refusal instanceof CheckVerdict.MetricsVerdict measured)) {
                 return -1;
             }
-            Verdict.RequiredStoreVerdict blocker = measured.blocker();
-            Verdict refuses = blocker == null ? measured : blocker.verdict();
-            return refuses instanceof Verdict.ByMetrics found
+            CheckVerdict.RequiredStoreVerdict blocker = measured.blocker();
+            CheckVerdict refuses = blocker == null ? measured : blocker.verdict();
+            return refuses instanceof CheckVerdict.MetricsVerdict found
                             && !REASONS_INDEPENDENT_OF_VALUE.contains(
                                     found.decisive().reason())
                     ? measured.findings().getFirst().threshold()
                     : -1;
         }
 
-        private void wakeWhenBelow(double threshold) {
+        private void releaseWhenBelowThreshold(double threshold) {
             if (!watched.isEmpty() && threshold >= 0) {
                 StoreKey store = watched.getFirst().key();
                 wakeUpCheck = Checker.internalCheckRequest(store, threshold);
@@ -378,7 +378,7 @@ public final class WaitingChecks implements AutoCloseable {
         private void onNewState() {
             CheckRequest asked = wakeUpCheck;
             LiveStore store = asked == null ? null : checker.findStore(asked);
-            if (asked != null && store != null && checker.isHealthy(asked, store, checker.now())) {
+            if (asked != null && store != null && checker.isStoreHealthy(asked, store, checker.now())) {
                 wakeUpCheck = null;
                 thread.execute(this::scheduleReleaseSoon);
             }

@@ -1,13 +1,13 @@
 package dev.freno.server.stores.mysql;
 
-import dev.freno.core.reading.FailureKind;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.QueryResult;
+import dev.freno.server.stores.probe.DatabaseSession.AccountStatistics;
+import dev.freno.server.stores.probe.DatabaseSession.StatisticsUnavailable;
+import dev.freno.server.stores.probe.DatabaseSession.WritesByAccount;
 import dev.freno.server.stores.probe.ServerException;
-import dev.freno.server.stores.probe.ServerSession.AccountStatistics;
-import dev.freno.server.stores.probe.ServerSession.StatisticsUnavailable;
-import dev.freno.server.stores.probe.ServerSession.WritesByAccount;
-import dev.freno.server.stores.report.WriterStatistics.Unit;
+import dev.freno.server.stores.report.WriterStatistics.WriteUnit;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
@@ -51,8 +51,8 @@ final class AccountWritesReader {
                 .query(isMariaDb ? MARIADB_SETTINGS : MYSQL_SETTINGS)
                 .rows()
                 .getFirst();
-        boolean countsBytes = !ServerDialect.isOff(settings[1]) && !ServerDialect.isOff(settings[2]);
-        if (!countsBytes && ServerDialect.isOff(settings[3])) {
+        boolean countsBytes = !ServerDialect.isVariableOff(settings[1]) && !ServerDialect.isVariableOff(settings[2]);
+        if (!countsBytes && ServerDialect.isVariableOff(settings[3])) {
             return new StatisticsUnavailable(
                     isMariaDb
                             ? "the primary does not count it: set global userstat = 1"
@@ -78,11 +78,12 @@ final class AccountWritesReader {
         result.rows()
                 .forEach(row -> written.merge(String.valueOf(row[0]), Long.valueOf(String.valueOf(row[1])), Long::sum));
         written.remove(String.valueOf(settings[4]));
-        return new WritesByAccount(countsBytes ? Unit.BYTES : Unit.ROWS, String.valueOf(settings[0]), written, 0);
+        return new WritesByAccount(
+                countsBytes ? WriteUnit.BYTES : WriteUnit.ROWS, String.valueOf(settings[0]), written, 0);
     }
 
     static String adviceForFailure(ServerException failure) {
-        return failure.kind() == FailureKind.AUTH
+        return failure.kind() == ProbeFailureKind.AUTH
                 ? "freno's account may not see it: grant select on performance_schema.*"
                 : failure.detail();
     }

@@ -1,7 +1,7 @@
 package dev.freno.server.stores.mysql;
 
-import dev.freno.core.reading.Reading;
-import dev.freno.core.reading.Reading.Value;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.MetricReading.Value;
 import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.QueryResult;
@@ -39,11 +39,11 @@ final class AuroraLagReader {
      * Returns an Aurora instance's lag in seconds, or a failure. Returns null for a reader until freno has seen the
      * timestamp in {@code replica_host_status} change.
      */
-    @Nullable Reading queryLag(MySqlConnection connection, long atNanos) throws SQLException {
+    @Nullable MetricReading queryLag(MySqlConnection connection, long atNanos) throws SQLException {
         return parseLag(connection.query(SQL), atNanos);
     }
 
-    @Nullable Reading parseLag(QueryResult answer, long atNanos) {
+    @Nullable MetricReading parseLag(QueryResult answer, long atNanos) {
         if (answer.rowCount() == 0 || answer.rows().getFirst()[1] == null) {
             return QueryResultReader.parseFailure(
                     "replica_host_status has no row of this server that shows its time", atNanos);
@@ -65,7 +65,7 @@ final class AuroraLagReader {
         if (!isWriter && !hasChanged) {
             return null;
         }
-        Reading lag = QueryResultReader.readNumber(row[0], atNanos);
+        MetricReading lag = QueryResultReader.readNumber(row[0], atNanos);
         return lag instanceof Value value ? new Value(value.value(), atNanos, true, ReadingExplanation.of(NOTE)) : lag;
     }
 }

@@ -1,6 +1,6 @@
 package dev.freno.server.stores.mysql;
 
-import dev.freno.core.position.Position;
+import dev.freno.core.position.ReplicationPosition;
 
 /**
  * A file and offset in one server's binary log. Coordinates of different servers cannot be compared, so they cannot
@@ -10,11 +10,11 @@ import dev.freno.core.position.Position;
  * @param file the name of the log file, which ends in a sequence number
  * @param offset the byte offset in the file
  */
-record BinlogCoordinates(String server, String file, long offset) implements Position {
+record BinlogCoordinates(String server, String file, long offset) implements ReplicationPosition {
     private static final long NO_SEQUENCE_NUMBER = -1;
 
     @Override
-    public boolean contains(Position other) {
+    public boolean contains(ReplicationPosition other) {
         return isComparableWith(other)
                 && other instanceof BinlogCoordinates log
                 && (fileSequenceNumber() == log.fileSequenceNumber()
@@ -27,7 +27,7 @@ record BinlogCoordinates(String server, String file, long offset) implements Pos
      * name and end in a number.
      */
     @Override
-    public boolean isComparableWith(Position other) {
+    public boolean isComparableWith(ReplicationPosition other) {
         return other instanceof BinlogCoordinates log
                 && log.server.equals(server)
                 && fileSequenceNumber() != NO_SEQUENCE_NUMBER

@@ -1,7 +1,7 @@
 package dev.freno.server.stores.mysql;
 
-import dev.freno.core.position.Position;
-import dev.freno.core.reading.FailureKind;
+import dev.freno.core.position.ReplicationPosition;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.net.MySqlConnection;
@@ -42,10 +42,10 @@ final class GaleraNodeReader {
 
     static ServerStatus readStatus(MySqlConnection connection, String id) throws SQLException {
         Map<String, String> status = connection.query(STATUS).valuesByName();
-        Position applied = readPosition(status);
+        ReplicationPosition applied = readPosition(status);
         if (applied == null) {
             String why = "the node is not part of its cluster: wsrep_ready is not ON";
-            return ServerStatus.ofError(id, FailureKind.REPLICATION_BROKEN, ReadingExplanation.of(why))
+            return ServerStatus.ofError(id, ProbeFailureKind.REPLICATION_BROKEN, ReadingExplanation.of(why))
                     .withClusterView("OFF".equals(status.get("wsrep_ready")) ? ClusterView.OUTSIDE : null);
         }
         String local = status.getOrDefault("wsrep_local_state_comment", SYNCED);
@@ -92,7 +92,7 @@ final class GaleraNodeReader {
         }
         List<SourceChannel> sources = new ArrayList<>(node.sources());
         sources.addAll(replica.sources());
-        Position outside = replica.applied();
+        ReplicationPosition outside = replica.applied();
         return new ServerStatus(
                         node.id(),
                         sources,
@@ -103,11 +103,11 @@ final class GaleraNodeReader {
     }
 
     /** Reads a Galera node's last committed write set; null if {@code wsrep_ready} is not ON. */
-    static @Nullable Position readPosition(MySqlConnection connection) throws SQLException {
+    static @Nullable ReplicationPosition readPosition(MySqlConnection connection) throws SQLException {
         return readPosition(connection.query(STATUS).valuesByName());
     }
 
-    private static @Nullable Position readPosition(Map<String, String> status) {
+    private static @Nullable ReplicationPosition readPosition(Map<String, String> status) {
         return "ON".equals(status.get("wsrep_ready"))
                 ? new GaleraPosition(
                         String.valueOf(status.get("wsrep_cluster_state_uuid")),

@@ -1,6 +1,6 @@
 package dev.freno.server.stores.mysql;
 
-import dev.freno.core.position.Position;
+import dev.freno.core.position.ReplicationPosition;
 
 /**
  * The position of a Galera node. It cannot be compared with that of an asynchronous replica, which numbers transactions
@@ -9,9 +9,9 @@ import dev.freno.core.position.Position;
  * @param cluster the node's {@code wsrep_cluster_state_uuid}
  * @param lastCommitted the node's {@code wsrep_last_committed}
  */
-record GaleraPosition(String cluster, long lastCommitted) implements Position {
+record GaleraPosition(String cluster, long lastCommitted) implements ReplicationPosition {
     @Override
-    public boolean contains(Position other) {
+    public boolean contains(ReplicationPosition other) {
         return other instanceof GaleraPosition otherPosition
                 && cluster.equals(otherPosition.cluster)
                 && lastCommitted >= otherPosition.lastCommitted;
@@ -19,7 +19,7 @@ record GaleraPosition(String cluster, long lastCommitted) implements Position {
 
     /** Positions are comparable only within one Galera cluster, because each cluster numbers its own write sets. */
     @Override
-    public boolean isComparableWith(Position primary) {
+    public boolean isComparableWith(ReplicationPosition primary) {
         return primary instanceof GaleraPosition otherPosition && cluster.equals(otherPosition.cluster);
     }
 
@@ -33,7 +33,7 @@ record GaleraPosition(String cluster, long lastCommitted) implements Position {
      * write sets that the other nodes already have.
      */
     @Override
-    public boolean needsChangesBetween(Position from, Position to) {
+    public boolean needsChangesBetween(ReplicationPosition from, ReplicationPosition to) {
         return false;
     }
 }

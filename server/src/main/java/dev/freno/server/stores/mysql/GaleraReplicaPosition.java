@@ -1,6 +1,6 @@
 package dev.freno.server.stores.mysql;
 
-import dev.freno.core.position.Position;
+import dev.freno.core.position.ReplicationPosition;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,9 +9,10 @@ import org.jspecify.annotations.Nullable;
  * @param clusterPosition the position that is compared with the other nodes
  * @param externalPosition the position that is compared with the external source
  */
-record GaleraReplicaPosition(GaleraPosition clusterPosition, Position externalPosition) implements Position {
+record GaleraReplicaPosition(GaleraPosition clusterPosition, ReplicationPosition externalPosition)
+        implements ReplicationPosition {
     @Override
-    public boolean contains(Position other) {
+    public boolean contains(ReplicationPosition other) {
         return other instanceof GaleraReplicaPosition replica
                 ? clusterPosition.contains(replica.clusterPosition)
                         && externalPosition.contains(replica.externalPosition)
@@ -19,18 +20,18 @@ record GaleraReplicaPosition(GaleraPosition clusterPosition, Position externalPo
     }
 
     @Override
-    public boolean isComparableWith(Position primary) {
+    public boolean isComparableWith(ReplicationPosition primary) {
         return clusterPosition.isComparableWith(primary) || externalPosition.isComparableWith(primary);
     }
 
     @Override
-    public boolean needsChangesBetween(Position from, Position to) {
+    public boolean needsChangesBetween(ReplicationPosition from, ReplicationPosition to) {
         return (clusterPosition.isComparableWith(to) ? clusterPosition : externalPosition)
                 .needsChangesBetween(from, to);
     }
 
     @Override
-    public @Nullable String describeGap(Position other) {
+    public @Nullable String describeGap(ReplicationPosition other) {
         return externalPosition.describeGap(other);
     }
 }

@@ -1,7 +1,7 @@
 package dev.freno.server.stores.mysql;
 
-import dev.freno.core.position.Position;
-import dev.freno.core.reading.FailureKind;
+import dev.freno.core.position.ReplicationPosition;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.net.MySqlConnection;
@@ -32,7 +32,8 @@ final class GroupReplicationReader {
 
     private GroupReplicationReader() {}
 
-    static ServerStatus readStatus(MySqlConnection connection, String id, PositionCache positions) throws SQLException {
+    static ServerStatus readStatus(MySqlConnection connection, String id, ParsedPositionCache positions)
+            throws SQLException {
         List<SourceChannel> primaries = new ArrayList<>();
         String ownState = "OFFLINE";
         int reachable = 0;
@@ -68,11 +69,11 @@ final class GroupReplicationReader {
         ReadingExplanation note = ReadingExplanation.of("its state in the group is " + ownState);
         if (ownState.equals("OFFLINE") || ownState.equals("ERROR")) {
             String superReadOnly = connection.query(SUPER_READ_ONLY).firstRowText(0);
-            return ServerStatus.ofError(id, FailureKind.REPLICATION_BROKEN, note)
-                    .withClusterView(ServerDialect.isOff(superReadOnly) ? null : ClusterView.OUTSIDE);
+            return ServerStatus.ofError(id, ProbeFailureKind.REPLICATION_BROKEN, note)
+                    .withClusterView(ServerDialect.isVariableOff(superReadOnly) ? null : ClusterView.OUTSIDE);
         }
         String executed = connection.query("select @@global.gtid_executed").firstRowText(0);
-        Position applied = positions.parseCached(executed, false, GtidSet::parse);
+        ReplicationPosition applied = positions.parseCached(executed, false, GtidSet::parse);
         return ownState.equals("ONLINE")
                 ? new ServerStatus(id, primaries, applied, false, null).withClusterView(new ClusterView(reachable))
                 : new ServerStatus(id, primaries, applied, false, note);

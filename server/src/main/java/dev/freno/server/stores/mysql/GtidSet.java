@@ -1,6 +1,6 @@
 package dev.freno.server.stores.mysql;
 
-import dev.freno.core.position.Position;
+import dev.freno.core.position.ReplicationPosition;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public record GtidSet(
         Map<String, long[]> ranges,
         boolean isByFile,
-        @Nullable BinlogCoordinates log) implements Position {
+        @Nullable BinlogCoordinates log) implements ReplicationPosition {
     private static final int MAX_SHOWN = 120;
     static final GtidSet NONE = new GtidSet(Map.of(), false);
 
@@ -156,7 +156,7 @@ public record GtidSet(
      * Returns an equal GTID set that shares unchanged intervals with an earlier one. That saves memory, because
      * thousands of sets are kept.
      */
-    GtidSet sharingMemoryWith(GtidSet earlier) {
+    GtidSet reusingObjectsOf(GtidSet earlier) {
         Map<String, long[]> shared = new HashMap<>(earlier.ranges);
         shared.keySet().retainAll(ranges.keySet());
         ranges.forEach((origin, latest) ->
@@ -165,7 +165,7 @@ public record GtidSet(
     }
 
     @Override
-    public boolean contains(Position other) {
+    public boolean contains(ReplicationPosition other) {
         if (other instanceof GtidSet set && hasComparableGtids(set)) {
             return set.ranges.entrySet().stream()
                     .allMatch(origin -> covers(ranges.get(origin.getKey()), origin.getValue()));
@@ -188,7 +188,7 @@ public record GtidSet(
     }
 
     @Override
-    public boolean isAheadOf(Position other, String server) {
+    public boolean isAheadOf(ReplicationPosition other, String server) {
         long[] intervals = ranges.get(server);
         return other instanceof GtidSet set && intervals != null && !covers(set.ranges.get(server), intervals);
     }
@@ -198,7 +198,7 @@ public record GtidSet(
      * that this set has one transaction that originated on a server upstream of the other set's server.
      */
     @Override
-    public boolean sharesHistoryWith(Position other, Set<String> origins) {
+    public boolean sharesHistoryWith(ReplicationPosition other, Set<String> origins) {
         return other instanceof GtidSet set
                 && !set.isEmpty()
                 && (contains(set) || origins.stream().anyMatch(this::hasTransactionsOf));
@@ -218,13 +218,13 @@ public record GtidSet(
     }
 
     @Override
-    public boolean isComparableWith(Position primary) {
+    public boolean isComparableWith(ReplicationPosition primary) {
         BinlogCoordinates otherLog = coordinatesOf(primary);
         return (primary instanceof GtidSet set && hasComparableGtids(set))
                 || (isByFile && log != null && otherLog != null && log.isComparableWith(otherLog));
     }
 
-    private static @Nullable BinlogCoordinates coordinatesOf(Position position) {
+    private static @Nullable BinlogCoordinates coordinatesOf(ReplicationPosition position) {
         return position instanceof GtidSet set
                 ? set.log
                 : position instanceof BinlogCoordinates coordinates ? coordinates : null;
@@ -241,7 +241,7 @@ public record GtidSet(
     }
 
     @Override
-    public @Nullable String describeGap(Position other) {
+    public @Nullable String describeGap(ReplicationPosition other) {
         GtidSet missing = other instanceof GtidSet set ? set.intersect(gaps()) : NONE;
         return missing.isEmpty() ? null : "it lacks " + missing.toDisplayText() + " and has later transactions";
     }

@@ -1,7 +1,7 @@
 package dev.freno.server.stores.mysql;
 
-import dev.freno.core.reading.Reading;
-import dev.freno.core.reading.Reading.Value;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.MetricReading.Value;
 import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.MySqlFailure;
@@ -86,7 +86,7 @@ final class HeartbeatLagReader {
     /** Reads the server's replication status, or returns null if freno's account lacks the privilege. */
     @FunctionalInterface
     interface StatusSupplier {
-        @Nullable ReplicationStatus get() throws SQLException;
+        @Nullable ReplicationStatus readReplicationStatus() throws SQLException;
     }
 
     /** @param all a live view of the heartbeat readers of all servers of the store, including this one */
@@ -96,7 +96,8 @@ final class HeartbeatLagReader {
     }
 
     /** Queries the heartbeat table, and returns the server's lag. */
-    synchronized Reading queryLag(MySqlConnection connection, StatusSupplier status, long atNanos) throws SQLException {
+    synchronized MetricReading queryLag(MySqlConnection connection, StatusSupplier status, long atNanos)
+            throws SQLException {
         String from = " from " + heartbeat.table().toQuotedSql();
         String age = heartbeat.utc() ? UTC : LOCAL;
         if (hasServerIdColumn) {
@@ -124,7 +125,7 @@ final class HeartbeatLagReader {
      * @param rows newest first, with the columns: writer's id, whether the writer is this server, timestamp, age in
      *     seconds
      */
-    synchronized Reading read(QueryResult rows, StatusSupplier status, long atNanos) throws SQLException {
+    synchronized MetricReading read(QueryResult rows, StatusSupplier status, long atNanos) throws SQLException {
         round++;
         List<HeartbeatWriter> present = new ArrayList<>();
         for (@Nullable Object[] row : rows.rows()) {
@@ -146,7 +147,8 @@ final class HeartbeatLagReader {
         newest = present.getFirst().time;
 
         // On a primary, each heartbeat row was written by this server or by a former primary, so use the newest row.
-        ReplicationStatus replication = present.stream().anyMatch(writer -> writer.isOwn) ? status.get() : null;
+        ReplicationStatus replication =
+                present.stream().anyMatch(writer -> writer.isOwn) ? status.readReplicationStatus() : null;
         boolean isPrimary = replication != null && replication.isEmpty();
         relayServerId = replication == null || !replication.isReceiverRunning()
                 ? ""
@@ -165,7 +167,7 @@ final class HeartbeatLagReader {
             List<HeartbeatWriter> nonRelayWriters = counted.stream()
                     .filter(writer -> all.stream().noneMatch(other -> other.relayServerId.equals(writer.id)))
                     .toList();
-            counted.removeIf(writer -> nonRelayWriters.stream().anyMatch(writer::isSucceededBy));
+            counted.removeIf(writer -> nonRelayWriters.stream().anyMatch(writer::wasReplacedBy));
         }
         if (counted.isEmpty()) {
             return QueryResultReader.parseFailure("there is no heartbeat but those that it writes itself", atNanos);
@@ -186,7 +188,8 @@ final class HeartbeatLagReader {
         }
         List<ReadingExplanation> notes = new ArrayList<>();
         if (worst.lagSeconds() >= EXPLAINED_LAG_SECONDS) {
-            notes.addAll(explainLag(worst, isPrimary, replication == null ? status.get() : replication, atNanos));
+            notes.addAll(explainLag(
+                    worst, isPrimary, replication == null ? status.readReplicationStatus() : replication, atNanos));
         }
         if (counted.size() > 1) {
             notes.add(ReadingExplanation.of("the servers "
@@ -264,7 +267,7 @@ final class HeartbeatLagReader {
                 changedNanos = atNanos;
             } else if (!latest.equals(time)) {
                 boolean wasSilent = (atNanos - changedNanos) / NANOS_PER_SECOND >= STOPPED_HEARTBEAT_SECONDS;
-                if (wasSilent && (changedRound == 0 || all.stream().anyMatch(this::isSucceededBy))) {
+                if (wasSilent && (changedRound == 0 || all.stream().anyMatch(this::wasReplacedBy))) {
                     beganRound = round;
                 }
                 changedRound = round;
@@ -293,7 +296,7 @@ final class HeartbeatLagReader {
          * is the case if the other server's heartbeat started after this server's stopped. It is also the case if the
          * other server's row is recent, while this server's row is very old and was never seen to change.
          */
-        boolean isSucceededBy(HeartbeatWriter other) {
+        boolean wasReplacedBy(HeartbeatWriter other) {
             return (other.beganRound >= changedRound && other.changedRound > changedRound)
                     || (changedRound == 0 && age >= STALE_ROW_SECONDS && other.age < STALE_ROW_SECONDS);
         }

@@ -1,6 +1,6 @@
 package dev.freno.server.stores.mysql;
 
-import dev.freno.core.position.Position;
+import dev.freno.core.position.ReplicationPosition;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +31,7 @@ public record MariaDbPosition(
         String writer,
         boolean isFiltered,
         @Nullable MariaDbPosition binlog)
-        implements Position {
+        implements ReplicationPosition {
     /**
      * Parses MariaDB GTIDs such as {@code 0-1-100}: domain, server id, sequence number.
      *
@@ -109,7 +109,7 @@ public record MariaDbPosition(
     }
 
     @Override
-    public Position withTransactionsOmittedBy(Position relay) {
+    public ReplicationPosition withTransactionsOmittedBy(ReplicationPosition relay) {
         if (!(relay instanceof MariaDbPosition relayed) || relayed.binlog == null || !contains(relayed.binlog)) {
             return this;
         }
@@ -133,7 +133,7 @@ public record MariaDbPosition(
      * domain also has all earlier transactions of that domain.
      */
     @Override
-    public boolean contains(Position other) {
+    public boolean contains(ReplicationPosition other) {
         if (!(other instanceof MariaDbPosition position)) {
             return false;
         }
@@ -160,14 +160,14 @@ public record MariaDbPosition(
     }
 
     @Override
-    public boolean needsChangesBetween(Position from, Position to) {
+    public boolean needsChangesBetween(ReplicationPosition from, ReplicationPosition to) {
         return from instanceof MariaDbPosition before
                 ? !before.withFilteredDomains(filteredDomains).contains(to)
                 : !from.equals(to);
     }
 
     @Override
-    public @Nullable String describeGap(Position other) {
+    public @Nullable String describeGap(ReplicationPosition other) {
         if (!(other instanceof MariaDbPosition position)) {
             return null;
         }
@@ -203,7 +203,7 @@ public record MariaDbPosition(
      * transaction of each domain is compared, because MariaDB may forget older GTIDs and deleted domains.
      */
     @Override
-    public boolean isAheadOf(Position other, String server) {
+    public boolean isAheadOf(ReplicationPosition other, String server) {
         return other instanceof MariaDbPosition position
                 && lastWriterByDomain.values().stream()
                         .anyMatch(domainAndServer -> domainAndServer.endsWith("-" + server)
@@ -216,14 +216,14 @@ public record MariaDbPosition(
      * the same {@code server_id}, so this position must contain the whole other position.
      */
     @Override
-    public boolean sharesHistoryWith(Position other, Set<String> origins) {
+    public boolean sharesHistoryWith(ReplicationPosition other, Set<String> origins) {
         return other instanceof MariaDbPosition position
                 && !position.lastWriterByDomain.isEmpty()
                 && contains(position);
     }
 
     @Override
-    public boolean isComparableWith(Position primary) {
+    public boolean isComparableWith(ReplicationPosition primary) {
         return primary instanceof MariaDbPosition position
                 && (!isByFile
                         || position.lastWriterByDomain.keySet().stream()
@@ -236,7 +236,7 @@ public record MariaDbPosition(
      * {@code gtid_domain_id}. That is the case if each lacks transactions of the other in that domain.
      */
     @Override
-    public boolean sharesSequenceWith(Position other) {
+    public boolean sharesSequenceWith(ReplicationPosition other) {
         if (!(other instanceof MariaDbPosition position)) {
             return false;
         }

@@ -1,6 +1,6 @@
 package dev.freno.server.stores.mysql;
 
-import dev.freno.core.store.QuantityKind;
+import dev.freno.core.store.MetricUnitKind;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -20,14 +20,14 @@ public sealed interface MetricQuery {
      * Returns whether the query yields an age, other seconds, or a plain number. For a custom SQL statement, that is a
      * guess.
      */
-    QuantityKind valueKind();
+    MetricUnitKind valueKind();
 
     /**
      * Returns whether this is a built-in query for server load, such as {@code Threads_running}, rather than for
      * replication lag.
      */
     default boolean measuresLoad() {
-        return this instanceof BuiltInQuery && valueKind() == QuantityKind.NUMBER;
+        return this instanceof BuiltInQuery && valueKind() == MetricUnitKind.NUMBER;
     }
 
     /** A built-in metric query, which is configured by its name alone. */
@@ -51,7 +51,7 @@ public sealed interface MetricQuery {
         THREADS_RUNNING("threads-running"),
         /**
          * The average number of executing sessions on the primary: see
-         * {@link dev.freno.server.stores.probe.BusySessions}.
+         * {@link dev.freno.server.stores.probe.BusySessionAverage}.
          */
         BUSY("busy"),
         /** InnoDB's history list length: the number of transactions whose undo logs have not been purged yet. */
@@ -69,11 +69,11 @@ public sealed interface MetricQuery {
         }
 
         @Override
-        public QuantityKind valueKind() {
+        public MetricUnitKind valueKind() {
             return switch (this) {
-                case LAG, USUAL_LAG -> QuantityKind.AGE;
-                case REPLICATION_LAG, COARSE_LAG, PERFORMANCE_SCHEMA_LAG -> QuantityKind.SECONDS;
-                case THREADS_RUNNING, BUSY, HISTORY_LIST_LENGTH -> QuantityKind.NUMBER;
+                case LAG, USUAL_LAG -> MetricUnitKind.AGE;
+                case REPLICATION_LAG, COARSE_LAG, PERFORMANCE_SCHEMA_LAG -> MetricUnitKind.SECONDS;
+                case THREADS_RUNNING, BUSY, HISTORY_LIST_LENGTH -> MetricUnitKind.NUMBER;
             };
         }
 
@@ -102,8 +102,8 @@ public sealed interface MetricQuery {
         }
 
         @Override
-        public QuantityKind valueKind() {
-            return QuantityKind.AGE;
+        public MetricUnitKind valueKind() {
+            return MetricUnitKind.AGE;
         }
 
         private static Optional<MetricQuery> tryParse(String text) {
@@ -141,10 +141,10 @@ public sealed interface MetricQuery {
 
         /** A statement that mentions timestamps or seconds is assumed to return a lag in seconds. */
         @Override
-        public QuantityKind valueKind() {
+        public MetricUnitKind valueKind() {
             return isAge
-                    ? QuantityKind.AGE
-                    : COMPARES_TIMES.matcher(text).find() ? QuantityKind.SECONDS : QuantityKind.NUMBER;
+                    ? MetricUnitKind.AGE
+                    : COMPARES_TIMES.matcher(text).find() ? MetricUnitKind.SECONDS : MetricUnitKind.NUMBER;
         }
     }
 
@@ -154,8 +154,8 @@ public sealed interface MetricQuery {
      */
     record ShowQuery(String text) implements MetricQuery {
         @Override
-        public QuantityKind valueKind() {
-            return QuantityKind.NUMBER;
+        public MetricUnitKind valueKind() {
+            return MetricUnitKind.NUMBER;
         }
     }
 

@@ -1,10 +1,10 @@
 package dev.freno.server.stores.mysql;
 
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricReading;
 import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.QueryResult;
-import dev.freno.server.stores.probe.BusySessions;
+import dev.freno.server.stores.probe.BusySessionAverage;
 import dev.freno.server.stores.probe.QueryResultReader;
 import java.sql.SQLException;
 import java.util.Map;
@@ -36,7 +36,7 @@ final class MySqlMetricReader {
     private final ReplicationReader replication;
     private final Map<MetricQuery.HeartbeatQuery, HeartbeatLagReader> heartbeats;
     private final AuroraLagReader auroraLag = new AuroraLagReader();
-    private final BusySessions busy = new BusySessions();
+    private final BusySessionAverage busy = new BusySessionAverage();
     private boolean hasHistoryStatusVariable = true;
 
     /** @param heartbeats this server's heartbeat readers, which are kept across connections */
@@ -55,7 +55,7 @@ final class MySqlMetricReader {
      * Reads a metric from the server. Returns null if there is no reading yet: Aurora's lag needs two samples, and the
      * lag behind a new replication source counts only once that source is in the store's topology.
      */
-    @Nullable Reading readMetric(MetricQuery query, long at) throws SQLException {
+    @Nullable MetricReading readMetric(MetricQuery query, long at) throws SQLException {
         return switch (query) {
             case MetricQuery.SelectQuery select ->
                 QueryResultReader.readSingleNumber(connection.query(select.text()), at);
@@ -93,9 +93,9 @@ final class MySqlMetricReader {
         };
     }
 
-    private static Reading withCoarseLagNote(Reading lag) {
-        return lag instanceof Reading.Value value
-                ? new Reading.Value(
+    private static MetricReading withCoarseLagNote(MetricReading lag) {
+        return lag instanceof MetricReading.Value value
+                ? new MetricReading.Value(
                         value.value(),
                         value.atNanos(),
                         true,

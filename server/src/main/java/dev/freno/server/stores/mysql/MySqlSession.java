@@ -1,7 +1,7 @@
 package dev.freno.server.stores.mysql;
 
-import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.net.MySqlConnection;
@@ -46,7 +46,7 @@ final class MySqlSession extends SqlSession {
      * @param heartbeats this server's heartbeat readers
      * @param reconnectDelayNanos for how long to keep this server's next connection if it lacks privileges
      */
-    record SharedState(
+    record SharedSessionState(
             Map<MetricQuery.HeartbeatQuery, HeartbeatLagReader> heartbeats,
             PermanentGtidGaps gaps,
             FilteredGtidDomains filteredDomains,
@@ -61,7 +61,7 @@ final class MySqlSession extends SqlSession {
             InstanceKey address,
             MySqlConnection connection,
             List<MetricQuery> queries,
-            SharedState shared,
+            SharedSessionState shared,
             boolean isPrimaryConfigured,
             TimeSource moments) {
         super(connection);
@@ -76,8 +76,8 @@ final class MySqlSession extends SqlSession {
     }
 
     @Override
-    public @Nullable Reading readMetric(int metric, long askedNanos) throws ServerException {
-        Optional<Reading> answer = runMetricQuery(
+    public @Nullable MetricReading readMetric(int metric, long askedNanos) throws ServerException {
+        Optional<MetricReading> answer = runMetricQuery(
                 () -> Optional.ofNullable(metrics.readMetric(queries.get(metric), askedNanos)),
                 failure -> Optional.of(failure.toFailedReading(askedNanos)));
         return answer.orElse(null);
@@ -88,7 +88,7 @@ final class MySqlSession extends SqlSession {
         ServerStatus state = runQuery(
                 () -> dialect.runInEitherDialect(replication::readStatus),
                 failure -> failure.toRefusedStatus(dialect.serverId()));
-        return state.withMachine(dialect.hostAndPort());
+        return state.withHostName(dialect.hostAndPort());
     }
 
     @Override
@@ -109,12 +109,12 @@ final class MySqlSession extends SqlSession {
     @Override
     protected ServerException toServerException(SQLException error) {
         MySqlFailure failure = MySqlFailure.of(error);
-        return new ServerException(failure.classifyError(), failure.why(), ReconnectPolicy.SOON);
+        return new ServerException(failure.kind(), failure.why(), ReconnectPolicy.SOON);
     }
 
     @Override
     protected boolean needsReconnect(ServerException failure) {
-        if (failure.kind() != FailureKind.AUTH) {
+        if (failure.kind() != ProbeFailureKind.AUTH) {
             return false;
         }
         long now = moments.now().nanos();

@@ -10,9 +10,9 @@ import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.MySqlConnector;
 import dev.freno.server.net.MySqlFailure;
 import dev.freno.server.net.ServerLoginProvider;
-import dev.freno.server.stores.probe.BusySessions;
+import dev.freno.server.stores.probe.BusySessionAverage;
+import dev.freno.server.stores.probe.DatabaseSession;
 import dev.freno.server.stores.probe.ServerException;
-import dev.freno.server.stores.probe.ServerSession;
 import dev.freno.server.stores.probe.ServerSettings;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -84,7 +84,7 @@ public record MySqlSettings(
     public MetricDefaults metricDefaults(int metricIndex) {
         MetricQuery query = queries.get(metricIndex);
         if (query == MetricQuery.BuiltInQuery.BUSY) {
-            return BusySessions.METRIC;
+            return BusySessionAverage.METRIC;
         }
         return new MetricDefaults(
                 query.valueKind(),
@@ -108,7 +108,7 @@ public record MySqlSettings(
     }
 
     @Override
-    public Connector newConnector(Duration deadline, TimeSource moments) {
+    public DatabaseConnector newConnector(Duration deadline, TimeSource moments) {
         MySqlConnector login = new MySqlConnector(
                 new MySqlConnector.Account(user, password, SCHEMA, collation, tls),
                 logins,
@@ -141,9 +141,9 @@ public record MySqlSettings(
             Map<InstanceKey, AtomicLong> reconnectDelayNanos,
             boolean isPrimaryConfigured,
             TimeSource moments)
-            implements Connector {
+            implements DatabaseConnector {
         @Override
-        public ServerSession connect(InstanceKey server) throws ServerException {
+        public DatabaseSession connect(InstanceKey server) throws ServerException {
             MySqlFailure failure;
             try {
                 MySqlConnection connection = login.connect(server);
@@ -168,7 +168,7 @@ public record MySqlSettings(
                         server,
                         connection,
                         queries,
-                        new MySqlSession.SharedState(serverHeartbeats, gaps, filteredDomains, reconnectDelay),
+                        new MySqlSession.SharedSessionState(serverHeartbeats, gaps, filteredDomains, reconnectDelay),
                         isPrimaryConfigured,
                         moments);
             } catch (IOException unreachable) {
@@ -176,11 +176,11 @@ public record MySqlSettings(
             } catch (SQLException refused) {
                 failure = MySqlFailure.of(refused);
             }
-            throw new ServerException(failure.classifyError(), failure.why(), failure.retry());
+            throw new ServerException(failure.kind(), failure.why(), failure.retry());
         }
 
         @Override
-        public void inheritFrom(Connector before) {
+        public void inheritFrom(DatabaseConnector before) {
             if (before instanceof StoreConnector existing) {
                 heartbeats.putAll(existing.heartbeats);
             }

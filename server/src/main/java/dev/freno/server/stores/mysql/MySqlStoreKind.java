@@ -1,7 +1,7 @@
 package dev.freno.server.stores.mysql;
 
 import dev.freno.core.store.InstanceKey;
-import dev.freno.core.store.QuantityKind;
+import dev.freno.core.store.MetricUnitKind;
 import dev.freno.server.config.ConfigSection;
 import dev.freno.server.config.StoreKind;
 import dev.freno.server.config.StoreKind.DatabaseSettings;
@@ -72,8 +72,8 @@ public final class MySqlStoreKind implements StoreKind {
      * and any other metric inherits the store's query, which is usually the lag.
      */
     private static MetricQuery readConfiguredQuery(ConfigSection metric, @Nullable String name) {
-        MetricQuery query =
-                metric.parseValue("MetricQuery", MetricQuery.BuiltInQuery.USUAL_LAG, text -> MetricQuery.parse(text));
+        MetricQuery query = metric.parseStringValue(
+                "MetricQuery", MetricQuery.BuiltInQuery.USUAL_LAG, text -> MetricQuery.parse(text));
         if (name == null || metric.hasOwnValue("MetricQuery")) {
             return query;
         }
@@ -101,7 +101,7 @@ public final class MySqlStoreKind implements StoreKind {
             case MetricQuery.SelectQuery select -> new MetricQuery.SelectQuery(select.text(), true);
             case MetricQuery.HeartbeatQuery heartbeat -> heartbeat;
             case MetricQuery.BuiltInQuery _, MetricQuery.ShowQuery _ -> {
-                String why = query.valueKind() == QuantityKind.AGE ? "which is an age in any case" : "which may jump";
+                String why = query.valueKind() == MetricUnitKind.AGE ? "which is an age in any case" : "which may jump";
                 metric.reportWarning("MetricIsAge", "has no effect on '" + query.text() + "', " + why);
                 yield query;
             }

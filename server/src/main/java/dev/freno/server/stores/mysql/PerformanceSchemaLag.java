@@ -1,8 +1,8 @@
 package dev.freno.server.stores.mysql;
 
-import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Reading;
-import dev.freno.core.reading.Reading.Failure;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.MetricReading.Failure;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.MySqlFailure;
 import dev.freno.server.net.QueryResult;
@@ -76,7 +76,7 @@ final class PerformanceSchemaLag {
      * Reads a replica's lag from the performance schema. Returns a failure if the server lacks the replication tables,
      * whatever version it reports.
      */
-    static Reading queryLag(MySqlConnection connection, long atNanos) throws SQLException {
+    static MetricReading queryLag(MySqlConnection connection, long atNanos) throws SQLException {
         try {
             return computeLag(connection.query(SQL), atNanos);
         } catch (SQLException refused) {
@@ -84,7 +84,7 @@ final class PerformanceSchemaLag {
                 throw refused;
             }
             return new Failure(
-                    FailureKind.QUERY,
+                    ProbeFailureKind.QUERY,
                     "performance-schema-lag needs MySQL 8.0.1 or later, and this is " + connection.version()
                             + ": use lag or heartbeat:schema.table",
                     atNanos);
@@ -92,7 +92,7 @@ final class PerformanceSchemaLag {
     }
 
     /** Returns the lag in seconds of the worst replication channel, or a failure. */
-    static Reading computeLag(QueryResult channels, long atNanos) {
+    static MetricReading computeLag(QueryResult channels, long atNanos) {
         return ReplicationStatus.worstChannelLag(
                 channels,
                 "the performance schema shows no replication channel",
@@ -100,29 +100,30 @@ final class PerformanceSchemaLag {
                 atNanos);
     }
 
-    private Reading computeLag(long atNanos) {
+    private MetricReading computeLag(long atNanos) {
         String receiver = textColumn("receiver");
         String applier = textColumn("applier");
         if (!receiver.equals("ON") || !applier.equals("ON")) {
             return new Failure(
-                    FailureKind.REPLICATION_BROKEN,
+                    ProbeFailureKind.REPLICATION_BROKEN,
                     ReplicationStatus.describeBrokenChannel(
                             textColumn("channel"), receiver, applier, textColumn("error")),
                     atNanos);
         }
-        double seconds =
-                DoubleStream.concat(queueingAge(), unappliedAge()).max().orElse(0);
+        double seconds = DoubleStream.concat(queueingTransactionAge(), unappliedTransactionAge())
+                .max()
+                .orElse(0);
         return Double.isNaN(seconds)
                 ? QueryResultReader.parseFailure(
                         "a transaction is on its way, and its commit time is not known", atNanos)
-                : Reading.ofMeasurement(seconds, atNanos);
+                : MetricReading.ofMeasurement(seconds, atNanos);
     }
 
-    private DoubleStream queueingAge() {
+    private DoubleStream queueingTransactionAge() {
         return numberColumn("queueing") > 0 ? DoubleStream.of(ageInSeconds("queueing_age")) : DoubleStream.empty();
     }
 
-    private DoubleStream unappliedAge() {
+    private DoubleStream unappliedTransactionAge() {
         if (numberColumn("applying") > 0) {
             return DoubleStream.of(greaterKnownAge(ageInSeconds("scheduling_age"), ageInSeconds("applying_age")));
         }

@@ -1,7 +1,7 @@
 package dev.freno.server.stores.mysql;
 
-import dev.freno.core.position.Position;
-import dev.freno.core.reading.FailureKind;
+import dev.freno.core.position.ReplicationPosition;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
@@ -38,7 +38,7 @@ final class ReplicationReader {
     private final FilteredGtidDomains filteredDomains;
     private final boolean isPrimaryConfigured;
     private final TimeSource moments;
-    private final PositionCache positions = new PositionCache();
+    private final ParsedPositionCache positions = new ParsedPositionCache();
     private @Nullable ClusterKind cluster;
     private long clusterNanos;
 
@@ -51,7 +51,7 @@ final class ReplicationReader {
     private @Nullable ServerStatus state;
     private long fullStatusNanos;
     /** The query that reads only the server's position; null if each probe must read the full replication status. */
-    private @Nullable Query<Position> positionOnlyQuery;
+    private @Nullable Query<ReplicationPosition> positionOnlyQuery;
 
     /**
      * Creates the reader for one connection.
@@ -99,10 +99,10 @@ final class ReplicationReader {
     ServerStatus readStatus() throws SQLException {
         long now = moments.now().nanos();
         ServerStatus cached = state;
-        Query<Position> positionQuery = positionOnlyQuery;
+        Query<ReplicationPosition> positionQuery = positionOnlyQuery;
         if (cached != null && positionQuery != null && now - fullStatusNanos < FULL_STATUS_INTERVAL.toNanos()) {
-            Position latest = positionQuery.run();
-            Position before = cached.applied();
+            ReplicationPosition latest = positionQuery.run();
+            ReplicationPosition before = cached.applied();
             if (before != null
                     && latest.transactionsWrittenBy(dialect.serverId())
                             .equals(before.transactionsWrittenBy(dialect.serverId()))) {
@@ -133,7 +133,7 @@ final class ReplicationReader {
     }
 
     private ServerStatus readFullStatus() throws SQLException {
-        dialect.readId();
+        dialect.readServerId();
         String id = dialect.serverId();
         ReplicationStatus status;
         try {
@@ -141,9 +141,10 @@ final class ReplicationReader {
         } catch (SQLException refused) {
             // freno's account may not run SHOW REPLICA STATUS. If Primary is configured, the GTID position is enough,
             // and reading that needs no privilege.
-            Position applied = isPrimaryConfigured && MySqlFailure.of(refused).classifyError() == FailureKind.AUTH
-                    ? readGtidPosition()
-                    : null;
+            ReplicationPosition applied =
+                    isPrimaryConfigured && MySqlFailure.of(refused).kind() == ProbeFailureKind.AUTH
+                            ? readGtidPosition()
+                            : null;
             if (applied == null) {
                 throw refused;
             }
@@ -173,14 +174,14 @@ final class ReplicationReader {
     }
 
     /** Reads the server's GTID position, which needs no privilege; null if the server does not use GTIDs. */
-    private @Nullable Position readGtidPosition() throws SQLException {
+    private @Nullable ReplicationPosition readGtidPosition() throws SQLException {
         boolean isMariaDb = dialect.isMariaDb();
         if (!isMariaDb && !hasGtids()) {
             return null;
         }
         String sql = isMariaDb ? MARIADB_APPLIED : EXECUTED;
-        BiFunction<String, Boolean, Position> parser = isMariaDb ? MariaDbPosition::parse : GtidSet::parse;
-        Query<Position> positionQuery =
+        BiFunction<String, Boolean, ReplicationPosition> parser = isMariaDb ? MariaDbPosition::parse : GtidSet::parse;
+        Query<ReplicationPosition> positionQuery =
                 () -> positions.parseCached(connection.query(sql).firstRowText(0), false, parser);
         positionOnlyQuery = positionQuery;
         return positionQuery.run();
@@ -202,7 +203,7 @@ final class ReplicationReader {
                     null,
                     false,
                     status.delayNote(),
-                    FailureKind.REPLICATION_BROKEN,
+                    ProbeFailureKind.REPLICATION_BROKEN,
                     null,
                     null,
                     null);
@@ -214,7 +215,7 @@ final class ReplicationReader {
         if (text.isEmpty()) {
             return new ServerStatus(id, status.sources(), null, false, status.delayNote());
         }
-        BiFunction<String, Boolean, Position> parser =
+        BiFunction<String, Boolean, ReplicationPosition> parser =
                 filtersDomains ? MariaDbPosition::parsePreferringBinlog : MariaDbPosition::parse;
         MariaDbPosition applied = (MariaDbPosition) positions.parseCached(text, isByFile, parser);
         GtidDomains lacking = filteredDomains.recordReplica(
@@ -226,8 +227,9 @@ final class ReplicationReader {
                 moments.now().nanos());
         boolean isFiltered = !status.describeFilters().isEmpty();
         boolean isFilteredRelay = isFiltered
-                && !ServerDialect.isOff(connection.query(LOGS_REPLICATED).firstRowText(0));
-        Function<String, Position> toPosition = gtids -> {
+                && !ServerDialect.isVariableOff(
+                        connection.query(LOGS_REPLICATED).firstRowText(0));
+        Function<String, ReplicationPosition> toPosition = gtids -> {
             MariaDbPosition position = ((MariaDbPosition) positions.parseCached(gtids, isByFile, parser))
                     .withFilteredDomains(lacking)
                     .withTableFilter(isFiltered);
@@ -302,9 +304,9 @@ final class ReplicationReader {
     /** Reads a primary's write position and its {@code read_only} setting. */
     WritePosition readWritePosition() throws SQLException {
         if (clusterKind() == ClusterKind.GALERA) {
-            Position galera = GaleraNodeReader.readPosition(connection);
+            ReplicationPosition galera = GaleraNodeReader.readPosition(connection);
             String readOnly = connection.query("select @@global.read_only").firstRowText(0);
-            return new WritePosition(galera, galera == null || !ServerDialect.isOff(readOnly));
+            return new WritePosition(galera, galera == null || !ServerDialect.isVariableOff(readOnly));
         }
         boolean isMariaDb = dialect.isMariaDb();
         @Nullable Object[] variables = connection
@@ -314,9 +316,9 @@ final class ReplicationReader {
                                 : "select @@global.read_only, @@log_bin, @@global.gtid_executed, @@global.gtid_mode")
                 .rows()
                 .getFirst();
-        boolean isReadOnly = !ServerDialect.isOff(variables[0]);
+        boolean isReadOnly = !ServerDialect.isVariableOff(variables[0]);
         String gtids = String.valueOf(variables[2]);
-        if (ServerDialect.isOff(variables[1])) {
+        if (ServerDialect.isVariableOff(variables[1])) {
             return new WritePosition(null, isReadOnly);
         }
         if (isMariaDb) {
@@ -324,7 +326,7 @@ final class ReplicationReader {
             return new WritePosition(
                     lastSources.isEmpty() ? logged : logged.withWriterId(dialect.serverId()), isReadOnly);
         }
-        dialect.readId();
+        dialect.readServerId();
         if (!String.valueOf(variables[3]).startsWith("ON")) {
             return new WritePosition(dialect.readBinlogEnd(), isReadOnly);
         }

@@ -1,10 +1,10 @@
 package dev.freno.server.stores.mysql;
 
-import dev.freno.core.reading.FailureKind;
 import dev.freno.core.reading.KnownProblem;
-import dev.freno.core.reading.Reading;
-import dev.freno.core.reading.Reading.Failure;
-import dev.freno.core.reading.Reading.Value;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.MetricReading.Failure;
+import dev.freno.core.reading.MetricReading.Value;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.config.GroupSettings;
@@ -132,7 +132,7 @@ record ReplicationStatus(QueryResult table, @Nullable String host) {
             // Failover tools detach a replica by prefixing the source's host name with slashes. Remove the slashes,
             // because the replica still lags behind that source.
             String named = channel.columnText("Source_Host", "Master_Host").replaceFirst("^/+", "");
-            String address = host != null && GroupSettings.isLoopback(named) ? host : named;
+            String address = host != null && GroupSettings.isLoopbackAddress(named) ? host : named;
             String port = channel.columnText("Source_Port", "Master_Port");
             String uuid = channel.columnText("Source_UUID", "Master_UUID");
             String number = channel.columnText("Source_Server_Id", "Master_Server_Id");
@@ -212,14 +212,14 @@ record ReplicationStatus(QueryResult table, @Nullable String host) {
         for (String column : table.columns()) {
             String value = column.startsWith("Replicate_") ? columnText(column) : "";
             if (!value.isEmpty()) {
-                filters.add(column.toLowerCase(Locale.ROOT) + " " + truncate(value));
+                filters.add(column.toLowerCase(Locale.ROOT) + " " + truncateText(value));
             }
         }
         return String.join(", ", filters);
     }
 
     /** Returns the highest {@code Seconds_Behind_Source} of all channels, or a failure. */
-    Reading secondsBehindSource(long atNanos) {
+    MetricReading secondsBehindSource(long atNanos) {
         if (!isEmpty() && table.columnIndex("Seconds_Behind_Source", "Seconds_Behind_Master") < 0) {
             return QueryResultReader.parseFailure("the replication status has no column of seconds behind", atNanos);
         }
@@ -237,10 +237,10 @@ record ReplicationStatus(QueryResult table, @Nullable String host) {
      * @param none the failure message for a server without channels
      * @param lag reads the lag from one row
      */
-    static Reading worstChannelLag(
-            QueryResult channels, String none, Function<@Nullable Object[], Reading> lag, long atNanos) {
+    static MetricReading worstChannelLag(
+            QueryResult channels, String none, Function<@Nullable Object[], MetricReading> lag, long atNanos) {
         if (channels.rowCount() == 0) {
-            return new Failure(FailureKind.NOT_A_REPLICA, none, atNanos);
+            return new Failure(ProbeFailureKind.NOT_A_REPLICA, none, atNanos);
         }
         if (channels.rowCount() > channels.rows().size()) {
             return QueryResultReader.parseFailure(channels.rowCount() + " replication channels", atNanos);
@@ -259,7 +259,7 @@ record ReplicationStatus(QueryResult table, @Nullable String host) {
 
     /** Describes a broken channel: the states of its receiver and applier, and its last error. */
     static ReadingExplanation describeBrokenChannel(String channel, String receiver, String applier, String lastError) {
-        String shown = truncate(MySqlFailure.redactAccountNames(lastError));
+        String shown = truncateText(MySqlFailure.redactAccountNames(lastError));
         return new ReadingExplanation(
                 (channel.isEmpty() ? "" : "channel '" + channel + "': ") + "receiver running: " + receiver
                         + ", applier running: " + applier + (shown.isEmpty() ? "" : ", last error: " + shown),
@@ -272,7 +272,7 @@ record ReplicationStatus(QueryResult table, @Nullable String host) {
                 : error.contains(BINLOG_READ_ERROR) ? KnownProblem.LOG_GONE : KnownProblem.APPLIER_STOPPED;
     }
 
-    private static String truncate(String text) {
+    private static String truncateText(String text) {
         return text.length() <= MAX_SHOWN ? text : text.substring(0, MAX_SHOWN) + "…";
     }
 
@@ -364,10 +364,10 @@ record ReplicationStatus(QueryResult table, @Nullable String host) {
                     : null;
         }
 
-        Reading secondsBehindSource(long atNanos) {
+        MetricReading secondsBehindSource(long atNanos) {
             String behind = columnText("Seconds_Behind_Source", "Seconds_Behind_Master");
             return behind.isEmpty() || !areThreadsRunning()
-                    ? new Failure(FailureKind.REPLICATION_BROKEN, describeBrokenChannel(), atNanos)
+                    ? new Failure(ProbeFailureKind.REPLICATION_BROKEN, describeBrokenChannel(), atNanos)
                     : QueryResultReader.readNumber(behind, atNanos);
         }
     }

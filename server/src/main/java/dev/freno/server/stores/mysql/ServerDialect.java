@@ -1,6 +1,6 @@
 package dev.freno.server.stores.mysql;
 
-import dev.freno.core.reading.FailureKind;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.MySqlFailure;
@@ -94,20 +94,20 @@ final class ServerDialect {
         statusStatementIndex = 0;
     }
 
-    /** Returns MariaDB's {@code server_id} or MySQL's {@code server_uuid}; empty until {@link #readId} has read it. */
+    /** Returns MariaDB's {@code server_id} or MySQL's {@code server_uuid}; empty until {@link #readServerId} has read it. */
     String serverId() {
         return id;
     }
 
     /**
      * Returns the server's {@code @@hostname:@@port}, which distinguishes servers with the same {@code server_id} or a
-     * cloned {@code server_uuid}. Empty until {@link #readId} has been called.
+     * cloned {@code server_uuid}. Empty until {@link #readServerId} has been called.
      */
     String hostAndPort() {
         return machine;
     }
 
-    void readId() throws SQLException {
+    void readServerId() throws SQLException {
         if (id.isEmpty()) {
             QueryResult identity = connection.query(isMariaDb ? MARIADB_ID : MYSQL_ID);
             machine = identity.firstRowText(1);
@@ -129,7 +129,7 @@ final class ServerDialect {
                 switchDialect(!isMariaDb);
             } catch (SQLException refused) {
                 boolean mayBeRds = isMariaDb
-                        && MySqlFailure.of(refused).classifyError() == FailureKind.AUTH
+                        && MySqlFailure.of(refused).kind() == ProbeFailureKind.AUTH
                         && statusStatementIndex < statusStatements.size();
                 if (mayBeRds && isRds()) {
                     statusStatementIndex = statusStatements.size();
@@ -169,7 +169,7 @@ final class ServerDialect {
     }
 
     /** Returns whether a server variable's value is {@code 0} or {@code OFF}. */
-    static boolean isOff(@Nullable Object value) {
+    static boolean isVariableOff(@Nullable Object value) {
         return "0".equals(value) || "OFF".equals(value);
     }
 }

@@ -1,7 +1,7 @@
 package dev.freno.server.stores.postgresql;
 
-import dev.freno.core.reading.FailureKind;
 import dev.freno.core.reading.KnownProblem;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
@@ -76,7 +76,7 @@ final class PostgresLogin {
             return connect(server, login, login.tls(), true);
         } catch (IOException unusableFile) {
             throw new ServerException(
-                    FailureKind.AUTH, String.valueOf(unusableFile.getMessage()), ReconnectPolicy.LATER);
+                    ProbeFailureKind.AUTH, String.valueOf(unusableFile.getMessage()), ReconnectPolicy.LATER);
         }
     }
 
@@ -144,7 +144,7 @@ final class PostgresLogin {
         }
 
         @Override
-        protected boolean isTooLarge(byte[] bytes, int offset, int count) throws IOException {
+        protected boolean isPacketTooLarge(byte[] bytes, int offset, int count) throws IOException {
             if (!hasCheckedFirstByte && count > 0 && expectedFirstBytes.indexOf(bytes[offset]) < 0) {
                 throw new ConnectException("no PostgreSQL server answers there, but another program");
             }
@@ -235,46 +235,46 @@ final class PostgresLogin {
         String detail = text.length() <= MAX_DETAIL ? text : text.substring(0, MAX_DETAIL) + "…";
         if (SqlConnection.findCause(error, SSLException.class) != null) {
             return new ServerException(
-                    FailureKind.AUTH,
+                    ProbeFailureKind.AUTH,
                     new ReadingExplanation("TLS failed: " + detail, KnownProblem.BAD_CERTIFICATE),
                     ReconnectPolicy.LATER);
         }
         ConnectException wrongProtocol = SqlConnection.findCause(error, ConnectException.class);
         if (wrongProtocol != null) {
             return new ServerException(
-                    FailureKind.CONNECT, String.valueOf(wrongProtocol.getMessage()), ReconnectPolicy.SLOWLY);
+                    ProbeFailureKind.CONNECT, String.valueOf(wrongProtocol.getMessage()), ReconnectPolicy.SLOWLY);
         }
         SocketTimeoutException timedOut = SqlConnection.findCause(error, SocketTimeoutException.class);
         if (timedOut != null) {
             return new ServerException(
-                    FailureKind.TIMEOUT, String.valueOf(timedOut.getMessage()), ReconnectPolicy.SOON);
+                    ProbeFailureKind.TIMEOUT, String.valueOf(timedOut.getMessage()), ReconnectPolicy.SOON);
         }
         String state = String.valueOf(error.getSQLState());
         return switch (state) {
             // These SQL states mean: wrong password, login not authorised, no such database, insufficient privilege.
             case "28P01", "28000", "3D000", "42501" ->
                 new ServerException(
-                        FailureKind.AUTH,
+                        ProbeFailureKind.AUTH,
                         new ReadingExplanation(detail, loginFailureCause(state, detail)),
                         ReconnectPolicy.LATER);
             // The query was cancelled, usually by the statement_timeout that freno set at login.
-            case "57014" -> new ServerException(FailureKind.TIMEOUT, MySqlFailure.STOPPED, ReconnectPolicy.SOON);
+            case "57014" -> new ServerException(ProbeFailureKind.TIMEOUT, MySqlFailure.STOPPED, ReconnectPolicy.SOON);
             case "53300" ->
                 new ServerException(
-                        FailureKind.AUTH,
+                        ProbeFailureKind.AUTH,
                         new ReadingExplanation(
                                 "it has no connection left for freno: " + detail, KnownProblem.NO_CONNECTION_LEFT),
                         ReconnectPolicy.SLOWLY);
             // The server is starting up or shutting down, and accepts no connections. Recovery can last for hours, and
             // the server logs each attempt, so retry slowly.
-            case "57P03" -> new ServerException(FailureKind.QUERY, detail, ReconnectPolicy.SLOWLY);
+            case "57P03" -> new ServerException(ProbeFailureKind.QUERY, detail, ReconnectPolicy.SLOWLY);
             default ->
                 detail.contains("requireAuth")
                         ? new ServerException(
-                                FailureKind.LOGIN_METHOD,
+                                ProbeFailureKind.LOGIN_METHOD,
                                 "the server asks for the password in clear, which it gets only with TLS of the mode verify-full",
                                 ReconnectPolicy.LATER)
-                        : new ServerException(FailureKind.QUERY, detail, ReconnectPolicy.SOON);
+                        : new ServerException(ProbeFailureKind.QUERY, detail, ReconnectPolicy.SOON);
         };
     }
 

@@ -1,14 +1,14 @@
 package dev.freno.server.stores.postgresql;
 
-import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Reading;
-import dev.freno.core.reading.Reading.Failure;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.MetricReading.Failure;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.net.QueryResult;
 import dev.freno.server.net.SqlConnection;
-import dev.freno.server.stores.postgresql.PostgresQuery.BuiltInMetric;
-import dev.freno.server.stores.probe.BusySessions;
+import dev.freno.server.stores.postgresql.PostgresMetricQuery.BuiltInMetric;
+import dev.freno.server.stores.probe.BusySessionAverage;
 import dev.freno.server.stores.probe.QueryResultReader;
 import dev.freno.server.stores.probe.ServerException;
 import dev.freno.server.stores.probe.SqlSession;
@@ -46,11 +46,11 @@ final class PostgresSession extends SqlSession {
             """;
 
     private final SqlConnection connection;
-    private final List<PostgresQuery> queries;
-    private final Function<String, WalConsumers> consumersOfCluster;
+    private final List<PostgresMetricQuery> queries;
+    private final Function<String, WalConsumerMonitor> consumersOfCluster;
     private final WalStatusReader walStatus;
     private final RoleWritesReader roles = new RoleWritesReader();
-    private final BusySessions busy = new BusySessions();
+    private final BusySessionAverage busy = new BusySessionAverage();
 
     /**
      * @param consumersOfCluster returns the state of the slots and standbys of the cluster with a given system identifier.
@@ -58,8 +58,8 @@ final class PostgresSession extends SqlSession {
      */
     PostgresSession(
             SqlConnection connection,
-            List<PostgresQuery> queries,
-            Function<String, WalConsumers> consumersOfCluster,
+            List<PostgresMetricQuery> queries,
+            Function<String, WalConsumerMonitor> consumersOfCluster,
             TimeSource moments) {
         super(connection);
         this.connection = connection;
@@ -69,16 +69,16 @@ final class PostgresSession extends SqlSession {
     }
 
     @Override
-    public Reading readMetric(int metric, long askedNanos) throws ServerException {
+    public MetricReading readMetric(int metric, long askedNanos) throws ServerException {
         return runMetricQuery(
                 () -> switch (queries.get(metric)) {
-                    case PostgresQuery.CustomSelect select -> queryNumber(select.text(), askedNanos);
+                    case PostgresMetricQuery.CustomSelect select -> queryNumber(select.text(), askedNanos);
                     case BuiltInMetric.LAG ->
                         queryNumber(walStatus.isAurora() ? AuroraStatusReader.LAG : SELF_REPORTED_LAG, askedNanos);
                     // Aurora's shared storage applies the WAL, so readers have no replay backlog.
                     case BuiltInMetric.UNREPLAYED ->
                         queryNumber(walStatus.isAurora() ? "select 0" : SELF_REPORTED_LAG, askedNanos);
-                    case PostgresQuery.StandbysOfOnlyHost _ ->
+                    case PostgresMetricQuery.SingleHostStandbysQuery _ ->
                         throw new IllegalArgumentException("not a metric of a server");
                     case BuiltInMetric.BUSY -> toBusySessionsReading(connection.query(BUSY), askedNanos);
                     case BuiltInMetric.SLOTS,
@@ -91,14 +91,14 @@ final class PostgresSession extends SqlSession {
                 failure -> failure.toFailedReading(askedNanos));
     }
 
-    private Reading queryNumber(String sql, long askedNanos) throws SQLException {
+    private MetricReading queryNumber(String sql, long askedNanos) throws SQLException {
         return QueryResultReader.readSingleNumber(connection.query(sql), askedNanos);
     }
 
-    private Reading toBusySessionsReading(QueryResult answer, long askedNanos) {
+    private MetricReading toBusySessionsReading(QueryResult answer, long askedNanos) {
         return answer.rowCount() == 0
                 ? new Failure(
-                        FailureKind.AUTH,
+                        ProbeFailureKind.AUTH,
                         "the account may not see what other sessions do: grant pg_monitor to it",
                         askedNanos)
                 : busy.addSample(answer, askedNanos);
@@ -113,10 +113,10 @@ final class PostgresSession extends SqlSession {
             // On Aurora, the storage layer handles WAL archiving and replication, so there is nothing to measure.
             return Map.of();
         }
-        WalConsumers followers = consumersOfCluster.apply(walStatus.systemIdentifier());
+        WalConsumerMonitor followers = consumersOfCluster.apply(walStatus.systemIdentifier());
         return runMetricQuery(
                 () -> switch (named) {
-                    case SLOTS -> followers.readSlots(connection, askedNanos);
+                    case SLOTS -> followers.readReplicationSlots(connection, askedNanos);
                     case ARCHIVER -> followers.readArchiveBacklog(connection, askedNanos);
                     case SNAPSHOT -> followers.readOldestSnapshot(connection, askedNanos);
                     case STANDBYS ->

@@ -6,9 +6,9 @@ import dev.freno.server.config.Secret;
 import dev.freno.server.config.StoreKind.MetricDefaults;
 import dev.freno.server.config.TlsSettings;
 import dev.freno.server.net.ServerLoginProvider;
-import dev.freno.server.stores.postgresql.PostgresQuery.BuiltInMetric;
+import dev.freno.server.stores.postgresql.PostgresMetricQuery.BuiltInMetric;
+import dev.freno.server.stores.probe.DatabaseSession;
 import dev.freno.server.stores.probe.ServerException;
-import dev.freno.server.stores.probe.ServerSession;
 import dev.freno.server.stores.probe.ServerSettings;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,7 +32,7 @@ record PostgresSettings(
         TlsSettings tls,
         double slotBytes,
         double lag,
-        List<PostgresQuery> queries,
+        List<PostgresMetricQuery> queries,
         @Nullable ServerLoginProvider logins)
         implements ServerSettings {
     PostgresSettings {
@@ -46,7 +46,7 @@ record PostgresSettings(
             TlsSettings tls,
             double slotBytes,
             double lag,
-            List<PostgresQuery> queries) {
+            List<PostgresMetricQuery> queries) {
         this(user, password, database, tls, slotBytes, lag, queries, null);
     }
 
@@ -75,7 +75,7 @@ record PostgresSettings(
     }
 
     @Override
-    public Connector newConnector(Duration deadline, TimeSource moments) {
+    public DatabaseConnector newConnector(Duration deadline, TimeSource moments) {
         return new StoreConnector(
                 new PostgresLogin(this, deadline, moments), queries, slotBytes, new ConcurrentHashMap<>(), moments);
     }
@@ -83,34 +83,34 @@ record PostgresSettings(
     /**
      * Connects to the servers of one PostgreSQL store.
      *
-     * @param consumersOfCluster the state of each cluster's slots and standbys, by system identifier. It is kept across
+     * @param consumersByCluster the state of each cluster's slots and standbys, by system identifier. It is kept across
      *     connections, failovers and reloads
      */
     record StoreConnector(
             PostgresLogin login,
-            List<PostgresQuery> queries,
+            List<PostgresMetricQuery> queries,
             double slotBytes,
-            ConcurrentMap<String, WalConsumers> consumersOfCluster,
+            ConcurrentMap<String, WalConsumerMonitor> consumersByCluster,
             TimeSource moments)
-            implements Connector {
-        WalConsumers consumersOfCluster(String cluster) {
-            return consumersOfCluster.computeIfAbsent(cluster, first -> new WalConsumers(slotBytes, moments));
+            implements DatabaseConnector {
+        WalConsumerMonitor walConsumersOfCluster(String cluster) {
+            return consumersByCluster.computeIfAbsent(cluster, first -> new WalConsumerMonitor(slotBytes, moments));
         }
 
         @Override
-        public ServerSession connect(InstanceKey server) throws ServerException {
+        public DatabaseSession connect(InstanceKey server) throws ServerException {
             return new PostgresSession(
                     login.connect(server),
                     queries.stream().map(query -> query.forServer(server)).toList(),
-                    this::consumersOfCluster,
+                    this::walConsumersOfCluster,
                     moments);
         }
 
         @Override
-        public void inheritFrom(Connector before) {
+        public void inheritFrom(DatabaseConnector before) {
             if (before instanceof StoreConnector previous) {
-                previous.consumersOfCluster.forEach(
-                        (cluster, state) -> consumersOfCluster(cluster).inheritFrom(state));
+                previous.consumersByCluster.forEach(
+                        (cluster, state) -> walConsumersOfCluster(cluster).inheritStateFrom(state));
             }
         }
     }

@@ -6,7 +6,7 @@ import dev.freno.server.config.ConfigSection;
 import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.config.StoreKind;
 import dev.freno.server.config.TlsSettings;
-import dev.freno.server.stores.postgresql.PostgresQuery.BuiltInMetric;
+import dev.freno.server.stores.postgresql.PostgresMetricQuery.BuiltInMetric;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -84,7 +84,7 @@ public final class PostgresStoreKind implements StoreKind {
      * {@code Watch}, which is how the manual configures a primary that freno cannot log in to.
      */
     private static boolean needsStandbysMetric(Map<String, ConfigSection> metrics) {
-        Map<String, PostgresQuery> queries = new LinkedHashMap<>();
+        Map<String, PostgresMetricQuery> queries = new LinkedHashMap<>();
         metrics.forEach((name, metric) -> queries.put(name, readMetricQuery(name, metric)));
         boolean needsPrimary = Stream.of(BuiltInMetric.SLOTS, BuiltInMetric.ARCHIVER)
                 .anyMatch(builtIn -> !Objects.requireNonNull(metrics.get(builtIn.configName()))
@@ -101,16 +101,16 @@ public final class PostgresStoreKind implements StoreKind {
     /**
      * Returns a metric's query, and recognises the {@code standbys} metric that is added to a store with a single host.
      */
-    private PostgresQuery readMetricQuery(ConfigSection store, String name, ConfigSection metric) {
+    private PostgresMetricQuery readMetricQuery(ConfigSection store, String name, ConfigSection metric) {
         boolean isAdded = name.equals(BuiltInMetric.STANDBYS.configName())
                 && !store.namedSubsections("Metrics", store, null).containsKey(name);
         InstanceKey host = isAdded ? findOnlyHost(store) : null;
-        return host == null ? readMetricQuery(name, metric) : new PostgresQuery.StandbysOfOnlyHost(host);
+        return host == null ? readMetricQuery(name, metric) : new PostgresMetricQuery.SingleHostStandbysQuery(host);
     }
 
     @Override
     public DatabaseSettings readSettings(ConfigSection store, Map<String, ConfigSection> metrics) {
-        List<PostgresQuery> queries = new ArrayList<>();
+        List<PostgresMetricQuery> queries = new ArrayList<>();
         metrics.forEach((name, metric) -> queries.add(readMetricQuery(store, name, metric)));
         for (String source : List.of("ProxySQLSettings", "VitessSettings")) {
             if (store.hasOwnValue(source)
@@ -133,14 +133,14 @@ public final class PostgresStoreKind implements StoreKind {
     }
 
     /** Returns a metric's query. A {@code MetricQuery} at the store's level applies only to the first metric. */
-    private static PostgresQuery readMetricQuery(String name, ConfigSection metric) {
+    private static PostgresMetricQuery readMetricQuery(String name, ConfigSection metric) {
         boolean isFirst = name.equals(BuiltInMetric.LAG.configName()) || name.equals(MetricSpec.DEFAULT_NAME);
         boolean isAge = metric.readBoolean("MetricIsAge");
         if (isFirst || metric.hasOwnValue("MetricQuery")) {
-            return metric.parseValue(
+            return metric.parseStringValue(
                     "MetricQuery",
                     BuiltInMetric.LAG,
-                    text -> text.isEmpty() ? BuiltInMetric.LAG : PostgresQuery.parse(text, isAge));
+                    text -> text.isEmpty() ? BuiltInMetric.LAG : PostgresMetricQuery.parse(text, isAge));
         }
         for (BuiltInMetric named : BuiltInMetric.values()) {
             if (name.equals(named.configName())) {

@@ -2,10 +2,10 @@ package dev.freno.server.stores.postgresql;
 
 import dev.freno.server.net.QueryResult;
 import dev.freno.server.net.SqlConnection;
-import dev.freno.server.stores.probe.ServerSession.AccountStatistics;
-import dev.freno.server.stores.probe.ServerSession.StatisticsUnavailable;
-import dev.freno.server.stores.probe.ServerSession.WritesByAccount;
-import dev.freno.server.stores.report.WriterStatistics.Unit;
+import dev.freno.server.stores.probe.DatabaseSession.AccountStatistics;
+import dev.freno.server.stores.probe.DatabaseSession.StatisticsUnavailable;
+import dev.freno.server.stores.probe.DatabaseSession.WritesByAccount;
+import dev.freno.server.stores.report.WriterStatistics.WriteUnit;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
@@ -51,7 +51,7 @@ final class RoleWritesReader {
             byRole.remove(String.valueOf(server[4]));
             return result.rowCount() > WritesByAccount.MAX_ACCOUNTS
                     ? tooManyRolesResult()
-                    : new WritesByAccount(Unit.BYTES, started, byRole, log);
+                    : new WritesByAccount(WriteUnit.BYTES, started, byRole, log);
         }
         if (Integer.parseInt(String.valueOf(server[2])) < MIN_VERSION_WITH_SESSION_STATS) {
             return new StatisticsUnavailable(
@@ -71,7 +71,7 @@ final class RoleWritesReader {
         }
         sessions = latest;
         written.remove(String.valueOf(server[4]));
-        return new WritesByAccount(Unit.BYTES, started, written, log);
+        return new WritesByAccount(WriteUnit.BYTES, started, written, log);
     }
 
     private static StatisticsUnavailable tooManyRolesResult() {

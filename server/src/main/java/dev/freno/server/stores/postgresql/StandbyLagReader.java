@@ -1,16 +1,16 @@
 package dev.freno.server.stores.postgresql;
 
 import dev.freno.core.position.PositionHistory;
-import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Reading;
-import dev.freno.core.reading.Reading.Failure;
-import dev.freno.core.reading.Reading.Value;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.MetricReading.Failure;
+import dev.freno.core.reading.MetricReading.Value;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.net.QueryResult;
 import dev.freno.server.net.SqlConnection;
-import dev.freno.server.stores.probe.ServerSession.ConsumerReading;
+import dev.freno.server.stores.probe.DatabaseSession.ConsumerReading;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -100,10 +100,10 @@ final class StandbyLagReader {
         this.moments = moments;
     }
 
-    synchronized void inheritFrom(StandbyLagReader before) {
+    synchronized void inheritStateFrom(StandbyLagReader before) {
         synchronized (before) {
             connectedNanos.putAll(before.connectedNanos);
-            senders.inheritFrom(before.senders);
+            senders.inheritStateFrom(before.senders);
             // Copy the recorded WAL positions of the primary instead of sharing them, because the old store instance
             // keeps updating them until the configuration reload has finished.
             clock = before.clock.copy();
@@ -148,11 +148,11 @@ final class StandbyLagReader {
                 String why = "the account may not see how far the standbys are behind: GRANT pg_monitor to it";
                 return Map.of(
                         new InstanceKey("standbys", InstanceKey.NO_PORT),
-                        new ConsumerReading(new Failure(FailureKind.AUTH, why, askedNanos), false));
+                        new ConsumerReading(new Failure(ProbeFailureKind.AUTH, why, askedNanos), false));
             }
             InstanceKey name = standbyName(standby[0], standby[1]);
             connected.add(new WalSenderTracker.WalSender(name, String.valueOf(standby[5]), String.valueOf(standby[6])));
-            Reading lag = computeLag(
+            MetricReading lag = computeLag(
                     walPosition(effectiveReplayLsn(parseLong(standby[2]), parseLong(standby[4]), written)), askedNanos);
             // If several standbys have the same name, the worst lag counts.
             lags.merge(
@@ -162,8 +162,8 @@ final class StandbyLagReader {
         }
         Set<InstanceKey> present = new HashSet<>();
         senders.countStandbys(connected, askedNanos)
-                .forEach((name, count) ->
-                        LongStream.rangeClosed(1, count).forEach(number -> present.add(numberedName(name, number))));
+                .forEach((name, count) -> LongStream.rangeClosed(1, count)
+                        .forEach(number -> present.add(numberedStandbyName(name, number))));
         present.forEach(name -> connectedNanos.put(name, askedNanos));
         if (disconnectPolicy == DisconnectPolicy.HOLDS_FOR_A_WHILE) {
             connectedNanos.values().removeIf(last -> askedNanos - last > DISCONNECT_RETENTION.toNanos());
@@ -180,17 +180,17 @@ final class StandbyLagReader {
      * Numbers the standbys that share a name, so that a missing one can be reported: {@code standby.db},
      * {@code standby.db.no2}.
      */
-    private static InstanceKey numberedName(InstanceKey name, long number) {
+    private static InstanceKey numberedStandbyName(InstanceKey name, long number) {
         return number == 1 ? name : new InstanceKey(name.host() + ".no" + number, InstanceKey.NO_PORT);
     }
 
     /** Reduces by one the number of standbys with this name that are expected in {@code pg_stat_replication}. */
     private void forgetOneStandby(InstanceKey name) {
         long last = 1;
-        while (connectedNanos.containsKey(numberedName(name, last + 1))) {
+        while (connectedNanos.containsKey(numberedStandbyName(name, last + 1))) {
             last++;
         }
-        connectedNanos.remove(numberedName(name, last));
+        connectedNanos.remove(numberedStandbyName(name, last));
     }
 
     /**
@@ -235,14 +235,15 @@ final class StandbyLagReader {
      * Returns a standby's lag in seconds. Returns a failure if the standby has not reached the oldest LSN that freno
      * has sampled on the primary, because the lag then has no upper bound.
      */
-    private Reading computeLag(WalPosition replayed, long askedNanos) {
+    private MetricReading computeLag(WalPosition replayed, long askedNanos) {
         OptionalLong completeNanos = clock.appliedUntilNanos(replayed);
         return completeNanos.isPresent()
                 ? new Value(Math.max(0, (askedNanos - completeNanos.getAsLong()) / NANOS_PER_SECOND), askedNanos)
                 : new Failure(
-                        FailureKind.NOT_CAUGHT_UP,
+                        ProbeFailureKind.NOT_CAUGHT_UP,
                         "it still lacks what the primary had written when freno first asked, "
-                                + WalConsumers.formatDuration((askedNanos - clock.oldestNanos()) / NANOS_PER_SECOND)
+                                + WalConsumerMonitor.formatDuration(
+                                        (askedNanos - clock.oldestNanos()) / NANOS_PER_SECOND)
                                 + " ago",
                         askedNanos);
     }
@@ -250,10 +251,10 @@ final class StandbyLagReader {
     private ConsumerReading disconnectedStandbyReading(
             long lastNanos, long askedNanos, DisconnectPolicy disconnectPolicy) {
         double seconds = (askedNanos - lastNanos) / NANOS_PER_SECOND;
-        String since = "has not been connected to the primary for " + WalConsumers.formatDuration(seconds);
+        String since = "has not been connected to the primary for " + WalConsumerMonitor.formatDuration(seconds);
         if (disconnectPolicy == DisconnectPolicy.HOLDS_UNTIL_SKIPPED) {
             String why = since + ", and holds jobs until it is back or skipped";
-            return new ConsumerReading(new Failure(FailureKind.REPLICATION_BROKEN, why, askedNanos), false);
+            return new ConsumerReading(new Failure(ProbeFailureKind.REPLICATION_BROKEN, why, askedNanos), false);
         }
         if (seconds >= DISCONNECT_GRACE.toSeconds()) {
             return new ConsumerReading(
@@ -261,7 +262,7 @@ final class StandbyLagReader {
                     true);
         }
         String why = since + ", and can hold jobs until "
-                + WalConsumers.formatMinuteAfter(DISCONNECT_GRACE.toSeconds() - seconds, moments);
-        return new ConsumerReading(new Failure(FailureKind.REPLICATION_BROKEN, why, askedNanos), false);
+                + WalConsumerMonitor.formatMinuteAfter(DISCONNECT_GRACE.toSeconds() - seconds, moments);
+        return new ConsumerReading(new Failure(ProbeFailureKind.REPLICATION_BROKEN, why, askedNanos), false);
     }
 }

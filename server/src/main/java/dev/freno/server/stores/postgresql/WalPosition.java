@@ -1,6 +1,6 @@
 package dev.freno.server.stores.postgresql;
 
-import dev.freno.core.position.Position;
+import dev.freno.core.position.ReplicationPosition;
 import dev.freno.core.reading.KnownProblem;
 import org.jspecify.annotations.Nullable;
 
@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * @param timeline the timeline id, which each promotion increases
  * @param lsn the log sequence number, in bytes
  */
-public record WalPosition(String cluster, long timeline, long lsn) implements Position {
+public record WalPosition(String cluster, long timeline, long lsn) implements ReplicationPosition {
     @Override
-    public boolean contains(Position other) {
+    public boolean contains(ReplicationPosition other) {
         return other instanceof WalPosition primary
                 && isComparableWith(primary)
                 && timeline >= primary.timeline
@@ -21,12 +21,12 @@ public record WalPosition(String cluster, long timeline, long lsn) implements Po
     }
 
     @Override
-    public boolean isComparableWith(Position other) {
+    public boolean isComparableWith(ReplicationPosition other) {
         return other instanceof WalPosition primary && cluster.equals(primary.cluster);
     }
 
     @Override
-    public double missingBytes(Position other) {
+    public double missingBytes(ReplicationPosition other) {
         return other instanceof WalPosition primary && isComparableWith(primary) && timeline >= primary.timeline
                 ? Math.max(0, primary.lsn - lsn)
                 : Double.NaN;
@@ -38,7 +38,7 @@ public record WalPosition(String cluster, long timeline, long lsn) implements Po
     }
 
     @Override
-    public @Nullable String describeGap(Position other) {
+    public @Nullable String describeGap(ReplicationPosition other) {
         return other instanceof WalPosition primary && timeline < primary.timeline
                 ? "it is still on timeline " + timeline + ", and its primary on " + primary.timeline
                 : null;

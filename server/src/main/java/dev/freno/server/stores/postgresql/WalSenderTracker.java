@@ -46,7 +46,7 @@ final class WalSenderTracker {
     /**
      * Copies the recorded state of the WAL senders ({@code pg_stat_replication}) from before a configuration reload.
      */
-    void inheritFrom(WalSenderTracker before) {
+    void inheritStateFrom(WalSenderTracker before) {
         byPid = before.byPid;
     }
 }

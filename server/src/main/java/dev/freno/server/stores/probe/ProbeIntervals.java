@@ -3,7 +3,7 @@ package dev.freno.server.stores.probe;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.server.config.StoreConfig;
-import dev.freno.server.stores.check.FreshReadings;
+import dev.freno.server.stores.check.OnDemandProbing;
 import java.time.Duration;
 
 /** Computes the intervals at which a store's servers are probed. Guarded by the store's lock. */
@@ -25,7 +25,7 @@ public final class ProbeIntervals {
     private static final double NANOS_PER_SECOND = 1e9;
 
     private final StoreConfig config;
-    private final FreshReadings demand;
+    private final OnDemandProbing demand;
     private final ProbeThreads threads;
     private final Duration followerInterval;
 
@@ -41,7 +41,7 @@ public final class ProbeIntervals {
      * @param demand the thresholds and the activity of recent checks
      * @param followerInterval the shortest time between two probes while this node is not the leader
      */
-    public ProbeIntervals(StoreConfig config, FreshReadings demand, ProbeThreads threads, Duration followerInterval) {
+    public ProbeIntervals(StoreConfig config, OnDemandProbing demand, ProbeThreads threads, Duration followerInterval) {
         this.config = config;
         this.demand = demand;
         this.threads = threads;
@@ -64,7 +64,7 @@ public final class ProbeIntervals {
      * Returns to the normal probe rate if a client has checked a store that was probed slowly for lack of checks.
      * Returns whether the rate has changed.
      */
-    public boolean wakeIfChecked() {
+    public boolean endDormancyIfChecked() {
         boolean wakesUp = isDormantRate && !demand.isDormant();
         isDormantRate &= !wakesUp;
         return wakesUp;
@@ -76,11 +76,11 @@ public final class ProbeIntervals {
      */
     public Duration baseInterval() {
         Duration usual = config.probe().interval();
-        Duration awake = isLeader ? usual : longerOf(usual, followerInterval);
-        return demand.isDormant() ? longerOf(awake, config.probe().dormantInterval()) : awake;
+        Duration awake = isLeader ? usual : longerInterval(usual, followerInterval);
+        return demand.isDormant() ? longerInterval(awake, config.probe().dormantInterval()) : awake;
     }
 
-    private static Duration longerOf(Duration one, Duration other) {
+    private static Duration longerInterval(Duration one, Duration other) {
         return one.compareTo(other) >= 0 ? one : other;
     }
 
@@ -88,7 +88,8 @@ public final class ProbeIntervals {
     public long metricIntervalNanos(int metric, long nowNanos) {
         // A bulk job that paces itself by the store's load (lag relative to threshold) needs fresh values. So ignore
         // the minimum pause between lag probes meanwhile; reading a replication position is cheap.
-        boolean skipsMinimumPause = ServerSettings.isLagByPosition(config, metric) && demand.isLoadRequested(nowNanos);
+        boolean skipsMinimumPause =
+                ServerSettings.measuresLagByPosition(config, metric) && demand.isLoadRequested(nowNanos);
         long pause = skipsMinimumPause
                 ? 0
                 : ServerSettings.of(config).minProbeInterval(metric).toNanos();
@@ -110,11 +111,11 @@ public final class ProbeIntervals {
         double lowest = demand.lowestThreshold(nowNanos);
         boolean needsTrend = demand.isLoadRequested(nowNanos);
         StoreSpec.RecoveryPeriod recovery = config.spec().policy().recovery();
-        if (recovery != null && config.spec().metrics().getFirst().isAgeOfLastWrite()) {
+        if (recovery != null && config.spec().metrics().getFirst().measuresAgeOfLastWrite()) {
             lowest = Math.min(lowest, recovery.threshold());
         }
         for (MetricSpec metric : config.databaseMetrics()) {
-            lowest = Math.min(lowest, metric.isAgeOfLastWrite() ? metric.threshold() : Double.POSITIVE_INFINITY);
+            lowest = Math.min(lowest, metric.measuresAgeOfLastWrite() ? metric.threshold() : Double.POSITIVE_INFINITY);
             needsTrend |= metric.foresight();
         }
         long usual = config.probe().interval().toNanos();

@@ -1,12 +1,12 @@
 package dev.freno.server.stores.probe;
 
-import dev.freno.core.reading.FailureKind;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.net.LimitedDatabaseSocket;
 import dev.freno.server.net.LoginQueue;
 import dev.freno.server.net.ReconnectPolicy;
-import dev.freno.server.stores.probe.ProbeRequest.Subject;
+import dev.freno.server.stores.probe.ProbeRequest.ProbeSubject;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -43,7 +43,7 @@ public final class ProbeLoop implements Runnable {
 
     private final InstanceKey server;
     private final ProbeListener store;
-    private final ServerSettings.Connector connector;
+    private final ServerSettings.DatabaseConnector connector;
     private final ProbeThreads threads;
     private final TimeSource moments;
     private final Backoff backoff;
@@ -53,12 +53,12 @@ public final class ProbeLoop implements Runnable {
     private volatile boolean isHighPriority;
     private volatile @Nullable Thread thread;
 
-    private @Nullable ServerSession session;
+    private @Nullable DatabaseSession session;
     /**
      * The previous database session, if it broke. The server may still be running that session's query, which is then
      * killed on reconnect.
      */
-    private @Nullable ServerSession brokenSession;
+    private @Nullable DatabaseSession brokenSession;
     /** When the probe loop last opened a connection to its database server. */
     private long connectedNanos;
     /** Whether the current database connection has completed one full round of the probes that were due. */
@@ -94,7 +94,7 @@ public final class ProbeLoop implements Runnable {
     public ProbeLoop(
             InstanceKey server,
             ProbeListener store,
-            ServerSettings.Connector connector,
+            ServerSettings.DatabaseConnector connector,
             ProbeThreads threads,
             TimeSource moments,
             Backoff backoff) {
@@ -119,12 +119,12 @@ public final class ProbeLoop implements Runnable {
                 threads.start(Thread.currentThread().getName(), isUrgent, this);
                 return;
             }
-            long planned = runStep();
-            long wait = dueNanos(planned) - now();
+            long planned = runNextProbeStep();
+            long wait = nextStepDueNanos(planned) - now();
             boolean waits = wait > 0;
             while (wait > 0) {
                 LockSupport.parkNanos(this, wait);
-                wait = dueNanos(planned) - now();
+                wait = nextStepDueNanos(planned) - now();
             }
             if (waits && isOpen && !isRetryRequested) {
                 threads.recordWakeUpDelay(-wait);
@@ -137,12 +137,12 @@ public final class ProbeLoop implements Runnable {
      * Returns when the probe loop's next step is due: at the planned instant, or sooner if another thread has requested
      * that.
      */
-    public long dueNanos(long plannedNanos) {
+    public long nextStepDueNanos(long plannedNanos) {
         return isOpen && !isRetryRequested ? Math.min(plannedNanos, wakeAtNanos.get()) : 0;
     }
 
     /** Connects if necessary, runs one probe if one is due, and returns the instant of the next step. */
-    public long runStep() {
+    public long runNextProbeStep() {
         long requestedNanos = wakeAtNanos.getAndSet(NEVER);
         connectNanos = isRefused ? connectNanos : Math.min(connectNanos, requestedNanos);
         if (isRetryRequested) {
@@ -164,7 +164,7 @@ public final class ProbeLoop implements Runnable {
             connectSlotNanos = NEVER;
         }
         try {
-            ServerSession connected = session;
+            DatabaseSession connected = session;
             if (connected == null) {
                 connected = connect(beganNanos);
             } else if (hasDnsAddressChanged(connected)) {
@@ -182,14 +182,14 @@ public final class ProbeLoop implements Runnable {
             if (askedNanos < request.atNanos()) {
                 return request.atNanos();
             }
-            if (request.subject() == Subject.CONNECT_AGAIN) {
+            if (request.subject() == ProbeSubject.CONNECT_AGAIN) {
                 disconnect();
                 return AT_ONCE;
             }
             return store.acceptProbeResult(
                     this, request, ProbeResult.runProbe(request, connected, askedNanos), askedNanos);
         } catch (ServerException lost) {
-            if (hasCompletedRound && (lost.kind() == FailureKind.QUERY || lost.kind() == FailureKind.AUTH)) {
+            if (hasCompletedRound && (lost.kind() == ProbeFailureKind.QUERY || lost.kind() == ProbeFailureKind.AUTH)) {
                 // Servers close connections for many reasons, and newly granted privileges need a new connection. So
                 // reconnect, and report a failure only if the new connection breaks, too.
                 abandonSession();
@@ -204,17 +204,18 @@ public final class ProbeLoop implements Runnable {
                 LOG.error("asking {} failed", server, bug);
             }
             return handleLostConnection(
-                    new ServerException(FailureKind.QUERY, "unexpected: " + bug, ReconnectPolicy.SOON), beganNanos);
+                    new ServerException(ProbeFailureKind.QUERY, "unexpected: " + bug, ReconnectPolicy.SOON),
+                    beganNanos);
         }
     }
 
-    private ServerSession connect(long beganNanos) throws ServerException {
+    private DatabaseSession connect(long beganNanos) throws ServerException {
         hasCompletedRound = false;
         long loginWaitNanos = loginTimeoutsSinceNanos == NEVER
                 ? 0
                 : Math.min(beganNanos - loginTimeoutsSinceNanos, MAX_LOGIN_WAIT_NANOS);
         try {
-            ServerSession newSession = ScopedValue.where(LoginQueue.CURRENT, threads.loginQueue(hasFailed))
+            DatabaseSession newSession = ScopedValue.where(LoginQueue.CURRENT, threads.loginQueue(hasFailed))
                     .where(
                             LimitedDatabaseSocket.KEEP_WAITING_FOR_LOGIN,
                             () -> keepsWaitingForLogin(beganNanos + loginWaitNanos))
@@ -228,7 +229,7 @@ public final class ProbeLoop implements Runnable {
             return newSession;
         } catch (ServerException lost) {
             loginTimeoutsSinceNanos =
-                    lost.kind() != FailureKind.TIMEOUT ? NEVER : Math.min(loginTimeoutsSinceNanos, beganNanos);
+                    lost.kind() != ProbeFailureKind.TIMEOUT ? NEVER : Math.min(loginTimeoutsSinceNanos, beganNanos);
             throw lost;
         }
     }
@@ -243,7 +244,7 @@ public final class ProbeLoop implements Runnable {
         if (waits) {
             store.onConnectionFailed(
                     this,
-                    new ServerException(FailureKind.TIMEOUT, "no answer in time", ReconnectPolicy.SOON),
+                    new ServerException(ProbeFailureKind.TIMEOUT, "no answer in time", ReconnectPolicy.SOON),
                     nowNanos);
         }
         return waits;
@@ -253,8 +254,9 @@ public final class ProbeLoop implements Runnable {
     private long handleLostConnection(ServerException lost, long beganNanos) {
         // If the server accepted the login but hung on a query, wait before reconnecting, so that hanging queries do
         // not pile up.
-        ReconnectPolicy retry =
-                session != null && lost.kind() == FailureKind.TIMEOUT ? ReconnectPolicy.SLOWLY : lost.retryPolicy();
+        ReconnectPolicy retry = session != null && lost.kind() == ProbeFailureKind.TIMEOUT
+                ? ReconnectPolicy.SLOWLY
+                : lost.retryPolicy();
         abandonSession();
         connectNanos = backoff.nextRetryNanos(retry, beganNanos, now());
         hasFailed = true;
@@ -269,7 +271,7 @@ public final class ProbeLoop implements Runnable {
     }
 
     private void disconnect() {
-        ServerSession former = session;
+        DatabaseSession former = session;
         session = null;
         if (former != null) {
             former.close();
@@ -277,7 +279,7 @@ public final class ProbeLoop implements Runnable {
     }
 
     /** Returns whether the server's host name no longer resolves to the connected address, as after a DNS failover. */
-    private boolean hasDnsAddressChanged(ServerSession connected) {
+    private boolean hasDnsAddressChanged(DatabaseSession connected) {
         InetAddress present = connected.address();
         if (present == null || now() < nextDnsLookupNanos) {
             return false;

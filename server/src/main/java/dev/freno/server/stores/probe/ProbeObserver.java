@@ -1,6 +1,6 @@
 package dev.freno.server.stores.probe;
 
-import dev.freno.core.reading.FailureKind;
+import dev.freno.core.reading.ProbeFailureKind;
 
 /** Counts probes. Called on the probe threads of all servers, so it must be quick and never throw. */
 public interface ProbeObserver {
@@ -10,7 +10,7 @@ public interface ProbeObserver {
         public void countSuccess(long latencyNanos) {}
 
         @Override
-        public void countFailure(FailureKind kind) {}
+        public void countFailure(ProbeFailureKind kind) {}
     };
 
     /**
@@ -21,5 +21,5 @@ public interface ProbeObserver {
     void countSuccess(long latencyNanos);
 
     /** Counts a failed query or a failed connection attempt. */
-    void countFailure(FailureKind kind);
+    void countFailure(ProbeFailureKind kind);
 }

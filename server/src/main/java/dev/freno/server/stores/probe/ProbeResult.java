@@ -1,8 +1,8 @@
 package dev.freno.server.stores.probe;
 
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricReading;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.stores.probe.ServerSession.ConsumerReading;
+import dev.freno.server.stores.probe.DatabaseSession.ConsumerReading;
 import dev.freno.server.stores.topology.ServerStatus;
 import dev.freno.server.stores.topology.WritePosition;
 import java.util.Map;
@@ -19,12 +19,12 @@ public sealed interface ProbeResult {
      *
      * @param reading null if one probe gives no reading, such as the first of the two samples that a rate needs
      */
-    record Metric(@Nullable Reading reading) implements ProbeResult {}
+    record Metric(@Nullable MetricReading reading) implements ProbeResult {}
 
     record ConsumerMetrics(Map<InstanceKey, ConsumerReading> followers) implements ProbeResult {}
 
     /** Runs a probe on a session, and blocks until the server has answered. */
-    static ProbeResult runProbe(ProbeRequest request, ServerSession session, long askedNanos) throws ServerException {
+    static ProbeResult runProbe(ProbeRequest request, DatabaseSession session, long askedNanos) throws ServerException {
         return switch (request.subject()) {
             case REPLICATION -> new Replication(session.readReplicationState());
             case PRIMARY_POSITION -> new PrimaryPosition(session.readLatestWrite());

@@ -1,8 +1,8 @@
 package dev.freno.server.stores.probe;
 
 import dev.freno.core.reading.LagTrend;
-import dev.freno.core.reading.Reading;
-import dev.freno.core.reading.Reading.Value;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.MetricReading.Value;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.server.config.StoreConfig.ProbeSettings;
 import java.time.Duration;
@@ -87,11 +87,11 @@ public final class ProbeSchedule {
         Arrays.fill(cachedUntilNanos, Long.MIN_VALUE);
     }
 
-    public long dueNanos(int metric) {
+    public long nextProbeDueNanos(int metric) {
         return dueNanos[metric];
     }
 
-    public boolean isCached(int metric, long nowNanos) {
+    public boolean isReadingCached(int metric, long nowNanos) {
         return nowNanos < cachedUntilNanos[metric];
     }
 
@@ -129,8 +129,8 @@ public final class ProbeSchedule {
      * @param intervalNanos the present probe interval
      */
     public void scheduleAfterProbe(
-            int metric, @Nullable Reading reading, long askedNanos, long nowNanos, long intervalNanos) {
-        dueNanos[metric] = nextSlotNanos(askedNanos, nowNanos, intervalNanos);
+            int metric, @Nullable MetricReading reading, long askedNanos, long nowNanos, long intervalNanos) {
+        dueNanos[metric] = nextProbeSlotNanos(askedNanos, nowNanos, intervalNanos);
         if (reading == null) {
             return;
         }
@@ -158,7 +158,7 @@ public final class ProbeSchedule {
      * Returns when the next probe is due, counted in whole intervals from the start of the last probe, so that a slow
      * probe does not delay later ones. Intervals that have already passed are skipped.
      */
-    private static long nextSlotNanos(long askedNanos, long nowNanos, long intervalNanos) {
+    private static long nextProbeSlotNanos(long askedNanos, long nowNanos, long intervalNanos) {
         return askedNanos + intervalNanos * (1 + (nowNanos - askedNanos) / intervalNanos);
     }
 
@@ -179,7 +179,7 @@ public final class ProbeSchedule {
     }
 
     private static boolean isClockBoundedLag(MetricSpec spec, Value value) {
-        return spec.isAgeOfLastWrite() && !value.mayJump();
+        return spec.measuresAgeOfLastWrite() && !value.mayJump();
     }
 
     /**

@@ -187,7 +187,7 @@ public class ProbeThreads implements AutoCloseable {
      *
      * @param beganNanos the instant of the failed attempt
      */
-    public boolean mayBeDown(InstanceKey server, long beganNanos, long nowNanos) {
+    public boolean mayServerBeDown(InstanceKey server, long beganNanos, long nowNanos) {
         return nowNanos - recordNoResponse(server, beganNanos) < PRESUMED_DOWN_NANOS;
     }
 

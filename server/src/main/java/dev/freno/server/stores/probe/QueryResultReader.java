@@ -1,8 +1,8 @@
 package dev.freno.server.stores.probe;
 
-import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Reading;
-import dev.freno.core.reading.Reading.Failure;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.MetricReading.Failure;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.server.net.QueryResult;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -18,7 +18,7 @@ public final class QueryResultReader {
     private QueryResultReader() {}
 
     /** Reads the number from a result that must have one row and one column. */
-    public static Reading readSingleNumber(QueryResult answer, long atNanos) {
+    public static MetricReading readSingleNumber(QueryResult answer, long atNanos) {
         if (answer.rowCount() == 1 && answer.columns().size() != 1) {
             return parseFailure(answer.columns().size() + " columns instead of one", atNanos);
         }
@@ -29,7 +29,7 @@ public final class QueryResultReader {
      * Reads the result of a configured {@code SHOW} statement. If {@code SHOW VARIABLES} returns no row, the failure
      * suggests an alternative, such as {@code SHOW GLOBAL STATUS}.
      */
-    public static Reading readShowResult(String sql, QueryResult answer, long atNanos) {
+    public static MetricReading readShowResult(String sql, QueryResult answer, long atNanos) {
         if (answer.rowCount() > 0 || !VARIABLES.matcher(sql).find()) {
             return readShowResult(answer, atNanos);
         }
@@ -40,14 +40,14 @@ public final class QueryResultReader {
     }
 
     /** Reads the number in the second column of a one-row result, as returned by {@code SHOW GLOBAL STATUS LIKE}. */
-    public static Reading readShowResult(QueryResult answer, long atNanos) {
+    public static MetricReading readShowResult(QueryResult answer, long atNanos) {
         if (answer.rowCount() == 1 && answer.columns().size() < 2) {
             return parseFailure("no second column", atNanos);
         }
         return readCellOfOnlyRow(answer, 1, atNanos);
     }
 
-    private static Reading readCellOfOnlyRow(QueryResult answer, int column, long atNanos) {
+    private static MetricReading readCellOfOnlyRow(QueryResult answer, int column, long atNanos) {
         return answer.rowCount() == 1
                 ? readNumber(answer.rows().getFirst()[column], atNanos)
                 : parseFailure(answer.rowCount() == 0 ? "no row" : answer.rowCount() + " rows instead of one", atNanos);
@@ -57,7 +57,7 @@ public final class QueryResultReader {
      * Reads an InnoDB counter from a row of {@code information_schema.innodb_metrics} with its status and count.
      * Returns a failure if the counter is not enabled.
      */
-    public static Reading readInnoDbCounter(QueryResult answer, long atNanos) {
+    public static MetricReading readInnoDbCounter(QueryResult answer, long atNanos) {
         boolean isEnabled = answer.rowCount() == 1
                 && "enabled".equalsIgnoreCase(String.valueOf(answer.rows().getFirst()[0]));
         return isEnabled
@@ -65,28 +65,28 @@ public final class QueryResultReader {
                 : parseFailure("the counter trx_rseg_history_len is not enabled: innodb_monitor_enable", atNanos);
     }
 
-    public static Reading readNumber(@Nullable Object cell, long atNanos) {
+    public static MetricReading readNumber(@Nullable Object cell, long atNanos) {
         return switch (cell) {
             case null -> parseFailure("NULL", atNanos);
-            case Number number -> Reading.ofMeasurement(number.doubleValue(), atNanos);
+            case Number number -> MetricReading.ofMeasurement(number.doubleValue(), atNanos);
             case CharSequence text -> parseNumber(text.toString(), atNanos);
             default -> parseFailure("not a number but a " + cell.getClass().getSimpleName(), atNanos);
         };
     }
 
-    private static Reading parseNumber(String text, long atNanos) {
+    private static MetricReading parseNumber(String text, long atNanos) {
         String stripped = text.strip();
         if (stripped.length() > MAX_NUMBER_LENGTH || !NUMBER.matcher(stripped).matches()) {
-            return parseFailure("not a number: '" + truncate(stripped) + "'", atNanos);
+            return parseFailure("not a number: '" + truncateText(stripped) + "'", atNanos);
         }
-        return Reading.ofMeasurement(Double.parseDouble(stripped), atNanos);
+        return MetricReading.ofMeasurement(Double.parseDouble(stripped), atNanos);
     }
 
-    private static String truncate(String text) {
+    private static String truncateText(String text) {
         return text.length() <= MAX_QUOTED_LENGTH ? text : text.substring(0, MAX_QUOTED_LENGTH) + "…";
     }
 
     public static Failure parseFailure(String why, long atNanos) {
-        return new Failure(FailureKind.PARSE, why, atNanos);
+        return new Failure(ProbeFailureKind.PARSE, why, atNanos);
     }
 }

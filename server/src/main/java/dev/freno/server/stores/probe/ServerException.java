@@ -1,7 +1,7 @@
 package dev.freno.server.stores.probe;
 
-import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.server.net.MySqlFailure;
 import dev.freno.server.net.ReconnectPolicy;
@@ -15,7 +15,7 @@ import java.net.ConnectException;
 public final class ServerException extends Exception {
     private static final long serialVersionUID = 1;
 
-    private final FailureKind kind;
+    private final ProbeFailureKind kind;
 
     @SuppressWarnings("serial") // this exception is never serialised
     private final ReadingExplanation why;
@@ -28,16 +28,17 @@ public final class ServerException extends Exception {
      *
      * @param retry how soon another connection attempt may succeed
      */
-    public ServerException(FailureKind kind, ReadingExplanation why, ReconnectPolicy retry) {
+    public ServerException(ProbeFailureKind kind, ReadingExplanation why, ReconnectPolicy retry) {
         this(kind, why, retry, false);
     }
 
     /** Creates an exception whose reason is plain text, without a cause that freno has advice for. */
-    public ServerException(FailureKind kind, String detail, ReconnectPolicy retry) {
+    public ServerException(ProbeFailureKind kind, String detail, ReconnectPolicy retry) {
         this(kind, ReadingExplanation.of(detail), retry, false);
     }
 
-    private ServerException(FailureKind kind, ReadingExplanation why, ReconnectPolicy retry, boolean isUnresponsive) {
+    private ServerException(
+            ProbeFailureKind kind, ReadingExplanation why, ReconnectPolicy retry, boolean isUnresponsive) {
         super(why.text(), null, false, false);
         this.kind = kind;
         this.why = why;
@@ -51,13 +52,13 @@ public final class ServerException extends Exception {
      */
     public static ServerException unreachable(IOException why) {
         return new ServerException(
-                FailureKind.CONNECT,
+                ProbeFailureKind.CONNECT,
                 MySqlFailure.of(why).why(),
                 ReconnectPolicy.SOON,
                 !(why instanceof ConnectException));
     }
 
-    public FailureKind kind() {
+    public ProbeFailureKind kind() {
         return kind;
     }
 
@@ -81,8 +82,8 @@ public final class ServerException extends Exception {
     }
 
     /** Converts this exception into a failed reading of a metric. */
-    public Reading.Failure toFailedReading(long atNanos) {
-        return new Reading.Failure(kind, why, atNanos);
+    public MetricReading.Failure toFailedReading(long atNanos) {
+        return new MetricReading.Failure(kind, why, atNanos);
     }
 
     /**

@@ -1,6 +1,6 @@
 package dev.freno.server.stores.probe;
 
-import dev.freno.core.reading.FailureKind;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.StoreConfig;
@@ -18,7 +18,7 @@ public interface ServerSettings extends DatabaseSettings {
      * @param deadline the timeout for connecting, and for each query
      * @throws IllegalArgumentException if a setting is invalid; the message names the setting
      */
-    Connector newConnector(Duration deadline, TimeSource moments);
+    DatabaseConnector newConnector(Duration deadline, TimeSource moments);
 
     /** Returns a copy of these settings with logins that replace the configured user, password and TLS settings. */
     default ServerSettings withLogins(ServerLoginProvider logins) {
@@ -31,7 +31,7 @@ public interface ServerSettings extends DatabaseSettings {
     }
 
     /** Returns whether the metric at this index is a lag that is computed from replication positions. */
-    static boolean isLagByPosition(StoreConfig store, int metric) {
+    static boolean measuresLagByPosition(StoreConfig store, int metric) {
         return metric < store.databaseMetrics().size() && of(store).lagMethod(metric) != LagMethod.OF_THE_SERVER;
     }
 
@@ -68,19 +68,19 @@ public interface ServerSettings extends DatabaseSettings {
 
     /** Connects to the servers of one store. Thread-safe. */
     @FunctionalInterface
-    interface Connector {
+    interface DatabaseConnector {
         /**
          * Connects to a server and logs in, blocking until done.
          *
          * @throws ServerException if the connection or the login fails
          */
-        ServerSession connect(InstanceKey server) throws ServerException;
+        DatabaseSession connect(InstanceKey server) throws ServerException;
 
         /**
          * Inherits the state that the connector from before a reload has collected about the servers. Must be called
          * before the first connection. The old connector may still be in use.
          */
-        default void inheritFrom(Connector before) {}
+        default void inheritFrom(DatabaseConnector before) {}
 
         /**
          * Reconnects, and first kills any query that the lost session left running, so that queries do not pile up on a
@@ -88,8 +88,8 @@ public interface ServerSettings extends DatabaseSettings {
          *
          * @throws ServerException if the connection fails, or the old query cannot be killed
          */
-        default ServerSession reconnect(@Nullable ServerSession lost, InstanceKey server) throws ServerException {
-            ServerSession newSession = connect(server);
+        default DatabaseSession reconnect(@Nullable DatabaseSession lost, InstanceKey server) throws ServerException {
+            DatabaseSession newSession = connect(server);
             try {
                 if (lost == null || newSession.killQueryOf(lost)) {
                     return newSession;
@@ -100,7 +100,9 @@ public interface ServerSettings extends DatabaseSettings {
             }
             newSession.close();
             throw new ServerException(
-                    FailureKind.TIMEOUT, "an earlier question hangs there and cannot be ended", ReconnectPolicy.SLOWLY);
+                    ProbeFailureKind.TIMEOUT,
+                    "an earlier question hangs there and cannot be ended",
+                    ReconnectPolicy.SLOWLY);
         }
     }
 }

@@ -1,13 +1,13 @@
 package dev.freno.server.stores.probe;
 
-import dev.freno.core.reading.FailureKind;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.server.net.ReconnectPolicy;
 import dev.freno.server.net.SqlConnection;
 import java.net.InetAddress;
 import java.sql.SQLException;
 import java.util.function.Function;
 
-public abstract class SqlSession implements ServerSession {
+public abstract class SqlSession implements DatabaseSession {
     private final SqlConnection connection;
 
     /** One or more SQL queries on the session's connection that produce a result. */
@@ -37,11 +37,11 @@ public abstract class SqlSession implements ServerSession {
 
     @Override
     public void retryRejectedQueries() {
-        connection.clearBackoff();
+        connection.clearStatementBackoff();
     }
 
     @Override
-    public final boolean killQueryOf(ServerSession earlier) throws ServerException {
+    public final boolean killQueryOf(DatabaseSession earlier) throws ServerException {
         // If the statement that kills the old query is rejected, treat the query as ended. Only a proxy rejects that
         // statement, and a proxy itself ends the queries that its clients leave behind.
         return !(earlier instanceof SqlSession earlierSession)
@@ -70,13 +70,15 @@ public abstract class SqlSession implements ServerSession {
             return query.run();
         } catch (SQLException error) {
             ServerException failure = toServerException(error);
-            if (isClosed() || needsReconnect(failure) || (failure.kind() == FailureKind.TIMEOUT && !toleratesTimeout)) {
+            if (isClosed()
+                    || needsReconnect(failure)
+                    || (failure.kind() == ProbeFailureKind.TIMEOUT && !toleratesTimeout)) {
                 throw failure;
             }
             return onError.apply(failure);
         } catch (IllegalArgumentException garbled) {
             throw new ServerException(
-                    FailureKind.PARSE, "not understood: " + garbled.getMessage(), ReconnectPolicy.SOON);
+                    ProbeFailureKind.PARSE, "not understood: " + garbled.getMessage(), ReconnectPolicy.SOON);
         }
     }
 

@@ -27,7 +27,7 @@ public abstract class SteppedProbeThreads extends ProbeThreads {
          * earlier.
          */
         public long dueNanos() {
-            return loop.dueNanos(plannedNanos);
+            return loop.nextStepDueNanos(plannedNanos);
         }
 
         /** Runs the step that is due, blocking on the server. Returns false once the server has left the store. */
@@ -36,7 +36,7 @@ public abstract class SteppedProbeThreads extends ProbeThreads {
                 loop.run();
                 return false;
             }
-            plannedNanos = loop.runStep();
+            plannedNanos = loop.runNextProbeStep();
             return true;
         }
     }

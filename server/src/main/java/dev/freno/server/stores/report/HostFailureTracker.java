@@ -1,8 +1,8 @@
 package dev.freno.server.stores.report;
 
-import dev.freno.core.reading.Reading;
-import dev.freno.core.reading.Reading.Failure;
-import dev.freno.core.reading.Reading.Value;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.MetricReading.Failure;
+import dev.freno.core.reading.MetricReading.Value;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.StoreKey;
 import dev.freno.server.events.Event;
@@ -82,7 +82,7 @@ public final class HostFailureTracker {
         selfReported.removeIf(entry -> !hosts.contains(entry.host()) || !metrics.contains(entry.metric()));
     }
 
-    void recordReading(StoreKey store, HostMetric host, Reading reading) {
+    void recordReading(StoreKey store, HostMetric host, MetricReading reading) {
         OngoingFailure entry = failing.get(host);
         switch (reading) {
             case Failure failure

@@ -1,10 +1,10 @@
 package dev.freno.server.stores.report;
 
 import dev.freno.core.check.CheckReason;
-import dev.freno.core.check.MetricFinding;
+import dev.freno.core.check.CheckVerdict;
+import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.check.StoreState;
-import dev.freno.core.check.Verdict;
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricReading;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.time.Moment;
@@ -28,7 +28,7 @@ public final class StoreHealthTracker {
     private final LiveStore live;
     private final StoreListener listener;
     private HostFailureTracker hosts;
-    private RefusalTracker refusals;
+    private WriteRefusalTracker refusals;
 
     /**
      * Whether this instance of the store answers checks. During a configuration reload, an old and a new instance
@@ -48,7 +48,7 @@ public final class StoreHealthTracker {
         this.live = live;
         this.listener = listener;
         this.hosts = new HostFailureTracker(events);
-        this.refusals = new RefusalTracker(events);
+        this.refusals = new WriteRefusalTracker(events);
     }
 
     /**
@@ -60,7 +60,7 @@ public final class StoreHealthTracker {
     }
 
     /** Takes over the failure and refusal tracking of the store from before a reload. Requires both stores' locks. */
-    public void inheritFrom(StoreHealthTracker before) {
+    public void inheritStateFrom(StoreHealthTracker before) {
         hosts = before.hosts;
         refusals = before.refusals;
         before.isServed = false;
@@ -78,7 +78,7 @@ public final class StoreHealthTracker {
 
     public void resetForDormancy() {
         refusals.resetForDormancy();
-        live.setRefusal(refusals.refusalPeriod());
+        live.setRefusalPeriod(refusals.refusalPeriod());
     }
 
     /** Passes the store's new set of hosts to the listener, and forgets the failures of removed hosts. */
@@ -91,7 +91,7 @@ public final class StoreHealthTracker {
         listener.hostsChanged(latest);
     }
 
-    public void recordReading(InstanceKey host, int metric, Reading reading) {
+    public void recordReading(InstanceKey host, int metric, MetricReading reading) {
         if (isServed) {
             String name = config.spec().metrics().get(metric).name();
             hosts.recordReading(live.key(), new HostMetric(host, name), reading);
@@ -109,7 +109,7 @@ public final class StoreHealthTracker {
         // Old probe results are normal if no client has checked the store recently, or if this node has just become the
         // leader. A check then waits for a new probe instead of being refused, so do not record a refusal.
         boolean isAwaited =
-                live.isDormant() || (isLeader && live.freshReadings().mayBeStaleFromSlowProbing());
+                live.isDormant() || (isLeader && live.onDemandProbing().mayBeStaleFromSlowProbing());
         boolean isUnchanged = state.equals(lastState) && isAwaited == wasAwaited && now.nanos() < expiresAtNanos;
         if (!isServed || (isUnchanged && now.nanos() < refusals.nextEventNanos())) {
             return;
@@ -118,10 +118,10 @@ public final class StoreHealthTracker {
         wasAwaited = isAwaited;
         long unprovenNanos = state.mayExceedThresholdAtNanos();
         expiresAtNanos = now.nanos() < unprovenNanos ? unprovenNanos : Long.MAX_VALUE;
-        Verdict.ByMetrics verdict = evaluateStore(now);
+        CheckVerdict.MetricsVerdict verdict = evaluateStore(now);
         if (!isAwaited) {
             refusals.recordFinding(config.spec(), verdict.decisive(), isLeader, now.nanos());
-            live.setRefusal(refusals.refusalPeriod());
+            live.setRefusalPeriod(refusals.refusalPeriod());
         }
         listener.onFindings(withoutStaleFindings(verdict.findings()));
     }
@@ -130,10 +130,10 @@ public final class StoreHealthTracker {
      * Computes the result that a check of the store would get now. A follower node probes slowly on purpose, so there
      * the age of the probe results causes no refusal.
      */
-    private Verdict.ByMetrics evaluateStore(Moment now) {
+    private CheckVerdict.MetricsVerdict evaluateStore(Moment now) {
         StoreState state = live.state();
         long provenNanos = state.mayExceedThresholdAtNanos() - 1;
-        boolean isTooOld = live.freshReadings().mayBeStaleFromSlowProbing() && now.nanos() > provenNanos;
+        boolean isTooOld = live.onDemandProbing().mayBeStaleFromSlowProbing() && now.nanos() > provenNanos;
         return Checker.evaluateStore(state, isTooOld ? new Moment(provenNanos, now.epochMillis()) : now);
     }
 
@@ -141,7 +141,7 @@ public final class StoreHealthTracker {
      * Drops all metric results of a store that is probed rarely because no client checks it, if any result is stale.
      * Stale results are expected for such a store, and are not a failure.
      */
-    private List<MetricFinding> withoutStaleFindings(List<MetricFinding> findings) {
+    private List<MetricCheckResult> withoutStaleFindings(List<MetricCheckResult> findings) {
         return live.isDormant() && findings.stream().anyMatch(finding -> finding.reason() == CheckReason.STALE)
                 ? List.of()
                 : findings;

@@ -1,7 +1,7 @@
 package dev.freno.server.stores.report;
 
-import dev.freno.core.check.MetricFinding;
-import dev.freno.core.reading.Reading;
+import dev.freno.core.check.MetricCheckResult;
+import dev.freno.core.reading.MetricReading;
 import dev.freno.core.store.InstanceKey;
 import java.util.Collection;
 import java.util.List;
@@ -15,12 +15,12 @@ public interface StoreListener {
     void hostsChanged(Collection<InstanceKey> latest);
 
     /** Receives a host's new reading of a metric. */
-    void onReading(InstanceKey host, int metric, Reading reading);
+    void onReading(InstanceKey host, int metric, MetricReading reading);
 
     /**
      * Receives each metric's current finding (its value, threshold and verdict), as a check of the store would see it.
      */
-    void onFindings(List<MetricFinding> findings);
+    void onFindings(List<MetricCheckResult> findings);
 
     /** Returns a listener that forwards each call to all given listeners. */
     static StoreListener combine(List<StoreListener> listeners) {
@@ -31,12 +31,12 @@ public interface StoreListener {
             }
 
             @Override
-            public void onReading(InstanceKey host, int metric, Reading reading) {
+            public void onReading(InstanceKey host, int metric, MetricReading reading) {
                 listeners.forEach(listener -> listener.onReading(host, metric, reading));
             }
 
             @Override
-            public void onFindings(List<MetricFinding> findings) {
+            public void onFindings(List<MetricCheckResult> findings) {
                 listeners.forEach(listener -> listener.onFindings(findings));
             }
         };

@@ -1,14 +1,14 @@
 package dev.freno.server.stores.report;
 
-import dev.freno.core.check.MetricFinding;
+import dev.freno.core.check.CheckVerdict;
+import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.check.StoreState;
-import dev.freno.core.check.Verdict;
-import dev.freno.core.reading.Aggregator;
 import dev.freno.core.reading.HostReading;
 import dev.freno.core.reading.HostStatus;
 import dev.freno.core.reading.KnownProblem;
 import dev.freno.core.reading.MetricAggregate;
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricAggregator;
+import dev.freno.core.reading.MetricReading;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreKey;
@@ -43,7 +43,7 @@ public record StoreReport(
         List<List<HostReading>> hosts,
         boolean dormant,
         DiscoveryStatus inventory,
-        List<StoreNote> notes,
+        List<StoreReportNote> notes,
         Map<StoreKey, StoreState> required,
         Set<StoreKey> unhealthyElsewhere,
         List<Map<InstanceKey, Long>> failingSinceNanos,
@@ -67,7 +67,7 @@ public record StoreReport(
             List<List<HostReading>> hosts,
             boolean dormant,
             DiscoveryStatus inventory,
-            List<StoreNote> notes,
+            List<StoreReportNote> notes,
             Map<StoreKey, StoreState> required) {
         this(
                 state,
@@ -101,7 +101,7 @@ public record StoreReport(
                 sources);
     }
 
-    public StoreReport withNotes(List<StoreNote> latest) {
+    public StoreReport withNotes(List<StoreReportNote> latest) {
         return new StoreReport(
                 state,
                 hosts,
@@ -151,7 +151,8 @@ public record StoreReport(
         List<MetricAggregate> aggregates = new ArrayList<>();
         for (MetricSpec metric : spec.metrics()) {
             List<HostReading> readings = hosts.get(aggregates.size());
-            MetricAggregate latest = Aggregator.aggregate(readings, spec.ignoreRules(metric), NEVER_STALE, now.nanos())
+            MetricAggregate latest = MetricAggregator.aggregate(
+                            readings, spec.ignoreRules(metric), NEVER_STALE, now.nanos())
                     .aggregate();
             // Leave out the trend of each metric. With a trend, the lag would be extrapolated from the old readings to
             // now.
@@ -177,7 +178,7 @@ public record StoreReport(
     }
 
     /** Evaluates the store as a check would now, ignoring leadership and rules. */
-    public Verdict.ByMetrics verdict(Moment now) {
+    public CheckVerdict.MetricsVerdict verdict(Moment now) {
         return Checker.evaluateStore(state, required, unhealthyElsewhere, now);
     }
 
@@ -188,7 +189,7 @@ public record StoreReport(
     public List<HostReading> hosts(MetricSpec metric, Moment now) {
         List<HostReading> readings = hosts.get(state.spec().metrics().indexOf(metric));
         long freshness = dormant ? NEVER_STALE : metric.freshnessNanos();
-        Set<InstanceKey> ignored = Aggregator.findIgnoredHosts(
+        Set<InstanceKey> ignored = MetricAggregator.findIgnoredHosts(
                 readings, state.spec().ignoreRules(metric), metric.threshold(), freshness, now.nanos());
         return ignored.isEmpty()
                 ? readings
@@ -209,7 +210,7 @@ public record StoreReport(
      * Returns the diagnosed cause of the lag or failure of the host that determines a metric's result; null if no cause
      * is certain.
      */
-    public @Nullable KnownProblem causeOf(MetricFinding finding) {
+    public @Nullable KnownProblem causeOf(MetricCheckResult finding) {
         return state.spec().metrics().stream()
                 .filter(metric -> metric.name().equals(finding.metric()))
                 .map(metric -> hostReading(metric, finding.host()))
@@ -217,7 +218,7 @@ public record StoreReport(
                 .map(HostReading::reading)
                 .filter(Objects::nonNull)
                 .findFirst()
-                .map(Reading::cause)
+                .map(MetricReading::cause)
                 .orElse(null);
     }
 

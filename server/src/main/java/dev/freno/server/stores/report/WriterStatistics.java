@@ -12,24 +12,24 @@ import org.jspecify.annotations.Nullable;
  * @param over the period that the shares cover: half a minute, extended during a refusal to at most five minutes
  * @param all the few accounts with the most recent writes, or else with the most writes, in descending order
  * @param silent an account that writes heavily during a refusal although none of its apps sends checks; null for none
- * @param unavailable why there are no statistics, and how to enable them; null if there are statistics
+ * @param unavailableReason why there are no statistics, and how to enable them; null if there are statistics
  */
 public record WriterStatistics(
-        Unit unit,
+        WriteUnit unit,
         Duration over,
-        List<Writer> all,
-        @Nullable Writer silent,
-        @Nullable String unavailable) {
+        List<WritingAccount> all,
+        @Nullable WritingAccount silent,
+        @Nullable String unavailableReason) {
     public WriterStatistics {
         all = List.copyOf(all);
     }
 
     public static WriterStatistics unavailable(String why) {
-        return new WriterStatistics(Unit.BYTES, Duration.ZERO, List.of(), null, why);
+        return new WriterStatistics(WriteUnit.BYTES, Duration.ZERO, List.of(), null, why);
     }
 
     /** The unit in which a server counts each account's writes. */
-    public enum Unit {
+    public enum WriteUnit {
         /** Bytes of binary log or WAL. */
         BYTES,
         ROWS
@@ -56,7 +56,7 @@ public record WriterStatistics(
      * @param total the account's writes since this node started counting
      * @param silentFor for how long this node has received no check from any of the apps
      */
-    public record Writer(
+    public record WritingAccount(
             String account,
             List<String> apps,
             double share,
@@ -64,7 +64,7 @@ public record WriterStatistics(
             long total,
             SendsChecks asks,
             Duration silentFor) {
-        public Writer {
+        public WritingAccount {
             apps = List.copyOf(apps);
         }
     }

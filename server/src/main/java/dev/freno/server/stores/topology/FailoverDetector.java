@@ -1,6 +1,6 @@
 package dev.freno.server.stores.topology;
 
-import dev.freno.core.position.Position;
+import dev.freno.core.position.ReplicationPosition;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.stores.topology.ServerStatus.ServerId;
 import dev.freno.server.stores.topology.ServerStatus.SourceChannel;
@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  * <p>A server can have replaced another one only if it receives nothing from a primary, shares a history with the other
  * server, and has written transactions that the other server lacks.
  */
-record FailoverDetector(StoreFacts store) {
+record FailoverDetector(ClusterServers store) {
     /**
      * If the last writes of two servers are closer together than this, both servers count as actively writing, which
      * suggests a split brain. The time exceeds the usual heartbeat interval of one second, so that the result does not
@@ -38,7 +38,7 @@ record FailoverDetector(StoreFacts store) {
      * @param rivals the writable servers that lack the promoted server's transactions, and may be the primary just as
      *     well
      * @param hasAbandonedChannels whether the promoted server's replication channels are left over, see
-     *     {@link AbandonedChannels}
+     *     {@link UnusedChannelDetector}
      */
     record PromotionEvidence(Set<InstanceKey> replaced, Set<InstanceKey> rivals, boolean hasAbandonedChannels) {
         static final PromotionEvidence NONE = new PromotionEvidence(Set.of(), Set.of(), false);
@@ -57,7 +57,7 @@ record FailoverDetector(StoreFacts store) {
     /** Returns the evidence of a promotion for each server that appears to have been promoted. */
     Map<InstanceKey, PromotionEvidence> findPromotionEvidence() {
         Map<InstanceKey, PromotionEvidence> evidenceByServer = new HashMap<>();
-        for (ServerFacts server : store.servers().values()) {
+        for (ObservedServer server : store.servers().values()) {
             PromotionEvidence evidence = promotionEvidenceOf(server);
             if (!evidence.equals(PromotionEvidence.NONE)) {
                 evidenceByServer.put(server.address(), evidence);
@@ -70,13 +70,13 @@ record FailoverDetector(StoreFacts store) {
      * Returns whether the failovers detected so far are unaffected by a new probe of one server. To save time, only the
      * findings that involve the probed server are recomputed; other servers are examined when they are probed.
      */
-    boolean isEvidenceUnchangedAfterProbe(Map<InstanceKey, PromotionEvidence> evidenceByServer, ServerFacts probed) {
+    boolean isEvidenceUnchangedAfterProbe(Map<InstanceKey, PromotionEvidence> evidenceByServer, ObservedServer probed) {
         if (!promotionEvidenceOf(probed)
                 .equals(evidenceByServer.getOrDefault(probed.address(), PromotionEvidence.NONE))) {
             return false;
         }
         for (Map.Entry<InstanceKey, PromotionEvidence> entry : evidenceByServer.entrySet()) {
-            ServerFacts candidate = store.serverAt(entry.getKey());
+            ObservedServer candidate = store.findByAddress(entry.getKey());
             PromotionEvidence evidence = entry.getValue();
             if (candidate != null
                     && (evidence.involvesServer(probed.address())
@@ -88,24 +88,24 @@ record FailoverDetector(StoreFacts store) {
         return true;
     }
 
-    private PromotionEvidence promotionEvidenceOf(ServerFacts server) {
-        if (!server.isNonClusterMySql()) {
+    private PromotionEvidence promotionEvidenceOf(ObservedServer server) {
+        if (!server.isMySqlWithoutGaleraOrGroup()) {
             return PromotionEvidence.NONE;
         }
-        boolean hasAbandonedChannels = new AbandonedChannels(store).areAllChannelsAbandoned(server);
-        Position position = server.writeHistory().position();
+        boolean hasAbandonedChannels = new UnusedChannelDetector(store).areAllChannelsAbandoned(server);
+        ReplicationPosition position = server.writeHistory().position();
         if (position == null || receivesFromPrimary(server) || !mayHaveBeenPromoted(server)) {
             return hasAbandonedChannels ? new PromotionEvidence(Set.of(), Set.of(), true) : PromotionEvidence.NONE;
         }
-        Position localTransactions = position.transactionsWrittenBy(server.id());
+        ReplicationPosition localTransactions = position.transactionsWrittenBy(server.serverId());
         Set<InstanceKey> replaced = new HashSet<>();
         Set<InstanceKey> rivals = new HashSet<>();
-        for (ServerFacts other : store.servers().values()) {
+        for (ObservedServer other : store.servers().values()) {
             if (other.hasUniqueServerId()
                     && !other.hasConnectedChannel()
                     && other.writeHistory().lacksTransactions(localTransactions)
                     && (hasChannelTo(server, other) || haveCommonHistory(other, server))) {
-                switch (classifyRelation(server, other)) {
+                switch (classifyFailoverOrSplitBrain(server, other)) {
                     case REPLACED -> replaced.add(other.address());
                     case RIVAL -> rivals.add(other.address());
                     case NONE -> {}
@@ -114,7 +114,7 @@ record FailoverDetector(StoreFacts store) {
         }
         // By running skip-host on one of two possible primaries, an operator chooses the other one. So do not treat the
         // excluded server as promoted, provided that the other server is reachable.
-        if (store.isSkipped(server) && (!rivals.isEmpty() || replaced.stream().anyMatch(store::isConnected))) {
+        if (store.isSkipped(server) && (!rivals.isEmpty() || replaced.stream().anyMatch(store::isConnectedToServer))) {
             return PromotionEvidence.NONE;
         }
         return new PromotionEvidence(Set.copyOf(replaced), Set.copyOf(rivals), hasAbandonedChannels);
@@ -124,18 +124,18 @@ record FailoverDetector(StoreFacts store) {
      * Returns whether a server's own transactions may have been written while it was a primary, rather than all being
      * errant transactions on a replica.
      */
-    private static boolean mayHaveBeenPromoted(ServerFacts server) {
+    private static boolean mayHaveBeenPromoted(ObservedServer server) {
         if (server.isKnownReadOnly()) {
             return server.writeHistory().localWrites().mayHaveWrittenAsPrimary();
         }
-        return server.sources().isEmpty() || server.hasNonErrantLocalWrites();
+        return server.replicationChannels().isEmpty() || server.hasNonErrantLocalWrites();
     }
 
     /**
      * Decides whether a server has replaced another server as the primary, competes with it in a split brain, or
      * neither. The other server lacks transactions that originated on the first one.
      */
-    private Relation classifyRelation(ServerFacts server, ServerFacts other) {
+    private Relation classifyFailoverOrSplitBrain(ObservedServer server, ObservedServer other) {
         boolean hasAllOfOther = server.writeHistory().containsTransactions(lastPositionOf(other));
         boolean wroteLast =
                 server.writeHistory().lastWriteNanos() > other.writeHistory().lastWriteNanos();
@@ -156,7 +156,7 @@ record FailoverDetector(StoreFacts store) {
         if (!server.isConnected() || server.isKnownReadOnly()) {
             return wasPromotedAfter(other, server)
                     ? Relation.NONE
-                    : treatSourceAsRival(server, other, hasAllOfOther, relationByRecency);
+                    : splitBrainIfBehindSource(server, other, hasAllOfOther, relationByRecency);
         }
         if (store.isConfiguredPrimary(server)) {
             return Relation.REPLACED;
@@ -189,8 +189,8 @@ record FailoverDetector(StoreFacts store) {
      * Reports a split brain instead of a failover if the apparently promoted server lacks transactions of its writable
      * replication source. The server's replicas still need those transactions.
      */
-    private Relation treatSourceAsRival(
-            ServerFacts server, ServerFacts other, boolean hasAllOfOther, Relation relationByRecency) {
+    private Relation splitBrainIfBehindSource(
+            ObservedServer server, ObservedServer other, boolean hasAllOfOther, Relation relationByRecency) {
         return relationByRecency == Relation.REPLACED && !hasAllOfOther && store.isDownstreamOf(server, other)
                 ? Relation.RIVAL
                 : relationByRecency;
@@ -201,14 +201,14 @@ record FailoverDetector(StoreFacts store) {
      * last write. If so, the server is the new primary, even if the old primary has extra transactions that were lost
      * in the failover.
      */
-    private static boolean wasPromotedAfter(ServerFacts promoted, ServerFacts former) {
+    private static boolean wasPromotedAfter(ObservedServer promoted, ObservedServer former) {
         long removedNanos = promoted.channelHistory().removedNanos();
-        return promoted.sources().isEmpty()
+        return promoted.replicationChannels().isEmpty()
                 && removedNanos > former.writeHistory().lastWriteNanos()
                 && !promoted.writeHistory().becameUnreachableAfter(removedNanos);
     }
 
-    private boolean areBothWriting(ServerFacts one, ServerFacts other) {
+    private boolean areBothWriting(ObservedServer one, ObservedServer other) {
         return one.writeHistory().localWrites().mayHaveWrittenAsPrimary()
                 && other.writeHistory().localWrites().mayHaveWrittenAsPrimary()
                 && wroteRecently(one, other)
@@ -220,7 +220,7 @@ record FailoverDetector(StoreFacts store) {
     }
 
     /** Returns whether a server wrote last, or less than three seconds before the last write of the other server. */
-    private static boolean wroteRecently(ServerFacts server, ServerFacts other) {
+    private static boolean wroteRecently(ObservedServer server, ObservedServer other) {
         return server.writeHistory().lastWriteNanos() > other.writeHistory().lastWriteNanos() - CONCURRENT_WRITES_NANOS;
     }
 
@@ -228,14 +228,14 @@ record FailoverDetector(StoreFacts store) {
      * Returns whether a server is one of the store's hosts or has a replica. Any other server is probed only because it
      * appears to have been promoted.
      */
-    private boolean isListedOrHasReplicas(ServerFacts server) {
+    private boolean isListedOrHasReplicas(ObservedServer server) {
         return store.listed().contains(server.address())
                 || !store.directReplicasOf(server).isEmpty();
     }
 
-    private boolean receivesFromPrimary(ServerFacts server) {
+    private boolean receivesFromPrimary(ObservedServer server) {
         return server.isConnected()
-                && server.sources().stream().anyMatch(channel -> carriesWritesOfPrimary(channel, server));
+                && server.replicationChannels().stream().anyMatch(channel -> carriesWritesOfPrimary(channel, server));
     }
 
     /**
@@ -243,16 +243,16 @@ record FailoverDetector(StoreFacts store) {
      * is false if a promoted server's leftover channel has reconnected to the old primary, which has restarted but
      * receives no writes.
      */
-    private boolean carriesWritesOfPrimary(SourceChannel channel, ServerFacts replica) {
+    private boolean carriesWritesOfPrimary(SourceChannel channel, ObservedServer replica) {
         if (!channel.isReceiving()) {
             return false;
         }
-        ServerFacts source = store.serverAt(channel.address());
-        ServerStatus sourceState = source == null ? null : source.status();
+        ObservedServer source = store.findByAddress(channel.address());
+        ServerStatus sourceState = source == null ? null : source.replicationStatus();
         if (source == null || sourceState == null || channel.isConnectedToOtherServerThan(sourceState)) {
             return true;
         }
-        ServerFacts writer = findUpstreamWriter(source);
+        ObservedServer writer = findUpstreamWriter(source);
         return !writer.address().equals(replica.address()) && !wasPromotedDuringOutage(replica, writer);
     }
 
@@ -261,7 +261,7 @@ record FailoverDetector(StoreFacts store) {
      * during the outage. If the server already wrote as a replica, for example a heartbeat, writes prove nothing, so
      * another replica must also have been repointed to the server.
      */
-    private boolean wasPromotedDuringOutage(ServerFacts server, ServerFacts formerPrimary) {
+    private boolean wasPromotedDuringOutage(ObservedServer server, ObservedServer formerPrimary) {
         LocalWrites writes = server.writeHistory().localWrites();
         boolean isDemoted =
                 server.isKnownReadOnly() || server.channelHistory().repointedNanos() > writes.lastWriteNanos();
@@ -278,15 +278,15 @@ record FailoverDetector(StoreFacts store) {
      * Follows replication channels upstream, and returns the server at the top of the chain. With circular replication,
      * returns the server that wrote last.
      */
-    private ServerFacts findUpstreamWriter(ServerFacts bottom) {
-        Set<ServerFacts> chain = new LinkedHashSet<>();
-        ServerFacts next = bottom;
-        while (next != null && next.status() != null && chain.add(next)) {
-            List<SourceChannel> sources = next.sources();
+    private ObservedServer findUpstreamWriter(ObservedServer bottom) {
+        Set<ObservedServer> chain = new LinkedHashSet<>();
+        ObservedServer next = bottom;
+        while (next != null && next.replicationStatus() != null && chain.add(next)) {
+            List<SourceChannel> sources = next.replicationChannels();
             if (sources.size() != 1) {
                 return next;
             }
-            next = store.serverAt(sources.getFirst().address());
+            next = store.findByAddress(sources.getFirst().address());
         }
         return Collections.max(
                 chain, Comparator.comparingLong(server -> server.writeHistory().lastWriteNanos()));
@@ -296,15 +296,15 @@ record FailoverDetector(StoreFacts store) {
      * Returns whether two servers belong to the same replicated database, so that one can have replaced the other.
      * Returns false for the primaries of two shards, and for two sources of one multi-source replica.
      */
-    private boolean haveCommonHistory(ServerFacts one, ServerFacts other) {
+    private boolean haveCommonHistory(ObservedServer one, ObservedServer other) {
         // Make sure that these are two different servers. Equal server_ids may come from unrelated clusters, so such
         // servers are not compared. Equal server_uuids mean one server at two addresses, or a cloned disk.
-        boolean areTwoServers = ServerStatus.isUuid(one.id())
+        boolean areTwoServers = ServerStatus.isUuid(one.serverId())
                 ? !one.isSameServerAs(other)
-                : !one.id().equals(other.id());
+                : !one.serverId().equals(other.serverId());
         return areTwoServers
-                && (continuesHistoryOf(other, one)
-                        || continuesHistoryOf(one, other)
+                && (sharesGtidHistoryWith(other, one)
+                        || sharesGtidHistoryWith(one, other)
                         || !Collections.disjoint(
                                 one.writeHistory().upstreamServerIds(),
                                 other.writeHistory().upstreamServerIds()))
@@ -312,7 +312,7 @@ record FailoverDetector(StoreFacts store) {
                         .noneMatch(replica -> hasChannelTo(replica, one) && hasChannelTo(replica, other));
     }
 
-    private static boolean continuesHistoryOf(ServerFacts server, ServerFacts other) {
+    private static boolean sharesGtidHistoryWith(ObservedServer server, ObservedServer other) {
         Set<String> ancestorIds = other.writeHistory().upstreamServerIds().stream()
                 .map(ServerId::id)
                 .collect(Collectors.toSet());
@@ -323,11 +323,12 @@ record FailoverDetector(StoreFacts store) {
      * Returns whether a replica has a replication channel to the source's address. Server ids are not compared, because
      * unrelated servers can have the same {@code server_id}.
      */
-    private static boolean hasChannelTo(ServerFacts replica, ServerFacts source) {
-        return replica.sources().stream().anyMatch(channel -> channel.address().equals(source.address()));
+    private static boolean hasChannelTo(ObservedServer replica, ObservedServer source) {
+        return replica.replicationChannels().stream()
+                .anyMatch(channel -> channel.address().equals(source.address()));
     }
 
-    private static Position lastPositionOf(ServerFacts server) {
+    private static ReplicationPosition lastPositionOf(ObservedServer server) {
         return Objects.requireNonNull(server.writeHistory().position());
     }
 }

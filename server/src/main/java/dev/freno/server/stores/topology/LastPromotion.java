@@ -1,6 +1,6 @@
 package dev.freno.server.stores.topology;
 
-import dev.freno.core.position.Position;
+import dev.freno.core.position.ReplicationPosition;
 import dev.freno.core.store.InstanceKey;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,31 +22,31 @@ record LastPromotion(
      * @param position the primary's position when the topology was last computed; null if it has reported none
      */
     record PrimarySnapshot(
-            InstanceKey address, String id, @Nullable Position position) {
-        static PrimarySnapshot of(ServerFacts server) {
+            InstanceKey address, String id, @Nullable ReplicationPosition position) {
+        static PrimarySnapshot of(ObservedServer server) {
             return new PrimarySnapshot(
-                    server.address(), server.id(), server.writeHistory().position());
+                    server.address(), server.serverId(), server.writeHistory().position());
         }
     }
 
     /** Updates the current and the previous primary from the newly computed replication roles. */
-    LastPromotion update(StoreFacts store, ReplicationRoles roles) {
+    LastPromotion updateFromRoles(ClusterServers store, ReplicationRoles roles) {
         PrimarySnapshot last = current;
-        ServerFacts lastFacts = last == null ? null : store.serverAt(last.address());
+        ObservedServer lastFacts = last == null ? null : store.findByAddress(last.address());
         if (last != null
                 && lastFacts != null
-                && lastFacts.id().equals(last.id())
+                && lastFacts.serverId().equals(last.id())
                 && lastFacts.writeHistory().position() != null) {
             last = PrimarySnapshot.of(lastFacts);
         }
         List<InstanceKey> writable = roles.primaries().keySet().stream()
-                .filter(primary -> roles.isPrimaryWithoutLag(primary) && store.acceptsWrites(primary))
+                .filter(primary -> roles.isPrimaryWithoutLag(primary) && store.isServerWritable(primary))
                 .sorted()
                 .toList();
         boolean isOneServer =
                 writable.stream().map(roles.primaries()::get).distinct().count() == 1;
-        ServerFacts primary = isOneServer ? store.serverAt(writable.getFirst()) : null;
-        if (primary == null || (last != null && primary.id().equals(last.id()))) {
+        ObservedServer primary = isOneServer ? store.findByAddress(writable.getFirst()) : null;
+        if (primary == null || (last != null && primary.serverId().equals(last.id()))) {
             return new LastPromotion(last, previous);
         }
         // A second writable primary means a failover only if the previous primary has lost its role. A store with two

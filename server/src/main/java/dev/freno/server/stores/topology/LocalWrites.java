@@ -1,6 +1,6 @@
 package dev.freno.server.stores.topology;
 
-import dev.freno.core.position.Position;
+import dev.freno.core.position.ReplicationPosition;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,13 +17,14 @@ import org.jspecify.annotations.Nullable;
  * @param wroteAsReplica whether freno has ever seen a write while the server replicated from a writable primary
  */
 public record LocalWrites(
-        @Nullable Position transactions,
-        @Nullable Position errant,
+        @Nullable ReplicationPosition transactions,
+        @Nullable ReplicationPosition errant,
         long lastWriteNanos,
         WriteRole kind,
         boolean needsReadOnlyCheck,
         boolean wroteAsReplica) {
-    static final LocalWrites NONE = new LocalWrites(null, null, ChannelHistory.NEVER, WriteRole.NOT_SEEN, false, false);
+    static final LocalWrites NONE =
+            new LocalWrites(null, null, ReplicationChannelHistory.NEVER, WriteRole.NOT_SEEN, false, false);
 
     /** The role that a server had when transactions were written on it. */
     public enum WriteRole {
@@ -67,10 +68,11 @@ public record LocalWrites(
      * @param latest the GTIDs with the server's own id in that probe
      * @param isFirstOnConnection whether the probe is the first after an outage, so that new writes can be of any age
      */
-    LocalWrites recordProbe(Position latest, ProbeContext probe, boolean isFirstOnConnection, long probedNanos) {
+    LocalWrites recordProbe(
+            ReplicationPosition latest, ProbeContext probe, boolean isFirstOnConnection, long probedNanos) {
         boolean isComparable = transactions != null && transactions.getClass() == latest.getClass();
         boolean hasNewWrites = transactions != null && isComparable && !transactions.contains(latest);
-        Position all = isComparable && !hasNewWrites ? transactions : latest;
+        ReplicationPosition all = isComparable && !hasNewWrites ? transactions : latest;
         if (probe.isReplicating()) {
             WriteRole asReplica = hasNewWrites || kind == WriteRole.ERRANT ? WriteRole.ERRANT : WriteRole.NOT_SEEN;
             return new LocalWrites(all, all, lastWriteNanos, asReplica, false, wroteAsReplica || hasNewWrites);
@@ -99,7 +101,8 @@ public record LocalWrites(
                 : copyWith(all, lastWriteNanos, WriteRole.ERRANT, false);
     }
 
-    private LocalWrites copyWith(@Nullable Position all, long writeNanos, WriteRole latestKind, boolean isUnchecked) {
+    private LocalWrites copyWith(
+            @Nullable ReplicationPosition all, long writeNanos, WriteRole latestKind, boolean isUnchecked) {
         return new LocalWrites(all, errant, writeNanos, latestKind, isUnchecked, wroteAsReplica);
     }
 
@@ -125,7 +128,7 @@ public record LocalWrites(
      * Returns whether all of these GTIDs are errant transactions, which the server already had while it replicated from
      * a writable primary.
      */
-    boolean areAllErrant(Position own) {
+    boolean areAllErrantTransactions(ReplicationPosition own) {
         return errant != null && errant.getClass() == own.getClass() && errant.contains(own);
     }
 

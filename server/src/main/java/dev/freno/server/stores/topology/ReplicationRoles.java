@@ -1,6 +1,6 @@
 package dev.freno.server.stores.topology;
 
-import dev.freno.core.position.Position;
+import dev.freno.core.position.ReplicationPosition;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.stores.topology.ServerStatus.ClusterView;
 import dev.freno.server.stores.topology.ServerStatus.SourceChannel;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param upstreamServers the servers that freno probes even if the store does not list them, mostly replication sources
  * @param movedAddresses the addresses at which freno reaches another server than the replicas do, and so must reconnect
  * @param readOnly one of the primaries if none of them accepts writes; otherwise null
- * @param findOrigins for each server, the server itself and the primaries above it; empty unless the store has a Galera
+ * @param origins for each server, the server itself and the primaries above it; empty unless the store has a Galera
  *     cluster or a replication group
  */
 public record ReplicationRoles(
@@ -39,7 +39,7 @@ public record ReplicationRoles(
         Set<InstanceKey> upstreamServers,
         Set<InstanceKey> movedAddresses,
         @Nullable InstanceKey readOnly,
-        Map<InstanceKey, Set<InstanceKey>> findOrigins) {
+        Map<InstanceKey, Set<InstanceKey>> origins) {
     public static final ReplicationRoles NONE =
             new ReplicationRoles(Map.of(), Map.of(), Set.of(), Set.of(), null, Map.of());
 
@@ -61,20 +61,20 @@ public record ReplicationRoles(
             @Nullable InstanceKey configured,
             Map<String, Long> timelines) {
         ReplicationRoles byTimeline =
-                configured == null ? TimelineRoles.computeRoles(states, listed, readOnly, timelines) : null;
+                configured == null ? PostgresRoleFinder.computeRoles(states, listed, readOnly, timelines) : null;
         if (byTimeline != null) {
             return byTimeline;
         }
         Map<String, InstanceKey> byId = addressesByServerId(states, listed);
         Set<InstanceKey> upstreamServers = new HashSet<>(configured == null ? Set.of() : Set.of(configured));
-        Map<InstanceKey, String> movedAddresses = findMovedAddresses(states);
+        Map<InstanceKey, String> movedAddresses = findMovedVirtualIps(states);
         if (configured != null && readOnly.contains(configured) && doReplicasUseAnotherServer(configured, states)) {
             movedAddresses.put(configured, "");
         }
         Map<InstanceKey, Set<InstanceKey>> sources = new HashMap<>();
         states.forEach((server, state) -> {
             Set<InstanceKey> upstream = configured == null
-                    ? resolveSources(state, states, byId, upstreamServers, movedAddresses)
+                    ? resolveReplicationSources(state, states, byId, upstreamServers, movedAddresses)
                     : isAliasOfConfiguredPrimary(state, states.get(configured))
                             ? new HashSet<>()
                             : new HashSet<>(Set.of(configured));
@@ -88,7 +88,7 @@ public record ReplicationRoles(
             sources.put(server, upstream);
         });
         replacedBy.forEach((writer, former) -> former.forEach(old -> {
-            if (sources.computeIfPresent(old, (key, upstream) -> addToCopy(writer, upstream)) != null) {
+            if (sources.computeIfPresent(old, (key, upstream) -> copyWithServer(writer, upstream)) != null) {
                 upstreamServers.add(writer);
             }
         }));
@@ -97,7 +97,7 @@ public record ReplicationRoles(
         Map<InstanceKey, String> primaries = new HashMap<>();
         for (InstanceKey server : states.keySet()) {
             Set<InstanceKey> upstream =
-                    findUpstreamPrimaries(server, sourceGraphFor(server, sources, states), replacedBy.keySet());
+                    findUpstreamPrimaries(server, buildReplicationGraph(server, sources, states), replacedBy.keySet());
             primariesByServer.put(server, upstream);
             upstream.forEach(primary -> primaries.put(primary, serverIdOf(states.get(primary))));
         }
@@ -156,7 +156,7 @@ public record ReplicationRoles(
                 Set.copyOf(movedAddresses.keySet()),
                 readOnlyPrimary,
                 states.values().stream().anyMatch(state -> state.view() != null)
-                        ? findOrigins(states, byId)
+                        ? findUpstreamPrimariesByServer(states, byId)
                         : Map.of());
     }
 
@@ -173,11 +173,11 @@ public record ReplicationRoles(
                 && state.view() == null;
     }
 
-    private static Map<InstanceKey, Set<InstanceKey>> findOrigins(
+    private static Map<InstanceKey, Set<InstanceKey>> findUpstreamPrimariesByServer(
             Map<InstanceKey, ServerStatus> states, Map<String, InstanceKey> byId) {
         Map<InstanceKey, Set<InstanceKey>> sources = new HashMap<>();
-        states.forEach(
-                (server, state) -> sources.put(server, resolveSources(state, states, byId, new HashSet<>(), Map.of())));
+        states.forEach((server, state) ->
+                sources.put(server, resolveReplicationSources(state, states, byId, new HashSet<>(), Map.of())));
         Map<InstanceKey, Set<InstanceKey>> origins = new HashMap<>();
         for (InstanceKey server : states.keySet()) {
             Set<InstanceKey> upstream = findUpstreamPrimaries(server, sources, Set.of());
@@ -199,7 +199,7 @@ public record ReplicationRoles(
      * reaches a replica at the address, the address is left out, because that replica's channel leads on to the right
      * primary.
      */
-    private static Map<InstanceKey, String> findMovedAddresses(Map<InstanceKey, ServerStatus> states) {
+    private static Map<InstanceKey, String> findMovedVirtualIps(Map<InstanceKey, ServerStatus> states) {
         Map<InstanceKey, String> movedAddresses = new HashMap<>();
         states.forEach((server, state) -> {
             for (SourceChannel source : state.sources()) {
@@ -254,7 +254,7 @@ public record ReplicationRoles(
         return byId;
     }
 
-    private static Set<InstanceKey> resolveSources(
+    private static Set<InstanceKey> resolveReplicationSources(
             ServerStatus state,
             Map<InstanceKey, ServerStatus> states,
             Map<String, InstanceKey> byId,
@@ -299,7 +299,7 @@ public record ReplicationRoles(
      * Replication node is compared only with the other nodes and with its own external source, so the other nodes'
      * sources are removed from the graph.
      */
-    private static Map<InstanceKey, Set<InstanceKey>> sourceGraphFor(
+    private static Map<InstanceKey, Set<InstanceKey>> buildReplicationGraph(
             InstanceKey server, Map<InstanceKey, Set<InstanceKey>> sources, Map<InstanceKey, ServerStatus> states) {
         if (!isClusterNode(states.get(server))) {
             return sources;
@@ -314,7 +314,7 @@ public record ReplicationRoles(
     }
 
     private static boolean hasGaleraPosition(ServerStatus state) {
-        Position applied = state.applied();
+        ReplicationPosition applied = state.applied();
         return applied != null && applied.isClusterInternal();
     }
 
@@ -322,7 +322,7 @@ public record ReplicationRoles(
         return state != null && state.view() != null;
     }
 
-    private static Set<InstanceKey> addToCopy(InstanceKey more, Set<InstanceKey> some) {
+    private static Set<InstanceKey> copyWithServer(InstanceKey more, Set<InstanceKey> some) {
         Set<InstanceKey> all = new HashSet<>(some);
         all.add(more);
         return all;
@@ -335,9 +335,10 @@ public record ReplicationRoles(
     private static Set<InstanceKey> findUpstreamPrimaries(
             InstanceKey server, Map<InstanceKey, Set<InstanceKey>> sources, Set<InstanceKey> writers) {
         Set<InstanceKey> primariesByServer = new HashSet<>();
-        for (InstanceKey above : allSourcesOf(server, sources)) {
+        for (InstanceKey above : allUpstreamServersOf(server, sources)) {
             boolean writes = sources.getOrDefault(above, Set.of()).isEmpty() || writers.contains(above);
-            if (!above.equals(server) && (writes || allSourcesOf(above, sources).contains(above))) {
+            if (!above.equals(server)
+                    && (writes || allUpstreamServersOf(above, sources).contains(above))) {
                 primariesByServer.add(above);
             }
         }
@@ -345,7 +346,8 @@ public record ReplicationRoles(
     }
 
     /** Returns the direct and indirect replication sources of a server. */
-    private static Set<InstanceKey> allSourcesOf(InstanceKey server, Map<InstanceKey, Set<InstanceKey>> sources) {
+    private static Set<InstanceKey> allUpstreamServersOf(
+            InstanceKey server, Map<InstanceKey, Set<InstanceKey>> sources) {
         Set<InstanceKey> above = new HashSet<>();
         Deque<InstanceKey> pending = new ArrayDeque<>(List.of(server));
         while (!pending.isEmpty()) {
@@ -362,13 +364,12 @@ public record ReplicationRoles(
     ReplicationRoles withExtraProbedServers(Set<InstanceKey> servers) {
         Set<InstanceKey> all = new HashSet<>(upstreamServers);
         all.addAll(servers);
-        return new ReplicationRoles(primariesOf, primaries, Set.copyOf(all), movedAddresses, readOnly, findOrigins);
+        return new ReplicationRoles(primariesOf, primaries, Set.copyOf(all), movedAddresses, readOnly, origins);
     }
 
     /** Returns whether one of two servers replicates from the other, or both replicate from the same primary. */
     public boolean shareUpstreamPrimary(InstanceKey one, InstanceKey other) {
-        return !Collections.disjoint(
-                findOrigins.getOrDefault(one, Set.of()), findOrigins.getOrDefault(other, Set.of()));
+        return !Collections.disjoint(origins.getOrDefault(one, Set.of()), origins.getOrDefault(other, Set.of()));
     }
 
     public boolean isPrimary(InstanceKey server) {

@@ -1,8 +1,8 @@
 package dev.freno.server.stores.topology;
 
-import dev.freno.core.position.Position;
-import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Reading.Failure;
+import dev.freno.core.position.ReplicationPosition;
+import dev.freno.core.reading.MetricReading.Failure;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
 import java.util.List;
@@ -28,10 +28,10 @@ public record ServerStatus(
         String id,
         String machine,
         List<SourceChannel> sources,
-        @Nullable Position applied,
+        @Nullable ReplicationPosition applied,
         boolean prefersReportedLag,
         @Nullable ReadingExplanation note,
-        @Nullable FailureKind refusal,
+        @Nullable ProbeFailureKind refusal,
         @Nullable Timeline timeline,
         @Nullable WritePosition written,
         @Nullable ClusterView view,
@@ -40,10 +40,10 @@ public record ServerStatus(
     public ServerStatus(
             String id,
             List<SourceChannel> sources,
-            @Nullable Position applied,
+            @Nullable ReplicationPosition applied,
             boolean prefersReportedLag,
             @Nullable ReadingExplanation note,
-            @Nullable FailureKind refusal,
+            @Nullable ProbeFailureKind refusal,
             @Nullable Timeline timeline,
             @Nullable WritePosition written,
             @Nullable ClusterView view) {
@@ -54,7 +54,7 @@ public record ServerStatus(
     public ServerStatus(
             String id,
             List<SourceChannel> sources,
-            @Nullable Position applied,
+            @Nullable ReplicationPosition applied,
             boolean prefersReportedLag,
             @Nullable ReadingExplanation note) {
         this(id, sources, applied, prefersReportedLag, note, null, null, null, null);
@@ -65,7 +65,7 @@ public record ServerStatus(
     }
 
     /** Creates the status of a server that answered the probe with an error, such as a missing privilege. */
-    public static ServerStatus ofError(String id, FailureKind refusal, ReadingExplanation why) {
+    public static ServerStatus ofError(String id, ProbeFailureKind refusal, ReadingExplanation why) {
         return new ServerStatus(id, List.of(), null, false, why, refusal, null, null, null);
     }
 
@@ -73,13 +73,13 @@ public record ServerStatus(
      * Converts the error of a failed replication status probe into a failed reading, for the metrics that need that
      * status.
      */
-    public Failure toFailure(long atNanos) {
+    public Failure toFailedReading(long atNanos) {
         return new Failure(
                 Objects.requireNonNull(refusal, "it refuses"), Objects.requireNonNull(note, "it says why"), atNanos);
     }
 
     /** Returns a copy of this replication status with a newer applied position. */
-    public ServerStatus withAppliedPosition(Position latest) {
+    public ServerStatus withAppliedPosition(ReplicationPosition latest) {
         return new ServerStatus(
                 id, machine, sources, latest, prefersReportedLag, note, refusal, timeline, written, view, standbyCount);
     }
@@ -101,7 +101,7 @@ public record ServerStatus(
     }
 
     /** Returns a copy of this replication status with the host name of the server's machine. */
-    public ServerStatus withMachine(String machineName) {
+    public ServerStatus withHostName(String machineName) {
         return new ServerStatus(
                 id,
                 machineName,
@@ -127,11 +127,11 @@ public record ServerStatus(
      * cluster or replication group keeps only its identity and its view of the cluster, because it may have left the
      * cluster since.
      */
-    public ServerStatus retainedWhileUnreachable() {
+    public ServerStatus copyForUnreachableServer() {
         return view == null
                 ? this
-                : ofError(id, FailureKind.TIMEOUT, ReadingExplanation.of(FailureKind.TIMEOUT.description()))
-                        .withMachine(machine)
+                : ofError(id, ProbeFailureKind.TIMEOUT, ReadingExplanation.of(ProbeFailureKind.TIMEOUT.description()))
+                        .withHostName(machine)
                         .withClusterView(view);
     }
 
@@ -158,13 +158,13 @@ public record ServerStatus(
     }
 
     /** Returns this replication status without its channels, as it would be after {@code RESET REPLICA ALL}. */
-    ServerStatus withoutSources() {
+    ServerStatus withoutReplicationChannels() {
         return new ServerStatus(
                 id, machine, List.of(), null, prefersReportedLag, null, refusal, timeline, written, view, standbyCount);
     }
 
     /** Returns this replication status with other replication channels. */
-    ServerStatus withSources(List<SourceChannel> channels) {
+    ServerStatus withReplicationChannels(List<SourceChannel> channels) {
         return new ServerStatus(
                 id,
                 machine,

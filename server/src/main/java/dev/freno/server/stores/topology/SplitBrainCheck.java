@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * accepting writes and report that it is healthy. So a node's position does not prove a low lag while another server of
  * the store may be accepting writes on the other side.
  */
-public record SplitBrainCheck(StoreFacts store, ReplicationRoles roles) {
+public record SplitBrainCheck(ClusterServers store, ReplicationRoles roles) {
     private static final int NO_CLUSTER = Integer.MAX_VALUE;
 
     /**
@@ -38,7 +38,7 @@ public record SplitBrainCheck(StoreFacts store, ReplicationRoles roles) {
     }
 
     private @Nullable ClusterView clusterViewOf(InstanceKey server) {
-        ServerFacts facts = store.servers().get(server);
+        ObservedServer facts = store.servers().get(server);
         return facts == null ? null : facts.clusterView();
     }
 
@@ -57,14 +57,14 @@ public record SplitBrainCheck(StoreFacts store, ReplicationRoles roles) {
         }
         Set<InstanceKey> others = new TreeSet<>(store.hosts());
         store.servers().forEach((address, facts) -> {
-            if (facts.status() != null) {
+            if (facts.replicationStatus() != null) {
                 others.add(address);
             }
         });
         others.remove(server);
         List<InstanceKey> unreachable = new ArrayList<>();
         for (InstanceKey other : others) {
-            ServerFacts facts = store.servers().get(other);
+            ObservedServer facts = store.servers().get(other);
             boolean hasStatus = facts != null && facts.reportsReplicationStatus();
             boolean isNode =
                     hasStatus ? clusterViewOf(other) != null : store.listed().contains(other);
@@ -98,9 +98,9 @@ public record SplitBrainCheck(StoreFacts store, ReplicationRoles roles) {
     private @Nullable String findNodeCountMismatch(String cluster) {
         int size = 0;
         Set<String> nodes = new HashSet<>();
-        for (Map.Entry<InstanceKey, ? extends ServerFacts> each :
+        for (Map.Entry<InstanceKey, ? extends ObservedServer> each :
                 store.servers().entrySet()) {
-            ServerStatus state = each.getValue().status();
+            ServerStatus state = each.getValue().replicationStatus();
             ClusterView view = state == null ? null : state.view();
             if (state != null && view != null && state.isInCluster(cluster) && state.refusal() == null) {
                 size = Math.max(size, view.dataNodeCount());
@@ -112,7 +112,7 @@ public record SplitBrainCheck(StoreFacts store, ReplicationRoles roles) {
             return "more nodes of its cluster take writes than there are by their account: it has fallen into parts";
         }
         long accountedFor = store.hosts().stream()
-                .filter(host -> accountsForMissingNode(host, cluster))
+                .filter(host -> explainsMissingGaleraNode(host, cluster))
                 .count();
         return nodes.size() + accountedFor >= size
                 ? null
@@ -125,13 +125,13 @@ public record SplitBrainCheck(StoreFacts store, ReplicationRoles roles) {
      * That is true for a host in {@code IgnoreHosts}, a node that has left the cluster, and an unreachable node, whose
      * failure refuses checks anyway.
      */
-    private boolean accountsForMissingNode(InstanceKey host, String cluster) {
-        ServerFacts facts = store.servers().get(host);
-        if (facts == null || facts.status() == null) {
+    private boolean explainsMissingGaleraNode(InstanceKey host, String cluster) {
+        ObservedServer facts = store.servers().get(host);
+        if (facts == null || facts.replicationStatus() == null) {
             return !store.listed().contains(host);
         }
         return facts.connectionFailure() == null
                 ? ClusterView.OUTSIDE.equals(facts.clusterView())
-                : facts.isStoppedClusterNode() || facts.status().isInCluster(cluster);
+                : facts.isStoppedClusterNode() || facts.replicationStatus().isInCluster(cluster);
     }
 }

@@ -1,6 +1,6 @@
 package dev.freno.server.stores.topology;
 
-import dev.freno.core.position.Position;
+import dev.freno.core.position.ReplicationPosition;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.stores.topology.FailoverDetector.PromotionEvidence;
 import dev.freno.server.stores.topology.ServerStatus.SourceChannel;
@@ -71,10 +71,10 @@ public final class Topology {
         static final TopologyInputs NONE =
                 new TopologyInputs(null, null, false, true, false, false, LocalWrites.WriteRole.NOT_SEEN, false);
 
-        static TopologyInputs of(ServerFacts server) {
-            ServerStatus state = server.status();
+        static TopologyInputs of(ObservedServer server) {
+            ServerStatus state = server.replicationStatus();
             LocalWrites writes =
-                    server.isNonClusterMySql() ? server.writeHistory().localWrites() : LocalWrites.NONE;
+                    server.isMySqlWithoutGaleraOrGroup() ? server.writeHistory().localWrites() : LocalWrites.NONE;
             return new TopologyInputs(
                     state == null ? null : state.withoutPosition(),
                     server.isReadOnly(),
@@ -111,13 +111,14 @@ public final class Topology {
         this.promotion = promotion;
     }
 
-    private Topology(StoreFacts store, Topology previous) {
+    private Topology(ClusterServers store, Topology previous) {
         Map<InstanceKey, ServerStatus> reported = collectStatuses(store);
         this.promotionEvidence = new FailoverDetector(store).findPromotionEvidence();
         this.timelines = latestTimelines(store, reported, previous.timelines);
 
         Set<InstanceKey> promoted = findPrimariesWithAbandonedChannels(store, promotionEvidence);
-        promoted.forEach(primary -> reported.computeIfPresent(primary, (address, state) -> state.withoutSources()));
+        promoted.forEach(
+                primary -> reported.computeIfPresent(primary, (address, state) -> state.withoutReplicationChannels()));
         Map<InstanceKey, Set<InstanceKey>> replacedBy = findReplacedServers(store, promotionEvidence, promoted);
         this.replaced = replacedBy.values().stream().flatMap(Set::stream).collect(Collectors.toUnmodifiableSet());
 
@@ -133,19 +134,19 @@ public final class Topology {
         this.states = Map.copyOf(reported);
 
         Set<InstanceKey> sources = store.servers().values().stream()
-                .flatMap(server -> server.sources().stream())
+                .flatMap(server -> server.replicationChannels().stream())
                 .map(SourceChannel::address)
                 .collect(Collectors.toSet());
         this.writableRelays = findWritableRelays(store, roles, sources);
         this.positionProbed = findServersNeedingPositionProbe(store, sources, extraServers);
-        this.conflicts = ConflictFinder.findConflicts(store, roles, promotionEvidence, writableRelays);
-        this.promotion = conflicts.isEmpty() ? previous.promotion.update(store, roles) : previous.promotion;
+        this.conflicts = PrimaryConflictFinder.findConflicts(store, roles, promotionEvidence, writableRelays);
+        this.promotion = conflicts.isEmpty() ? previous.promotion.updateFromRoles(store, roles) : previous.promotion;
         this.inputs = store.servers().values().stream()
-                .collect(Collectors.toUnmodifiableMap(ServerFacts::address, TopologyInputs::of));
+                .collect(Collectors.toUnmodifiableMap(ObservedServer::address, TopologyInputs::of));
     }
 
     /** Computes a new replication topology from the latest probe results. */
-    public Topology recompute(StoreFacts store) {
+    public Topology recompute(ClusterServers store) {
         return new Topology(store, this);
     }
 
@@ -153,19 +154,19 @@ public final class Topology {
      * Returns the topology with which a store starts after a configuration reload: it has no servers yet, but keeps the
      * PostgreSQL timelines and the last promotion.
      */
-    public Topology carryOverReload() {
+    public Topology copyForConfigReload() {
         return new Topology(timelines, promotion);
     }
 
-    private static Map<InstanceKey, ServerStatus> collectStatuses(StoreFacts store) {
+    private static Map<InstanceKey, ServerStatus> collectStatuses(ClusterServers store) {
         Map<InstanceKey, ServerStatus> states = new HashMap<>();
         store.servers().forEach((address, server) -> {
-            ServerStatus state = server.status();
-            if (state != null && !isSkippedRivalPrimary(store, server)) {
+            ServerStatus state = server.replicationStatus();
+            if (state != null && !isSkippedSecondPrimary(store, server)) {
                 states.put(address, server.isConnected() ? state : withoutOutdatedConnections(store, state));
             }
         });
-        inferSourcesOfDeniedRelays(store, states);
+        inferSourcesOfRelaysRefusingLogin(store, states);
         return states;
     }
 
@@ -174,13 +175,13 @@ public final class Topology {
      * replica was last probed. The move shows in a reachable replica that is connected to a different server id at the
      * same address.
      */
-    private static ServerStatus withoutOutdatedConnections(StoreFacts store, ServerStatus last) {
+    private static ServerStatus withoutOutdatedConnections(ClusterServers store, ServerStatus last) {
         List<SourceChannel> current = store.servers().values().stream()
-                .filter(ServerFacts::isConnected)
-                .flatMap(server -> server.sources().stream())
+                .filter(ObservedServer::isConnected)
+                .flatMap(server -> server.replicationChannels().stream())
                 .filter(channel -> channel.isReceiving() && !channel.id().isEmpty())
                 .toList();
-        return last.withSources(last.sources().stream()
+        return last.withReplicationChannels(last.sources().stream()
                 .map(channel -> current.stream().anyMatch(channel::leadsToOtherServerThan)
                         ? new SourceChannel(channel.address(), channel.id(), channel.wasStarted(), false)
                         : channel)
@@ -191,7 +192,7 @@ public final class Topology {
      * Returns whether a server is one of two PostgreSQL primaries of a cluster, and an operator has resolved that split
      * brain by excluding this server with {@code skip-host}.
      */
-    private static boolean isSkippedRivalPrimary(StoreFacts store, ServerFacts server) {
+    private static boolean isSkippedSecondPrimary(ClusterServers store, ObservedServer server) {
         String cluster = systemIdIfPrimary(server);
         return cluster != null
                 && store.skipped().contains(server.address())
@@ -202,19 +203,19 @@ public final class Topology {
     }
 
     /** Returns the system identifier of a server if it is a PostgreSQL primary; null for all other servers. */
-    private static @Nullable String systemIdIfPrimary(ServerFacts server) {
-        ServerStatus state = server.status();
+    private static @Nullable String systemIdIfPrimary(ObservedServer server) {
+        ServerStatus state = server.replicationStatus();
         ServerStatus.Timeline term = state == null ? null : state.timeline();
         return term != null && term.isPostgresPrimary() ? term.cluster() : null;
     }
 
     /** If a relay refuses freno's login, infers its source from the server ids in the GTID sets of its replicas. */
-    private static void inferSourcesOfDeniedRelays(StoreFacts store, Map<InstanceKey, ServerStatus> states) {
-        for (ServerFacts relay : store.servers().values()) {
-            if (relay.status() != null || relay.isConnected() || relay.isUnreachable()) {
+    private static void inferSourcesOfRelaysRefusingLogin(ClusterServers store, Map<InstanceKey, ServerStatus> states) {
+        for (ObservedServer relay : store.servers().values()) {
+            if (relay.replicationStatus() != null || relay.isConnected() || relay.isUnreachable()) {
                 continue;
             }
-            List<Position> replicaPositions = states.values().stream()
+            List<ReplicationPosition> replicaPositions = states.values().stream()
                     .filter(state -> state.applied() != null
                             && !state.sources().isEmpty()
                             && state.sources().stream()
@@ -223,10 +224,11 @@ public final class Topology {
                     .toList();
             List<SourceChannel> sources = store.servers().values().stream()
                     .filter(server -> server.hasUniqueServerId()
-                            && Objects.requireNonNull(server.status()).isStandalone())
-                    .filter(server ->
-                            replicaPositions.stream().anyMatch(position -> position.hasTransactionsOf(server.id())))
-                    .map(server -> new SourceChannel(server.address(), server.id(), true))
+                            && Objects.requireNonNull(server.replicationStatus())
+                                    .isStandalone())
+                    .filter(server -> replicaPositions.stream()
+                            .anyMatch(position -> position.hasTransactionsOf(server.serverId())))
+                    .map(server -> new SourceChannel(server.address(), server.serverId(), true))
                     .toList();
             if (!sources.isEmpty()) {
                 states.put(relay.address(), new ServerStatus("", sources, null, false, null));
@@ -240,9 +242,10 @@ public final class Topology {
      * new address.
      */
     private static Map<String, Long> latestTimelines(
-            StoreFacts store, Map<InstanceKey, ServerStatus> states, Map<String, Long> previous) {
-        boolean hasUnprobed =
-                store.listed().stream().map(store::serverAt).anyMatch(server -> server == null || server.isUnprobed());
+            ClusterServers store, Map<InstanceKey, ServerStatus> states, Map<String, Long> previous) {
+        boolean hasUnprobed = store.listed().stream()
+                .map(store::findByAddress)
+                .anyMatch(server -> server == null || server.isUnprobed());
         Map<String, Long> latest = hasUnprobed ? new HashMap<>(previous) : new HashMap<>();
         for (ServerStatus state : states.values()) {
             if (state.timeline() != null) {
@@ -258,7 +261,7 @@ public final class Topology {
      * old replication source.
      */
     private static Set<InstanceKey> findPrimariesWithAbandonedChannels(
-            StoreFacts store, Map<InstanceKey, PromotionEvidence> promotionEvidence) {
+            ClusterServers store, Map<InstanceKey, PromotionEvidence> promotionEvidence) {
         return promotionEvidence.entrySet().stream()
                 .filter(entry -> entry.getValue().hasAbandonedChannels())
                 .map(Map.Entry::getKey)
@@ -273,7 +276,7 @@ public final class Topology {
      * are never reversed just because a promoted server has a leftover replication channel to the old primary.
      */
     private static Map<InstanceKey, Set<InstanceKey>> findReplacedServers(
-            StoreFacts store, Map<InstanceKey, PromotionEvidence> promotionEvidence, Set<InstanceKey> promoted) {
+            ClusterServers store, Map<InstanceKey, PromotionEvidence> promotionEvidence, Set<InstanceKey> promoted) {
         Map<InstanceKey, Set<InstanceKey>> replacedBy = new HashMap<>();
         promotionEvidence.forEach((promotedServer, evidence) -> {
             Set<InstanceKey> replaced = new HashSet<>(evidence.replaced());
@@ -285,9 +288,10 @@ public final class Topology {
         return replacedBy;
     }
 
-    private static boolean hasChannelTo(StoreFacts store, InstanceKey replica, InstanceKey source) {
+    private static boolean hasChannelTo(ClusterServers store, InstanceKey replica, InstanceKey source) {
         return store.hasChannelTo(
-                Objects.requireNonNull(store.serverAt(replica)), Objects.requireNonNull(store.serverAt(source)));
+                Objects.requireNonNull(store.findByAddress(replica)),
+                Objects.requireNonNull(store.findByAddress(source)));
     }
 
     /**
@@ -295,12 +299,12 @@ public final class Topology {
      * failover. Lag is not measured against these servers while another primary is writable. An old primary is included
      * only while it is reachable, so that freno would notice new writes on it.
      */
-    private static Set<InstanceKey> serversThatDoNotWrite(StoreFacts store, Set<InstanceKey> replaced) {
+    private static Set<InstanceKey> serversThatDoNotWrite(ClusterServers store, Set<InstanceKey> replaced) {
         return store.servers().values().stream()
                 .filter(server -> server.isKnownReadOnly()
                         || server.isStoppedClusterNode()
                         || (server.isConnected() && replaced.contains(server.address())))
-                .map(ServerFacts::address)
+                .map(ObservedServer::address)
                 .collect(Collectors.toUnmodifiableSet());
     }
 
@@ -310,7 +314,7 @@ public final class Topology {
      * replication channel.
      */
     private static Set<InstanceKey> findExtraServersToProbe(
-            StoreFacts store, Map<InstanceKey, PromotionEvidence> promotionEvidence, Set<InstanceKey> promoted) {
+            ClusterServers store, Map<InstanceKey, PromotionEvidence> promotionEvidence, Set<InstanceKey> promoted) {
         boolean isPostgresPrimarySkipped = store.servers().values().stream()
                 .anyMatch(server ->
                         systemIdIfPrimary(server) != null && store.skipped().contains(server.address()));
@@ -321,7 +325,7 @@ public final class Topology {
             // the standbys to find the true primary.
             if (promoted.contains(address)
                     || (isPostgresPrimarySkipped && store.listed().contains(address))) {
-                server.sources().forEach(source -> extraServers.add(source.address()));
+                server.replicationChannels().forEach(source -> extraServers.add(source.address()));
             }
             if (promotionEvidence.getOrDefault(address, PromotionEvidence.NONE).rivals().stream()
                     .anyMatch(rival -> store.listed().contains(rival) || hasReplicas(store, rival))) {
@@ -331,8 +335,8 @@ public final class Topology {
         return extraServers;
     }
 
-    private static boolean hasReplicas(StoreFacts store, InstanceKey source) {
-        return !store.directReplicasOf(Objects.requireNonNull(store.serverAt(source)))
+    private static boolean hasReplicas(ClusterServers store, InstanceKey source) {
+        return !store.directReplicasOf(Objects.requireNonNull(store.findByAddress(source)))
                 .isEmpty();
     }
 
@@ -343,17 +347,18 @@ public final class Topology {
     }
 
     private static Set<InstanceKey> findWritableRelays(
-            StoreFacts store, ReplicationRoles roles, Set<InstanceKey> sources) {
+            ClusterServers store, ReplicationRoles roles, Set<InstanceKey> sources) {
         return store.servers().values().stream()
                 .filter(server -> sources.contains(server.address()) && hasSeenLocalWrites(server))
-                .filter(server -> server.acceptsWrites() && !server.sources().isEmpty())
+                .filter(server ->
+                        server.acceptsWrites() && !server.replicationChannels().isEmpty())
                 .filter(server -> !roles.isPrimary(server.address()) && !store.isSkipped(server))
-                .map(ServerFacts::address)
+                .map(ObservedServer::address)
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    private static boolean hasSeenLocalWrites(ServerFacts server) {
-        return server.isNonClusterMySql()
+    private static boolean hasSeenLocalWrites(ObservedServer server) {
+        return server.isMySqlWithoutGaleraOrGroup()
                 && server.writeHistory().localWrites().kind() != LocalWrites.WriteRole.NOT_SEEN;
     }
 
@@ -362,7 +367,7 @@ public final class Topology {
      * primaries. Ordinary replicas are left out, which saves a query on each of them.
      */
     private Set<InstanceKey> findServersNeedingPositionProbe(
-            StoreFacts store, Set<InstanceKey> sources, Set<InstanceKey> extraServers) {
+            ClusterServers store, Set<InstanceKey> sources, Set<InstanceKey> extraServers) {
         Set<InstanceKey> probed = new HashSet<>(roles.primaries().keySet());
         probed.addAll(promotionEvidence.keySet());
         probed.addAll(replaced);
@@ -371,8 +376,9 @@ public final class Topology {
                 probed.add(address);
             }
         });
-        for (ServerFacts server : store.servers().values()) {
-            if (!server.isNonClusterMySql() || server.sources().isEmpty()) {
+        for (ObservedServer server : store.servers().values()) {
+            if (!server.isMySqlWithoutGaleraOrGroup()
+                    || server.replicationChannels().isEmpty()) {
                 continue;
             }
             LocalWrites writes = server.writeHistory().localWrites();
@@ -396,7 +402,7 @@ public final class Topology {
      * Returns whether this topology is still valid after a new probe of one server. The test is cheap for an ordinary
      * replica.
      */
-    public boolean isStillValidAfterProbe(ServerFacts probed, StoreFacts store) {
+    public boolean isStillValidAfterProbe(ObservedServer probed, ClusterServers store) {
         return TopologyInputs.of(probed).equals(inputs.getOrDefault(probed.address(), TopologyInputs.NONE))
                 && new FailoverDetector(store).isEvidenceUnchangedAfterProbe(promotionEvidence, probed);
     }
@@ -424,20 +430,20 @@ public final class Topology {
     }
 
     /** Returns the writable relays whose own transactions a replica must apply, besides those of its primaries. */
-    public List<InstanceKey> upstreamWritableRelays(ServerFacts replica, StoreFacts store) {
+    public List<InstanceKey> upstreamWritableRelays(ObservedServer replica, ClusterServers store) {
         if (writableRelays.isEmpty()) {
             return List.of();
         }
         return writableRelays.stream()
                 .filter(address -> {
-                    ServerFacts relay = store.serverAt(address);
+                    ObservedServer relay = store.findByAddress(address);
                     return relay != null && !address.equals(replica.address()) && store.isDownstreamOf(replica, relay);
                 })
                 .toList();
     }
 
     /** Returns the two servers that may each be the primary of the given server; null if its primary is unambiguous. */
-    public @Nullable PrimaryConflict conflictOf(InstanceKey server) {
+    public @Nullable PrimaryConflict primaryConflictOf(InstanceKey server) {
         return conflicts.get(server);
     }
 
@@ -447,14 +453,14 @@ public final class Topology {
     }
 
     /** Determines the store's replication situation, such as a failover or a split brain, for operators. */
-    public TopologyDiagnosis diagnose(StoreFacts store) {
-        return new SituationFinder(store, this, promotion).diagnose();
+    public TopologyDiagnosis diagnose(ClusterServers store) {
+        return new TopologyDiagnoser(store, this, promotion).diagnose();
     }
 
     /** Returns the primaries against which a server's lag is measured. */
     public LagBaseline lagBaselineOf(InstanceKey server) {
         Set<String> writerIds = roles.primariesOf().getOrDefault(server, Set.of()).stream()
-                .map(primary -> writerId(primary, states.get(primary)))
+                .map(primary -> primaryIdOf(primary, states.get(primary)))
                 .collect(Collectors.toUnmodifiableSet());
         return new LagBaseline(
                 roles.isPrimaryWithoutLag(server),
@@ -462,7 +468,7 @@ public final class Topology {
                 roles.readOnly() != null);
     }
 
-    private static String writerId(InstanceKey address, @Nullable ServerStatus state) {
+    private static String primaryIdOf(InstanceKey address, @Nullable ServerStatus state) {
         if (state == null || (state.id().isEmpty() && state.view() == null)) {
             return address.toString();
         }

@@ -1,6 +1,6 @@
 package dev.freno.server.stores.topology;
 
-import dev.freno.core.position.Position;
+import dev.freno.core.position.ReplicationPosition;
 import dev.freno.server.stores.topology.LocalWrites.ProbeContext;
 import dev.freno.server.stores.topology.ServerStatus.ServerId;
 import java.util.Collection;
@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * @param probedNanos when a probe last returned a position
  */
 public record WriteHistory(
-        @Nullable Position position,
-        @Nullable Position replicated,
+        @Nullable ReplicationPosition position,
+        @Nullable ReplicationPosition replicated,
         LocalWrites localWrites,
         boolean isProbedOnConnection,
         long unreachableNanos,
@@ -33,11 +33,12 @@ public record WriteHistory(
         long probedNanos) {
     private static final long NEVER_LOST = Long.MAX_VALUE;
 
-    public static final WriteHistory UNKNOWN =
-            new WriteHistory(null, null, LocalWrites.NONE, false, NEVER_LOST, Set.of(), ChannelHistory.NEVER);
+    public static final WriteHistory UNKNOWN = new WriteHistory(
+            null, null, LocalWrites.NONE, false, NEVER_LOST, Set.of(), ReplicationChannelHistory.NEVER);
 
     /** Returns this history of a server's transactions, updated with the position from a new probe. */
-    public WriteHistory recordPosition(Position executed, String serverId, ProbeContext probe, long atNanos) {
+    public WriteHistory recordPosition(
+            ReplicationPosition executed, String serverId, ProbeContext probe, long atNanos) {
         boolean isOfReplicationStatus = probe.isReadOnly() == null;
         return new WriteHistory(
                 executed,
@@ -53,7 +54,7 @@ public record WriteHistory(
     /**
      * Records the position of an unreachable server as inferred from its replica. The time of the writes is unknown.
      */
-    public WriteHistory recordInferredPosition(Position inferred) {
+    public WriteHistory recordInferredPosition(ReplicationPosition inferred) {
         return new WriteHistory(
                 inferred,
                 replicated,
@@ -103,7 +104,7 @@ public record WriteHistory(
      * Returns this history without the server's position, for use after a configuration reload. Servers are probed
      * again one by one, and comparing an old position with a new one could look like a failover.
      */
-    public WriteHistory recordReload() {
+    public WriteHistory recordConfigReload() {
         return new WriteHistory(null, replicated, localWrites, false, unreachableNanos, upstreamServerIds, probedNanos);
     }
 
@@ -128,13 +129,13 @@ public record WriteHistory(
     }
 
     /** Returns whether the server is known to have all of these transactions. */
-    boolean containsTransactions(Position transactions) {
+    boolean containsTransactions(ReplicationPosition transactions) {
         return (position != null && position.contains(transactions))
                 || (replicated != null && replicated.contains(transactions));
     }
 
     /** Returns whether the server is known to lack some of these transactions. */
-    boolean lacksTransactions(Position transactions) {
+    boolean lacksTransactions(ReplicationPosition transactions) {
         return position != null
                 && position.getClass() == transactions.getClass()
                 && !containsTransactions(transactions);

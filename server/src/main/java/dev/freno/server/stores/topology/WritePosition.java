@@ -1,6 +1,6 @@
 package dev.freno.server.stores.topology;
 
-import dev.freno.core.position.Position;
+import dev.freno.core.position.ReplicationPosition;
 import dev.freno.core.reading.ReadingExplanation;
 import org.jspecify.annotations.Nullable;
 
@@ -13,15 +13,15 @@ import org.jspecify.annotations.Nullable;
  * @param error the error with which the server answered, in which case the other fields mean nothing; null for none
  */
 public record WritePosition(
-        @Nullable Position position,
+        @Nullable ReplicationPosition position,
         boolean readOnly,
         long unflushedNanos,
         @Nullable ReadingExplanation error) {
-    public WritePosition(@Nullable Position position, boolean readOnly, long unflushedNanos) {
+    public WritePosition(@Nullable ReplicationPosition position, boolean readOnly, long unflushedNanos) {
         this(position, readOnly, unflushedNanos, null);
     }
 
-    public WritePosition(@Nullable Position position, boolean readOnly) {
+    public WritePosition(@Nullable ReplicationPosition position, boolean readOnly) {
         this(position, readOnly, 0);
     }
 

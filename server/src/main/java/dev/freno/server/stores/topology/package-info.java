@@ -1,6 +1,6 @@
 /**
  * Finds out which server replicates from which, and which one is the primary. The package is pure: it reads
- * {@link dev.freno.server.stores.topology.StoreFacts}, and returns a {@link dev.freno.server.stores.topology.Topology}.
+ * {@link dev.freno.server.stores.topology.ClusterServers}, and returns a {@link dev.freno.server.stores.topology.Topology}.
  * It has no threads, clocks or connections.
  *
  * <h2>A failover, step by step</h2>
@@ -27,7 +27,7 @@
  * </ol>
  *
  * <p>PostgreSQL needs none of this inference, because each promotion starts a new timeline: see
- * {@code TimelineRoles}.
+ * {@code PostgresRoleFinder}.
  *
  * <h2>The order of evidence</h2>
  *
@@ -36,7 +36,7 @@
  *       must apply its transactions, whichever server wrote last.
  *   <li>A write on a replica is an errant transaction until proven otherwise ({@code LocalWrites}).
  *   <li>A writable server with replicas is the primary if its replication sources are down or skipped, and are not
- *       known to have been writing ({@code AbandonedChannels}).
+ *       known to have been writing ({@code UnusedChannelDetector}).
  *   <li>A failed probe does not discard the results of earlier probes.
  *   <li>Outdated evidence is discarded, such as a position from before {@code RESET BINARY LOGS AND GTIDS}.
  *   <li>If either of two servers may be the primary, freno names both and lets the operator choose.

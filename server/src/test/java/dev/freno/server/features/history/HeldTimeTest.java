@@ -10,8 +10,8 @@ class HeldTimeTest {
     private static final int STEP = 10_000;
     private static final int STEPS = 360;
 
-    private static ThrottledTime of(long[]... checks) {
-        ThrottledTime time = ThrottledTime.NONE;
+    private static ThrottledTimeEstimate of(long[]... checks) {
+        ThrottledTimeEstimate time = ThrottledTimeEstimate.NONE;
         for (long[] step : checks) {
             time = time.afterTimeStep(STEP, step[0], step[1]);
         }
@@ -28,29 +28,30 @@ class HeldTimeTest {
 
     @Test
     void after_restsBetweenChecks_goesOnUntilOneIsAllowed() {
-        ThrottledTime time = of(ALLOWED, REFUSED, SILENT, SILENT, REFUSED, SILENT, ALLOWED, SILENT, REFUSED, ALLOWED);
+        ThrottledTimeEstimate time =
+                of(ALLOWED, REFUSED, SILENT, SILENT, REFUSED, SILENT, ALLOWED, SILENT, REFUSED, ALLOWED);
 
-        assertThat(time.millis()).isEqualTo(5 * STEP + ThrottledTime.MIN_SLEEP_MILLIS);
+        assertThat(time.millis()).isEqualTo(5 * STEP + ThrottledTimeEstimate.MIN_SLEEP_MILLIS);
         assertThat(time.longestMillis()).isEqualTo(5 * STEP);
     }
 
     /** Waits of one or two seconds were shown as 10 s each. */
     @Test
     void after_shortWaits_areNotWholeSteps() {
-        ThrottledTime time = of(ALLOWED, checks(2, 0), ALLOWED, checks(3, 0), ALLOWED);
+        ThrottledTimeEstimate time = of(ALLOWED, checks(2, 0), ALLOWED, checks(3, 0), ALLOWED);
 
-        assertThat(time.millis()).isEqualTo(5 * ThrottledTime.MIN_SLEEP_MILLIS);
-        assertThat(time.longestMillis()).isEqualTo(3 * ThrottledTime.MIN_SLEEP_MILLIS);
+        assertThat(time.millis()).isEqualTo(5 * ThrottledTimeEstimate.MIN_SLEEP_MILLIS);
+        assertThat(time.longestMillis()).isEqualTo(3 * ThrottledTimeEstimate.MIN_SLEEP_MILLIS);
     }
 
     @Test
     void after_anAppThatDoesNotAskAgain_endsSoon() {
-        ThrottledTime time = ThrottledTime.NONE.afterTimeStep(STEP, 1, 0);
+        ThrottledTimeEstimate time = ThrottledTimeEstimate.NONE.afterTimeStep(STEP, 1, 0);
         for (int i = 0; i < STEPS; i++) {
             time = time.afterTimeStep(STEP, 0, 0);
         }
 
-        assertThat(time.millis()).isEqualTo(STEP + ThrottledTime.GIVE_UP_MILLIS);
+        assertThat(time.millis()).isEqualTo(STEP + ThrottledTimeEstimate.GIVE_UP_MILLIS);
     }
 
     /** Who works for a minute after a short wait is not held in that minute. */
@@ -61,7 +62,7 @@ class HeldTimeTest {
 
     @Test
     void after_aRuleThatRefusesHalf_isHeldForHalfAndNeverForLong() {
-        ThrottledTime time = ThrottledTime.NONE;
+        ThrottledTimeEstimate time = ThrottledTimeEstimate.NONE;
         for (int i = 0; i < STEPS; i++) {
             time = time.afterTimeStep(STEP, 10, 10);
         }

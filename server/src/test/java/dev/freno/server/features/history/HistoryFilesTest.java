@@ -3,10 +3,10 @@ package dev.freno.server.features.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.check.CheckReason;
-import dev.freno.core.check.MetricFinding;
+import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.features.history.StoreTimeSeries.HostMetric;
-import dev.freno.server.features.history.StoreTimeSeries.TimeSeriesBudget;
+import dev.freno.server.features.history.StoreTimeSeries.TimeSeriesLimit;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
@@ -30,9 +30,9 @@ class HistoryFilesTest {
 
     /** A fleet in a second: every value is another one than before. */
     private HistorySegment sample(long second, int stores, int hosts, int pairs) {
-        TimeSteps step = new TimeSteps(second * 1_000, 1_000, 1);
+        TimeAxis step = new TimeAxis(second * 1_000, 1_000, 1);
         TimeRanges now = TimeRanges.of(step.fromMillis(), step.endMillis());
-        HistorySegment sample = new HistorySegment(step, now, now, TimeSeriesBudget.unlimited());
+        HistorySegment sample = new HistorySegment(step, now, now, TimeSeriesLimit.unlimited());
         for (int i = 0; i < stores; i++) {
             StoreTimeSeries store = sample.seriesOfStore("mysql/store-" + i);
             InstanceKey host = new InstanceKey("replica", 1);
@@ -40,7 +40,8 @@ class HistoryFilesTest {
                 host = new InstanceKey("replica-" + i + "-" + j + ".db.example.com", 3306);
                 store.addDataPoint(0, new HostMetric(host, "default"), random.nextFloat());
             }
-            store.addDataPoint(0, new MetricFinding("default", CheckReason.OK, random.nextDouble(), 1, host, 0, null));
+            store.addDataPoint(
+                    0, new MetricCheckResult("default", CheckReason.OK, random.nextDouble(), 1, host, 0, null));
         }
         for (int i = 0; i < pairs; i++) {
             StoreTimeSeries store = sample.seriesOfStore("mysql/store-" + i / 10);
@@ -50,17 +51,17 @@ class HistoryFilesTest {
         return sample;
     }
 
-    private static HistoryTier seconds(HistoryFiles files, long maxBytes) {
-        return new HistoryTier("seconds", 1_000, 60, HistoryRecorder::newFileSeriesBudget, maxBytes, files);
+    private static HistoryBlockStore seconds(HistoryFiles files, long maxBytes) {
+        return new HistoryBlockStore("seconds", 1_000, 60, HistoryRecorder::seriesLimitForFile, maxBytes, files);
     }
 
     /** 500 stores with three hosts each, and 200 apps that ask about 25 of them each: as many as are told apart. */
     @Test
     void disk_of500StoresAnd200AppsOverTwoDays_suffices() throws IOException {
         HistoryFiles files = HistoryFiles.inMemory();
-        HistoryTier seconds = seconds(files, Long.MAX_VALUE);
-        HistoryTier tens = new HistoryTier(
-                "tens", 10_000, 120, () -> new TimeSeriesBudget(4_000, 0, 12_000), Long.MAX_VALUE, files);
+        HistoryBlockStore seconds = seconds(files, Long.MAX_VALUE);
+        HistoryBlockStore tens = new HistoryBlockStore(
+                "tens", 10_000, 120, () -> new TimeSeriesLimit(4_000, 0, 12_000), Long.MAX_VALUE, files);
 
         assertThat(60 * bytesOfBlock(files, "seconds-0", seconds, 60, 1))
                 .as("an hour by the second")
@@ -70,7 +71,8 @@ class HistoryFilesTest {
                 .isLessThan(HistoryRecorder.MAX_COARSE_DISK_BYTES);
     }
 
-    private long bytesOfBlock(HistoryFiles files, String name, HistoryTier resolution, int steps, int secondsOfStep)
+    private long bytesOfBlock(
+            HistoryFiles files, String name, HistoryBlockStore resolution, int steps, int secondsOfStep)
             throws IOException {
         for (int i = 0; i < steps; i++) {
             resolution.addSample(sample((long) i * secondsOfStep, 500, 3, 5_000));
@@ -82,7 +84,7 @@ class HistoryFilesTest {
     /** All series that there can be at a time, whatever is configured. */
     @Test
     void memory_ofTheFullestBlock_isBounded() {
-        HistoryTier seconds = seconds(HistoryFiles.inMemory(), Long.MAX_VALUE);
+        HistoryBlockStore seconds = seconds(HistoryFiles.inMemory(), Long.MAX_VALUE);
         HistorySegment sample = sample(0, 2 * HistoryRecorder.MAX_METRICS, 10, HistoryRecorder.MAX_COUNTS);
         var thread = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
 
@@ -96,7 +98,7 @@ class HistoryFilesTest {
     @Test
     void blocks_thatAreTooLarge_makeTheOldestGo() throws IOException {
         HistoryFiles files = HistoryFiles.inMemory();
-        HistoryTier seconds = seconds(files, 1_000);
+        HistoryBlockStore seconds = seconds(files, 1_000);
         for (int i = 0; i < 10; i++) {
             seconds.addSample(sample(i * 60L, 1, 1, 1));
             seconds.flush();
@@ -114,28 +116,27 @@ class HistoryFilesTest {
     /** The disk may be full for longer than the memory lasts. */
     @Test
     void blocks_thatCannotBeStored_areKeptInMemoryForAWhile() {
-        HistoryTier seconds = seconds(HistoryFiles.inMemory(), MEGABYTE);
+        HistoryBlockStore seconds = seconds(HistoryFiles.inMemory(), MEGABYTE);
         for (int i = 0; i < 10; i++) {
             seconds.addSample(sample(i * 60L, 1, 1, 1));
         }
 
-        assertThat(seconds.oldestBlockStart(1)).isEqualTo((10 - HistoryTier.MAX_BLOCKS_IN_MEMORY) * 60_000L);
+        assertThat(seconds.oldestBlockStart(1)).isEqualTo((10 - HistoryBlockStore.MAX_BLOCKS_IN_MEMORY) * 60_000L);
     }
 
     /** A thread that comes late has one sample for several seconds, which may be those of two blocks. */
     @Test
     void sample_ofSeveralSeconds_isInEachOfThemAndItsChecksAreCountedOnce() {
-        HistoryTier seconds = seconds(HistoryFiles.inMemory(), MEGABYTE);
+        HistoryBlockStore seconds = seconds(HistoryFiles.inMemory(), MEGABYTE);
         TimeRanges now = TimeRanges.of(58_000, 63_000);
-        HistorySegment late =
-                new HistorySegment(new TimeSteps(58_000, 5_000, 1), now, now, TimeSeriesBudget.unlimited());
+        HistorySegment late = new HistorySegment(new TimeAxis(58_000, 5_000, 1), now, now, TimeSeriesLimit.unlimited());
         late.seriesOfStore("mysql/store-0")
-                .addDataPoint(0, new MetricFinding("default", CheckReason.OK, 0.5, 1, null, 0, null));
+                .addDataPoint(0, new MetricCheckResult("default", CheckReason.OK, 0.5, 1, null, 0, null));
         late.seriesOfStore("mysql/store-0").addDataPoint(0, "archiver", CheckReason.OK, 9);
         seconds.addSample(late);
 
-        HistorySegment segment = HistorySegment.empty(new TimeSteps(57_000, 1_000, 7));
-        seconds.read(
+        HistorySegment segment = HistorySegment.empty(new TimeAxis(57_000, 1_000, 7));
+        seconds.readHistoryRange(
                 new HistoryRecorder.HistoryQuery(null, null, segment.timeSteps(), true), segment, 0, Long.MAX_VALUE);
         StoreTimeSeries store = segment.seriesOfStore("mysql/store-0");
         assertThat(IntStream.range(0, 7).filter(step -> store.worstMetricState(step) != null))
@@ -149,7 +150,7 @@ class HistoryFilesTest {
 
     private void write(int minutes) throws IOException {
         try (HistoryFiles files = HistoryFiles.openDirectory(directory)) {
-            HistoryTier seconds = seconds(files, MEGABYTE);
+            HistoryBlockStore seconds = seconds(files, MEGABYTE);
             for (int i = 0; i < 60 * minutes; i++) {
                 seconds.addSample(sample(i, 1, 1, 1));
                 if (i % 10 == 9) {
@@ -159,9 +160,9 @@ class HistoryFilesTest {
         }
     }
 
-    private static HistorySegment read(HistoryTier seconds) {
-        HistorySegment segment = HistorySegment.empty(new TimeSteps(0, 10_000, 18));
-        seconds.read(
+    private static HistorySegment read(HistoryBlockStore seconds) {
+        HistorySegment segment = HistorySegment.empty(new TimeAxis(0, 10_000, 18));
+        seconds.readHistoryRange(
                 new HistoryRecorder.HistoryQuery("mysql/store-0", null, segment.timeSteps(), true),
                 segment,
                 0,
@@ -197,7 +198,7 @@ class HistoryFilesTest {
         Files.createSymbolicLink(file, file); // a loop, which the system refuses to open
 
         try (HistoryFiles files = HistoryFiles.openDirectory(directory)) {
-            HistoryTier seconds = seconds(files, MEGABYTE);
+            HistoryBlockStore seconds = seconds(files, MEGABYTE);
             assertThat(read(seconds).uptimeRanges().all()).containsExactly(new TimeRanges.TimeRange(0, 60_000));
             assertThat(files.listFileNames()).containsExactlyInAnyOrder("seconds-0", "seconds-60000");
 
@@ -235,7 +236,7 @@ class HistoryFilesTest {
         Files.write(file, bytes);
 
         try (HistoryFiles files = HistoryFiles.openDirectory(directory)) {
-            HistoryTier seconds = seconds(files, MEGABYTE);
+            HistoryBlockStore seconds = seconds(files, MEGABYTE);
             HistorySegment segment = read(seconds);
 
             assertThat(files.listFileNames()).contains("seconds-60000.damaged").doesNotContain("seconds-60000");

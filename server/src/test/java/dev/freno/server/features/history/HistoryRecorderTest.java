@@ -93,7 +93,8 @@ class HistoryRecorderTest {
         Path missing = directory.resolve("state").resolve("history");
         TimeSource moments = () -> new Moment(0, 0);
         BackgroundWorker writer = new BackgroundWorker("freno-past", moments);
-        HistoryRecorder.SampleSources nothing = new HistoryRecorder.SampleSources(Map::of, checks -> {}, () -> true);
+        HistoryRecorder.HistoryDataSources nothing =
+                new HistoryRecorder.HistoryDataSources(Map::of, checks -> {}, () -> true);
 
         HistoryRecorder.start(writer, nothing, moments, missing, Duration.ofHours(1))
                 .close();
@@ -104,10 +105,10 @@ class HistoryRecorderTest {
 
     private static void assertAnswer(HistoryMerger.MergedHistory merged) {
         StoreTimeSeries store = merged.segment().seriesOfStore("mysql/main1");
-        TimeSteps steps = merged.segment().timeSteps();
+        TimeAxis steps = merged.segment().timeSteps();
         ThrottledTimeTally tally =
                 new ThrottledTimeTally(steps.fromMillis(), SimulatedHistoryNode.parseMillis("07:25:00"), null);
-        tally.accumulate(steps, store);
+        tally.addHistory(steps, store);
         assertThat(tally.throttledApps())
                 .containsExactly(
                         new AppThrottlingStats(

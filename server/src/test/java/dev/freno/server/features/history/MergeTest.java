@@ -3,7 +3,7 @@ package dev.freno.server.features.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.check.CheckReason;
-import dev.freno.core.check.MetricFinding;
+import dev.freno.core.check.MetricCheckResult;
 import dev.freno.server.features.history.HistoryMerger.HistoryGap;
 import dev.freno.server.features.history.HistoryMerger.NodeHistory;
 import dev.freno.server.features.history.TimeRanges.TimeRange;
@@ -16,24 +16,25 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class MergeTest {
-    private static final TimeSteps STEPS = new TimeSteps(0, 10_000, 10);
+    private static final TimeAxis STEPS = new TimeAxis(0, 10_000, 10);
     private static final long END = 100_000;
 
     private static NodeHistory told(String node, TimeRanges runningRanges, TimeRanges leaderRanges, float value) {
         HistorySegment segment =
-                new HistorySegment(STEPS, runningRanges, leaderRanges, HistorySegment.newResultSeriesBudget(STEPS));
+                new HistorySegment(STEPS, runningRanges, leaderRanges, HistorySegment.seriesLimitForQueryResult(STEPS));
         StoreTimeSeries store = segment.seriesOfStore("mysql/main1");
         for (int i = 0; i < STEPS.count(); i++) {
             if (runningRanges.overlaps(STEPS.stepStartMillis(i), STEPS.stepStartMillis(i + 1))) {
                 store.addDataPoint(
-                        i, new MetricFinding("default", CheckReason.OK, value, 10, SimulatedHistoryNode.R1, 0, null));
+                        i,
+                        new MetricCheckResult("default", CheckReason.OK, value, 10, SimulatedHistoryNode.R1, 0, null));
                 store.addDataPoint(i, "app", CheckReason.OK, 1);
             }
         }
         return new NodeHistory(node, segment);
     }
 
-    private static @Nullable MetricFinding[] findings(HistorySegment segment) {
+    private static @Nullable MetricCheckResult[] findings(HistorySegment segment) {
         return Objects.requireNonNull(
                 segment.seriesOfStore("mysql/main1").seriesByMetric().get("default"));
     }
@@ -116,7 +117,7 @@ class MergeTest {
 
         assertThat(read.uptimeRanges()).isEqualTo(segment.uptimeRanges());
         assertThat(read.leadershipRanges()).isEqualTo(segment.leadershipRanges());
-        MetricFinding finding = Objects.requireNonNull(findings(read)[4]);
+        MetricCheckResult finding = Objects.requireNonNull(findings(read)[4]);
         assertThat(StoreTimeSeries.roundForDisplay(finding.value())).isEqualTo(1.234);
         assertThat(finding.host()).isEqualTo(SimulatedHistoryNode.R1);
         assertThat(findings(read)[5]).isNull();

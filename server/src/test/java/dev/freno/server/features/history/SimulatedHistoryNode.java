@@ -2,8 +2,8 @@ package dev.freno.server.features.history;
 
 import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.CheckRequest;
-import dev.freno.core.check.MetricFinding;
-import dev.freno.core.check.Verdict;
+import dev.freno.core.check.CheckVerdict;
+import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.Throttle;
@@ -61,7 +61,7 @@ final class SimulatedHistoryNode implements AutoCloseable {
         now = parseMillis(time);
         history = new HistoryRecorder(
                 writer,
-                new HistoryRecorder.SampleSources(this::stores, counters.newDeltaReader(), () -> leads),
+                new HistoryRecorder.HistoryDataSources(this::stores, counters.newCountDeltaReader(), () -> leads),
                 this::moment,
                 files,
                 Duration.ofDays(2));
@@ -79,7 +79,7 @@ final class SimulatedHistoryNode implements AutoCloseable {
         InstanceKey worst = lag > LAG_OF_R1 ? R3 : R1;
         double value = Math.max(lag, LAG_OF_R1);
         CheckReason reason = value > threshold ? CheckReason.THRESHOLD_EXCEEDED : CheckReason.OK;
-        MetricFinding finding = new MetricFinding("default", reason, value, threshold, worst, 0, null);
+        MetricCheckResult finding = new MetricCheckResult("default", reason, value, threshold, worst, 0, null);
         StoreTimeSeries sample = StoreTimeSeries.ofOneTimeStep();
         sample.addDataPoint(0, finding);
         sample.addDataPoint(0, new HostMetric(R1, "default"), (float) LAG_OF_R1);
@@ -91,15 +91,18 @@ final class SimulatedHistoryNode implements AutoCloseable {
     void answerChecks(String app, int checks) {
         boolean refuses = lag > threshold;
         CheckReason reason = refuses ? CheckReason.THRESHOLD_EXCEEDED : CheckReason.OK;
-        MetricFinding finding = new MetricFinding("default", reason, 0, 1, null, 0, null);
-        count(app, checks, new Verdict.ByMetrics(reason, finding, List.of(finding)));
+        MetricCheckResult finding = new MetricCheckResult("default", reason, 0, 1, null, 0, null);
+        count(app, checks, new CheckVerdict.MetricsVerdict(reason, finding, List.of(finding)));
     }
 
     void denyChecks(String app, int checks) {
-        count(app, checks, new Verdict.AppDenied(new Throttle(app, null, 1, Expiry.NEVER, RuleOrigin.ofTime(now)), 0));
+        count(
+                app,
+                checks,
+                new CheckVerdict.AppDenied(new Throttle(app, null, 1, Expiry.NEVER, RuleOrigin.ofTime(now)), 0));
     }
 
-    private void count(String app, int checks, Verdict verdict) {
+    private void count(String app, int checks, CheckVerdict verdict) {
         for (int i = 0; i < checks; i++) {
             counters.count(CheckRequest.writeCheck(app, MAIN1.type(), MAIN1.name()), verdict);
         }
@@ -115,13 +118,13 @@ final class SimulatedHistoryNode implements AutoCloseable {
     }
 
     HistorySegment read(String from, String to, int points) {
-        return history.read(new HistoryRecorder.HistoryQuery(
-                MAIN1.toString(), null, TimeSteps.coveringRange(parseMillis(from), parseMillis(to), points), true));
+        return history.readHistory(new HistoryRecorder.HistoryQuery(
+                MAIN1.toString(), null, TimeAxis.coveringRange(parseMillis(from), parseMillis(to), points), true));
     }
 
     /** Without the values of hosts. */
-    HistorySegment read(TimeSteps steps) {
-        return history.read(new HistoryRecorder.HistoryQuery(MAIN1.toString(), null, steps, false));
+    HistorySegment read(TimeAxis steps) {
+        return history.readHistory(new HistoryRecorder.HistoryQuery(MAIN1.toString(), null, steps, false));
     }
 
     HistoryMerger.NodeHistory historyAsNode(String name, String from, String to) {

@@ -4,11 +4,11 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.check.CheckReason;
-import dev.freno.core.check.MetricFinding;
+import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.GoldenBytes;
 import dev.freno.server.features.history.StoreTimeSeries.HostMetric;
-import dev.freno.server.features.history.StoreTimeSeries.TimeSeriesBudget;
+import dev.freno.server.features.history.StoreTimeSeries.TimeSeriesLimit;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -25,12 +25,12 @@ import org.junit.jupiter.api.Test;
 /** What 1.0 keeps on disk and tells other nodes, for every later 1.x to read. */
 class StoredHistoryTest {
     private static final String STORE = "mysql/main1";
-    private static final TimeSteps STEPS = new TimeSteps(1_767_337_200_000L, 1_000, 3);
+    private static final TimeAxis STEPS = new TimeAxis(1_767_337_200_000L, 1_000, 3);
     private static final InstanceKey HOST = new InstanceKey("main1-r3", 3306);
     private static final HostMetric LAG = new HostMetric(HOST, "default");
 
-    private static TimeSeriesBudget room() {
-        return new TimeSeriesBudget(9, 9, 9);
+    private static TimeSeriesLimit room() {
+        return new TimeSeriesLimit(9, 9, 9);
     }
 
     private static HistorySegment block() {
@@ -44,11 +44,11 @@ class StoredHistoryTest {
     private static HistorySegment sample(int step, boolean leaderRanges, CheckReason reason, double lag) {
         TimeRanges now = TimeRanges.of(STEPS.stepStartMillis(step), STEPS.stepStartMillis(step + 1));
         HistorySegment sample = new HistorySegment(
-                new TimeSteps(STEPS.stepStartMillis(step), 1_000, 1),
+                new TimeAxis(STEPS.stepStartMillis(step), 1_000, 1),
                 now,
                 leaderRanges ? now : TimeRanges.NONE,
-                TimeSeriesBudget.unlimited());
-        sample.seriesOfStore(STORE).addDataPoint(0, new MetricFinding("default", reason, lag, 1, HOST, 0, null));
+                TimeSeriesLimit.unlimited());
+        sample.seriesOfStore(STORE).addDataPoint(0, new MetricCheckResult("default", reason, lag, 1, HOST, 0, null));
         sample.seriesOfStore(STORE).addDataPoint(0, LAG, (float) lag);
         sample.seriesOfStore(STORE).addDataPoint(0, "archiver", reason, 7);
         return sample;
@@ -57,9 +57,9 @@ class StoredHistoryTest {
     private static void assertIsAll(StoreTimeSeries series) {
         assertThat(series.seriesByMetric().get("default"))
                 .containsExactly(
-                        new MetricFinding("default", CheckReason.OK, 0.5, 1, HOST, 0, null),
+                        new MetricCheckResult("default", CheckReason.OK, 0.5, 1, HOST, 0, null),
                         null,
-                        new MetricFinding("default", CheckReason.THRESHOLD_EXCEEDED, 2, 1, HOST, 0, null));
+                        new MetricCheckResult("default", CheckReason.THRESHOLD_EXCEEDED, 2, 1, HOST, 0, null));
         assertThat(series.seriesByHost().get(LAG)).containsExactly(0.5f, Float.NaN, 2f);
         Map<CheckReason, int[]> checks =
                 requireNonNull(series.checkCountsByApp().get("archiver"));
@@ -91,7 +91,7 @@ class StoredHistoryTest {
         InstanceKey slot = new InstanceKey("slot.debezium_orders", InstanceKey.NO_PORT);
         HistorySegment segment = HistorySegment.empty(STEPS);
         segment.seriesOfStore(STORE)
-                .addDataPoint(1, new MetricFinding("default", CheckReason.OK, 0.5, 1, slot, 0, null));
+                .addDataPoint(1, new MetricCheckResult("default", CheckReason.OK, 0.5, 1, slot, 0, null));
         segment.seriesOfStore(STORE).addDataPoint(1, new HostMetric(slot, "default"), 0.5f);
 
         StoreTimeSeries read =
@@ -164,7 +164,7 @@ class StoredHistoryTest {
         StoreTimeSeries series = TimeSeriesCodec.decode(packed.toByteArray(), STEPS.count(), room());
 
         assertThat(series.seriesByMetric().get("default"))
-                .containsExactly(new MetricFinding("default", CheckReason.OK, 0.5, 1, HOST, 0, null), null, null);
+                .containsExactly(new MetricCheckResult("default", CheckReason.OK, 0.5, 1, HOST, 0, null), null, null);
         assertThat(series.checkCountsByApp().get("archiver")).containsOnlyKeys(CheckReason.OK);
         assertThat(series.seriesByHost().get(LAG)).containsExactly(0.5f, Float.NaN, 2f);
     }

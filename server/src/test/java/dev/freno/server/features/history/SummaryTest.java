@@ -3,31 +3,31 @@ package dev.freno.server.features.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.check.CheckReason;
-import dev.freno.core.check.MetricFinding;
-import dev.freno.core.reading.FailureKind;
+import dev.freno.core.check.MetricCheckResult;
+import dev.freno.core.reading.ProbeFailureKind;
 import java.time.ZoneId;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class SummaryTest {
     private static final long START = SimulatedHistoryNode.parseMillis("08:26:00");
-    private static final TimeSteps STEPS = new TimeSteps(START, 10_000, 60);
+    private static final TimeAxis STEPS = new TimeAxis(START, 10_000, 60);
 
     private final StoreTimeSeries store =
-            new StoreTimeSeries(STEPS.count(), HistorySegment.newResultSeriesBudget(STEPS));
+            new StoreTimeSeries(STEPS.count(), HistorySegment.seriesLimitForQueryResult(STEPS));
 
     private void silent(int from, int to) {
         for (int i = from; i < to; i++) {
             store.addDataPoint(
                     i,
-                    new MetricFinding(
+                    new MetricCheckResult(
                             "default",
                             CheckReason.PROBE_FAILED,
                             0,
                             1,
                             SimulatedHistoryNode.R1,
                             0,
-                            FailureKind.TIMEOUT));
+                            ProbeFailureKind.TIMEOUT));
         }
     }
 
@@ -35,20 +35,21 @@ class SummaryTest {
         for (int i = from; i < to; i++) {
             store.addDataPoint(
                     i,
-                    new MetricFinding(
+                    new MetricCheckResult(
                             "default", CheckReason.THRESHOLD_EXCEEDED, 10 * i, 1, SimulatedHistoryNode.R3, 0, null));
         }
     }
 
     private void well(int from, int to) {
         for (int i = from; i < to; i++) {
-            store.addDataPoint(i, new MetricFinding("default", CheckReason.OK, 0, 1, SimulatedHistoryNode.R3, 0, null));
+            store.addDataPoint(
+                    i, new MetricCheckResult("default", CheckReason.OK, 0, 1, SimulatedHistoryNode.R3, 0, null));
         }
     }
 
     private String text() {
         ThrottledTimeTally tally = new ThrottledTimeTally(START, STEPS.endMillis(), null);
-        tally.accumulate(STEPS, store);
+        tally.addHistory(STEPS, store);
         return HistorySummary.summarize(
                 "main1",
                 STEPS,
@@ -123,7 +124,7 @@ class SummaryTest {
     void of_aShare_tellsItInPercent() {
         store.addDataPoint(
                 3,
-                new MetricFinding(
+                new MetricCheckResult(
                         "slots", CheckReason.THRESHOLD_EXCEEDED, 0.6006, 0.5, SimulatedHistoryNode.R1, 0, null));
 
         assertThat(text()).contains(": 60 % of slots, the threshold is 50 %.");
@@ -134,7 +135,8 @@ class SummaryTest {
     void of_aLag_tellsItInSeconds() {
         store.addDataPoint(
                 3,
-                new MetricFinding("lag", CheckReason.THRESHOLD_EXCEEDED, 4.991, 0.5, SimulatedHistoryNode.R1, 0, null));
+                new MetricCheckResult(
+                        "lag", CheckReason.THRESHOLD_EXCEEDED, 4.991, 0.5, SimulatedHistoryNode.R1, 0, null));
 
         assertThat(text()).contains(": 4.99 s of lag, the threshold is 0.50 s.");
     }

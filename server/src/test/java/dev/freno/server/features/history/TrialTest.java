@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.tuple;
 import static org.assertj.core.api.Assertions.within;
 
 import dev.freno.core.check.CheckReason;
-import dev.freno.core.check.MetricFinding;
-import dev.freno.core.reading.FailureKind;
+import dev.freno.core.check.MetricCheckResult;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.MetricSpec;
-import dev.freno.core.store.QuantityKind;
+import dev.freno.core.store.MetricUnitKind;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.store.StoreSpec.RecoveryPeriod;
 import java.nio.file.Path;
@@ -30,9 +30,9 @@ class TrialTest {
     Path directory;
 
     private static List<AppThrottlingStats> held(
-            TimeSteps steps, StoreTimeSeries store, @Nullable ThresholdSimulation trial) {
+            TimeAxis steps, StoreTimeSeries store, @Nullable ThresholdSimulation trial) {
         ThrottledTimeTally tally = new ThrottledTimeTally(steps.fromMillis(), steps.endMillis(), trial);
-        tally.accumulate(steps, store);
+        tally.addHistory(steps, store);
         return tally.throttledApps();
     }
 
@@ -53,7 +53,7 @@ class TrialTest {
                 strict.threshold = 0.5 + random.nextDouble();
                 mild.threshold = strict.threshold * (1 + 2 * random.nextDouble());
                 int changes = run(strict, mild, random);
-                TimeSteps steps = new TimeSteps(SimulatedHistoryNode.parseMillis("06:00:00"), STEP, 360);
+                TimeAxis steps = new TimeAxis(SimulatedHistoryNode.parseMillis("06:00:00"), STEP, 360);
                 StoreTimeSeries ofStrict = series(strict, steps);
                 StoreTimeSeries ofMild = series(mild, steps);
 
@@ -77,7 +77,7 @@ class TrialTest {
         return new ThresholdSimulation(STORE.metrics().getFirst(), threshold, STORE);
     }
 
-    private static StoreTimeSeries series(SimulatedHistoryNode node, TimeSteps steps) {
+    private static StoreTimeSeries series(SimulatedHistoryNode node, TimeAxis steps) {
         return node.read(steps).seriesOfStore("mysql/main1");
     }
 
@@ -102,19 +102,19 @@ class TrialTest {
         return changes;
     }
 
-    private final TimeSteps steps = new TimeSteps(0, STEP, 60);
+    private final TimeAxis steps = new TimeAxis(0, STEP, 60);
     private final StoreTimeSeries store =
-            new StoreTimeSeries(steps.count(), HistorySegment.newResultSeriesBudget(steps));
+            new StoreTimeSeries(steps.count(), HistorySegment.seriesLimitForQueryResult(steps));
 
-    private void ask(int from, int to, MetricFinding finding) {
+    private void ask(int from, int to, MetricCheckResult finding) {
         for (int i = from; i < to; i++) {
             store.addDataPoint(i, finding);
             store.addDataPoint(i, "archiver", finding.reason(), 2);
         }
     }
 
-    private static MetricFinding value(CheckReason reason, double value) {
-        return new MetricFinding("default", reason, value, 1, SimulatedHistoryNode.R3, 0, null);
+    private static MetricCheckResult value(CheckReason reason, double value) {
+        return new MetricCheckResult("default", reason, value, 1, SimulatedHistoryNode.R3, 0, null);
     }
 
     @Test
@@ -122,8 +122,14 @@ class TrialTest {
         ask(
                 0,
                 10,
-                new MetricFinding(
-                        "default", CheckReason.PROBE_FAILED, 0, 1, SimulatedHistoryNode.R1, 0, FailureKind.TIMEOUT));
+                new MetricCheckResult(
+                        "default",
+                        CheckReason.PROBE_FAILED,
+                        0,
+                        1,
+                        SimulatedHistoryNode.R1,
+                        0,
+                        ProbeFailureKind.TIMEOUT));
         ask(10, 20, value(CheckReason.THRESHOLD_EXCEEDED, 3));
         for (int i = 0; i < 60; i++) {
             store.addDataPoint(i, "report", CheckReason.APP_DENIED, 1);
@@ -162,7 +168,7 @@ class TrialTest {
         for (int i = 5; i < 10; i++) {
             store.addDataPoint(
                     i,
-                    new MetricFinding(
+                    new MetricCheckResult(
                             "load", CheckReason.THRESHOLD_EXCEEDED, 200, 100, SimulatedHistoryNode.R1, 0, null));
         }
         ask(10, 60, value(CheckReason.OK, 0.2));
@@ -199,7 +205,7 @@ class TrialTest {
     @Test
     void trial_ofAMetricThatIsOnlyWatched_isInsteadOfNone() {
         MetricSpec watched =
-                new MetricSpec("default", 1, 1, QuantityKind.NUMBER, false, MetricSpec.ProbeTarget.ALL, true);
+                new MetricSpec("default", 1, 1, MetricUnitKind.NUMBER, false, MetricSpec.ProbeTarget.ALL, true);
         store.setWatchOnlyMetrics(Set.of("default"));
         store.addDataPoint(0, value(CheckReason.THRESHOLD_EXCEEDED, 3));
         store.addDataPoint(0, "archiver", CheckReason.OK, 1);

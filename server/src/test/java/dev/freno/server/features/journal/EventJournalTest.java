@@ -3,8 +3,8 @@ package dev.freno.server.features.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.check.CheckReason;
-import dev.freno.core.check.MetricFinding;
-import dev.freno.core.reading.FailureKind;
+import dev.freno.core.check.MetricCheckResult;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.RuleOrigin;
@@ -76,12 +76,12 @@ class EventJournalTest {
     }
 
     private static Event fails(String detail) {
-        return new Event.HostFails(MAIN, HOST, "default", FailureKind.AUTH, detail);
+        return new Event.HostFails(MAIN, HOST, "default", ProbeFailureKind.AUTH, detail);
     }
 
     private static Event refuses() {
         return new Event.StoreRefusesWrites(
-                MAIN, new MetricFinding("default", CheckReason.THRESHOLD_EXCEEDED, 7.6, 1, HOST, 0, null), "s");
+                MAIN, new MetricCheckResult("default", CheckReason.THRESHOLD_EXCEEDED, 7.6, 1, HOST, 0, null), "s");
     }
 
     private static List<String> texts(EventJournal journal, EventJournal.EventQuery query) {

@@ -3,8 +3,8 @@ package dev.freno.server.features.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.check.CheckReason;
-import dev.freno.core.reading.FailureKind;
 import dev.freno.core.reading.KnownProblem;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.server.http.check.RefusalAdvice;
 import dev.freno.server.http.check.VerdictFormatter;
 import java.io.IOException;
@@ -45,7 +45,7 @@ class MessagesPageTest {
     private static String failures() {
         return row("in checks and logs", "in `freno status` and on the page", "cause", "what to do")
                 + "|---|---|---|---|\n"
-                + Arrays.stream(FailureKind.values())
+                + Arrays.stream(ProbeFailureKind.values())
                         .map(failure -> row(
                                 failure.description(),
                                 StoreJsonRenderer.describeFailure(failure),

@@ -2,8 +2,8 @@ package dev.freno.server.features.live;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.InstanceKey;
@@ -23,7 +23,7 @@ class StoreHintTest {
     private static final Moment NOW = new Moment(1_000, 1);
     private static final String LABEL = "if its name is only a label, set UseServerAddress";
 
-    private static @Nullable String hint(Reading reading, @Nullable String warning) {
+    private static @Nullable String hint(MetricReading reading, @Nullable String warning) {
         LiveStore store = new LiveStore(new StoreSpec(
                 new StoreKey("mysql", "main"), List.of(new MetricSpec("default", 1, 1_000_000_000)), IgnoreRules.NONE));
         store.setHosts(List.of(HOST), NOW);
@@ -33,16 +33,18 @@ class StoreHintTest {
 
     @Test
     void hint_ofAHostThatCannotBeReached_isWhatItsSourceWarnsOf() {
-        assertThat(hint(new Reading.Failure(FailureKind.CONNECT, "unknown host", 0), LABEL))
+        assertThat(hint(new MetricReading.Failure(ProbeFailureKind.CONNECT, "unknown host", 0), LABEL))
                 .isEqualTo(LABEL);
-        assertThat(hint(new Reading.Failure(FailureKind.CONNECT, "unknown host", 0), null))
+        assertThat(hint(new MetricReading.Failure(ProbeFailureKind.CONNECT, "unknown host", 0), null))
                 .isNull();
-        assertThat(hint(new Reading.Value(0, 0), LABEL)).isNull();
+        assertThat(hint(new MetricReading.Value(0, 0), LABEL)).isNull();
     }
 
     @Test
     void hint_ofALagThatNobodyCanProve_saysWhoseWordItIs() {
-        assertThat(hint(new Reading.Value(0, 0, true, ReadingExplanation.of("the replica itself says: why")), null))
+        assertThat(hint(
+                        new MetricReading.Value(0, 0, true, ReadingExplanation.of("the replica itself says: why")),
+                        null))
                 .isEqualTo("its lag is what the replica itself says: why");
     }
 }

@@ -35,7 +35,7 @@ class StoreLoadHistoryTest {
         assertThat(past()).isEqualTo("{\"Past\":[0.5,null,null,null],\"PastTo\":20000");
 
         history.recordLoad(99_999_999_999L, 0.5f);
-        assertThat(history.lastCompletedLoad()).isNaN();
+        assertThat(history.loadOfLastFullInterval()).isNaN();
     }
 
     /** The page would otherwise be sent a change each second. */

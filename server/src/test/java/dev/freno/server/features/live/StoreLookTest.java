@@ -6,12 +6,12 @@ import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.StoreState;
 import dev.freno.core.reading.HostStatus;
 import dev.freno.core.reading.KnownProblem;
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricReading;
 import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
-import dev.freno.core.store.QuantityKind;
+import dev.freno.core.store.MetricUnitKind;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
@@ -44,13 +44,14 @@ class StoreLookTest {
     /** Two metrics, of which the second one is above its threshold. */
     private static JsonFields shown(boolean watchAll, @Nullable InstanceKey readOnlyPrimary) {
         List<MetricSpec> metrics = List.of(
-                new MetricSpec("lag", 1, 1_000_000, QuantityKind.SECONDS, false, MetricSpec.ProbeTarget.ALL, watchAll),
                 new MetricSpec(
-                        "threads", 5, 1_000_000, QuantityKind.NUMBER, false, MetricSpec.ProbeTarget.ALL, watchAll));
+                        "lag", 1, 1_000_000, MetricUnitKind.SECONDS, false, MetricSpec.ProbeTarget.ALL, watchAll),
+                new MetricSpec(
+                        "threads", 5, 1_000_000, MetricUnitKind.NUMBER, false, MetricSpec.ProbeTarget.ALL, watchAll));
         LiveStore store = new LiveStore(new StoreSpec(new StoreKey("mysql", "main"), metrics, IgnoreRules.NONE));
         store.setHosts(List.of(HOST), NOW);
-        store.recordReading(HOST, 0, Reading.ofMeasurement(2, 0), NOW);
-        store.recordReading(HOST, 1, Reading.ofMeasurement(20, 0), NOW);
+        store.recordReading(HOST, 0, MetricReading.ofMeasurement(2, 0), NOW);
+        store.recordReading(HOST, 1, MetricReading.ofMeasurement(20, 0), NOW);
         StoreReport report = store.report(new DiscoveryStatus("static list", 1, 0L, null, null));
         StoreState state = new StoreState(report.state().spec(), report.state().aggregates(), readOnlyPrimary);
         return shown(new StoreReport(state, report.hosts(), false, report.inventory(), List.of(), Map.of()));
@@ -116,11 +117,11 @@ class StoreLookTest {
         store.setHosts(List.of(HOST), NOW);
         ReadingExplanation why = new ReadingExplanation(
                 "applier running: No, last error: Duplicate entry", KnownProblem.APPLIER_STOPPED);
-        store.recordReading(HOST, 0, new Reading.Value(40, 0, false, why), NOW);
+        store.recordReading(HOST, 0, new MetricReading.Value(40, 0, false, why), NOW);
         assertThat(shown(store.report(new DiscoveryStatus("static list", 1, 0L, null, null)))
                         .getString("Hint"))
                 .contains("'start replica'");
-        store.recordReading(HOST, 0, new Reading.Value(0.1, 0, false, why), NOW);
+        store.recordReading(HOST, 0, new MetricReading.Value(0.1, 0, false, why), NOW);
         assertThat(shown(store.report(new DiscoveryStatus("static list", 1, 0L, null, null)))
                         .getString("Hint"))
                 .as("while it is not behind")
@@ -139,7 +140,7 @@ class StoreLookTest {
                                 "slots",
                                 80,
                                 1_000_000,
-                                QuantityKind.NUMBER,
+                                MetricUnitKind.NUMBER,
                                 false,
                                 MetricSpec.ProbeTarget.FOLLOWERS,
                                 false)),
@@ -149,8 +150,8 @@ class StoreLookTest {
                 (metric, host) ->
                         metric.name().equals("slots") == host.equals(slot) ? HostStatus.COUNTED : HostStatus.IGNORED,
                 NOW);
-        store.recordReading(HOST, 0, Reading.ofMeasurement(0.1, 0), NOW);
-        store.recordReading(slot, 1, Reading.ofMeasurement(90, 0), NOW);
+        store.recordReading(HOST, 0, MetricReading.ofMeasurement(0.1, 0), NOW);
+        store.recordReading(slot, 1, MetricReading.ofMeasurement(90, 0), NOW);
         JsonFields shown = shown(store.report(new DiscoveryStatus("static list", 1, 0L, null, null)));
         assertThat(shown.getString("Metric")).isEqualTo("slots");
         assertThat(shown.getObjects("Followers"))
@@ -164,14 +165,14 @@ class StoreLookTest {
     void put_whenAMetricOfThePrimaryDecides_showsTheReplicasToo(int placeOfLag) {
         MetricSpec lag = new MetricSpec("lag", 1, 1_000_000);
         MetricSpec busy =
-                new MetricSpec("busy", 40, 1_000_000, QuantityKind.NUMBER, false, MetricSpec.ProbeTarget.PRIMARY);
+                new MetricSpec("busy", 40, 1_000_000, MetricUnitKind.NUMBER, false, MetricSpec.ProbeTarget.PRIMARY);
         LiveStore store = new LiveStore(new StoreSpec(
                 new StoreKey("mysql", "main"),
                 placeOfLag == 0 ? List.of(lag, busy) : List.of(busy, lag),
                 IgnoreRules.NONE));
         store.setHosts(List.of(HOST), NOW);
-        store.recordReading(HOST, placeOfLag, Reading.ofMeasurement(0.1, 0), NOW);
-        store.recordReading(HOST, 1 - placeOfLag, Reading.ofMeasurement(90, 0), NOW);
+        store.recordReading(HOST, placeOfLag, MetricReading.ofMeasurement(0.1, 0), NOW);
+        store.recordReading(HOST, 1 - placeOfLag, MetricReading.ofMeasurement(90, 0), NOW);
         JsonFields shown = shown(store.report(new DiscoveryStatus("static list", 1, 0L, null, null)));
         assertThat(shown.getString("Metric")).isEqualTo("busy");
         assertThat(shown.getObjects("Followers"))
@@ -185,11 +186,11 @@ class StoreLookTest {
         InstanceKey other = new InstanceKey("replica2", 3306);
         LiveStore store = new LiveStore(new StoreSpec(
                 new StoreKey("mysql", "main"),
-                List.of(new MetricSpec("lag", 1, 10, QuantityKind.AGE, false)),
+                List.of(new MetricSpec("lag", 1, 10, MetricUnitKind.AGE, false)),
                 IgnoreRules.NONE));
         store.setHosts(List.of(HOST, other), NOW);
-        store.recordReading(HOST, 0, Reading.ofMeasurement(0.2, 0), NOW);
-        store.recordReading(other, 0, Reading.ofMeasurement(0.1, 500), NOW);
+        store.recordReading(HOST, 0, MetricReading.ofMeasurement(0.2, 0), NOW);
+        store.recordReading(other, 0, MetricReading.ofMeasurement(0.1, 500), NOW);
         StoreReport report = store.report(new DiscoveryStatus("static list", 1, 0L, null, null));
         assertThat(shown(report).getString("Reason")).isEqualTo("STALE");
         JsonFields shown =
@@ -215,9 +216,9 @@ class StoreLookTest {
                 new StoreSpec.CheckPolicy(List.of(required), null, false)));
         for (double value : new double[] {0, 2}) {
             other.setHosts(List.of(HOST), NOW);
-            other.recordReading(HOST, 0, Reading.ofMeasurement(value, 0), NOW);
+            other.recordReading(HOST, 0, MetricReading.ofMeasurement(value, 0), NOW);
             store.setHosts(List.of(HOST), NOW);
-            store.recordReading(HOST, 0, Reading.ofMeasurement(0, 0), NOW);
+            store.recordReading(HOST, 0, MetricReading.ofMeasurement(0, 0), NOW);
             StoreReport report = store.report(new DiscoveryStatus("static list", 1, 0L, null, null));
             JsonFields shown = shown(new StoreReport(
                     report.state(),
@@ -239,7 +240,7 @@ class StoreLookTest {
         LiveStore store = new LiveStore(new StoreSpec(
                 main, List.of(new MetricSpec("lag", 1, Duration.ofSeconds(5).toNanos())), IgnoreRules.NONE));
         store.setHosts(List.of(HOST), NOW);
-        store.recordReading(HOST, 0, Reading.ofMeasurement(0, 0), NOW);
+        store.recordReading(HOST, 0, MetricReading.ofMeasurement(0, 0), NOW);
         StoreRegistry stores = new StoreRegistry(Set.of("mysql"), List.of(store));
         stores.setSharedHealth((key, nowNanos) -> false);
         assertThat(stores.evaluateStore(store, NOW).reason()).isEqualTo(CheckReason.SHARE_DOMAIN);

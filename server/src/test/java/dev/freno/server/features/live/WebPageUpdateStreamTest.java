@@ -3,7 +3,7 @@ package dev.freno.server.features.live;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricReading;
 import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.RuleOrigin;
@@ -138,7 +138,7 @@ class WebPageUpdateStreamTest {
                 .isEqualTo("[\"gh-ost\"]");
 
         node.moments.advance(Duration.ofSeconds(1));
-        node.stores.over.setRefusal(RefusalPeriod.NONE);
+        node.stores.over.setRefusalPeriod(RefusalPeriod.NONE);
         assertThat(named(now("").path("Stores"), "mysql/over").path("Waiting")).isEmpty();
     }
 
@@ -202,7 +202,7 @@ class WebPageUpdateStreamTest {
 
             oneSecondLater();
             Moment now = node.moments.now();
-            node.stores.ok.recordReading(TestStores.HOST, 0, Reading.ofMeasurement(3, now.nanos()), now);
+            node.stores.ok.recordReading(TestStores.HOST, 0, MetricReading.ofMeasurement(3, now.nanos()), now);
             JsonNode next = first;
             while (next.path("Id").equals(first.path("Id"))
                     || next.path("Stores").isEmpty()) {
@@ -253,7 +253,7 @@ class WebPageUpdateStreamTest {
 
             oneSecondLater();
             Moment now = node.moments.now();
-            node.stores.ok.recordReading(TestStores.HOST, 0, Reading.ofMeasurement(3, now.nanos()), now);
+            node.stores.ok.recordReading(TestStores.HOST, 0, MetricReading.ofMeasurement(3, now.nanos()), now);
             now("");
             Message next = client.next();
             assertThat(next.names("Stores")).containsExactly("mysql/ok");

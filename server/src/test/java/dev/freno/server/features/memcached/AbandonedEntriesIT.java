@@ -51,9 +51,9 @@ class AbandonedEntriesIT {
         Eventually.eventually("entry", SOON, () -> {
             millis.set(Math.min(lastMillis, millis.get() + 20));
             writer.runPublishCycle();
-            return memcached.get(KEY).isPresent();
+            return memcached.readValue(KEY).isPresent();
         });
-        Eventually.eventually("expiry", SOON, () -> memcached.get(KEY), Optional::isEmpty);
+        Eventually.eventually("expiry", SOON, () -> memcached.readValue(KEY), Optional::isEmpty);
         writer.deleteEntriesAndDisconnect();
     }
 }

@@ -56,11 +56,12 @@ class MemcacheSocketIT {
             connection.executeBatch(puts);
             connection.executeBatch(removals);
             for (MemcacheCommand removal : removals) {
-                assertThat(memcached.get(removal.key())).isEmpty();
+                assertThat(memcached.readValue(removal.key())).isEmpty();
             }
             Eventually.eventually("all there", SOON, () -> {
                 connection.executeBatch(puts);
-                return puts.stream().allMatch(put -> memcached.get(put.key()).isPresent());
+                return puts.stream()
+                        .allMatch(put -> memcached.readValue(put.key()).isPresent());
             });
         }
     }

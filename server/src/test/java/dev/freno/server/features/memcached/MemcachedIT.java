@@ -133,7 +133,7 @@ class MemcachedIT {
     }
 
     private static Optional<Entry> read(Memcached server, String store) {
-        return server.get(key(store)).map(Entry::parse);
+        return server.readValue(key(store)).map(Entry::parse);
     }
 
     private static Entry awaitEntry(Memcached server, String store) {

@@ -1,12 +1,12 @@
 package dev.freno.server.features.memcached;
 
-import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricSpec.ProbeTarget;
-import dev.freno.core.store.QuantityKind;
+import dev.freno.core.store.MetricUnitKind;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
@@ -61,8 +61,9 @@ final class TestStore {
                 name,
                 StoreSpec.CheckPolicy.NONE,
                 List.of(
-                        new MetricSpec("lag", 5, freshnessNanos, QuantityKind.AGE, true),
-                        new MetricSpec("snapshot", 5, freshnessNanos, QuantityKind.AGE, false, ProbeTarget.ALL, true)));
+                        new MetricSpec("lag", 5, freshnessNanos, MetricUnitKind.AGE, true),
+                        new MetricSpec(
+                                "snapshot", 5, freshnessNanos, MetricUnitKind.AGE, false, ProbeTarget.ALL, true)));
     }
 
     static TestStore requiring(String name, String other) {
@@ -110,13 +111,16 @@ final class TestStore {
     }
 
     TestStore recordValue(int metric, double value, long atMillis) {
-        live.recordReading(HOST, metric, Reading.ofMeasurement(value, atMillis * MILLI), at(atMillis));
+        live.recordReading(HOST, metric, MetricReading.ofMeasurement(value, atMillis * MILLI), at(atMillis));
         return this;
     }
 
     TestStore recordFailure(int metric, long atMillis) {
         live.recordReading(
-                HOST, metric, new Reading.Failure(FailureKind.TIMEOUT, "late", atMillis * MILLI), at(atMillis));
+                HOST,
+                metric,
+                new MetricReading.Failure(ProbeFailureKind.TIMEOUT, "late", atMillis * MILLI),
+                at(atMillis));
         return this;
     }
 

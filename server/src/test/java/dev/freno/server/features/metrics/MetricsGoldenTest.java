@@ -1,6 +1,6 @@
 package dev.freno.server.features.metrics;
 
-import dev.freno.core.reading.FailureKind;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.server.counters.NodeCounters;
 import dev.freno.server.http.GoldenFiles;
 import dev.freno.server.http.TestNode;
@@ -41,8 +41,8 @@ class MetricsGoldenTest {
             for (int i = 1; i <= 4; i++) {
                 node.counters.probeMeters().countSuccess(i * 1_000_000L);
             }
-            node.counters.probeMeters().countFailure(FailureKind.QUERY);
-            node.counters.probeMeters().countFailure(FailureKind.TIMEOUT);
+            node.counters.probeMeters().countFailure(ProbeFailureKind.QUERY);
+            node.counters.probeMeters().countFailure(ProbeFailureKind.TIMEOUT);
             node.counters.hostCheckMeters().countAnswered(404);
             node.counters.hostCheckMeters().countSkipped(7);
             node.counters.reloadCounts().add(NodeCounters.ReloadResult.APPLIED, 1);

@@ -2,7 +2,7 @@ package dev.freno.server.features.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.FailureKind;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.server.features.metrics.MetricCatalog.MetricDefinition;
 import dev.freno.server.http.TestNode;
 import java.util.List;
@@ -24,7 +24,7 @@ class MetricsPageTest {
             node.get("/throttle-app/a");
             node.counters.healthMonitor().checkAllStores(node.moments.now());
             node.counters.probeMeters().countSuccess(1_000_000);
-            node.counters.probeMeters().countFailure(FailureKind.QUERY);
+            node.counters.probeMeters().countFailure(ProbeFailureKind.QUERY);
             List<String> page = node.get("/metrics").body().lines().toList();
 
             assertThat(page).contains("# HELP freno_throttles Throttle rules in force.");

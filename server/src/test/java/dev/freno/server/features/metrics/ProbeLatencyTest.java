@@ -3,7 +3,7 @@ package dev.freno.server.features.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import dev.freno.core.reading.FailureKind;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.server.counters.ProbeMeters;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.Map;
@@ -35,7 +35,7 @@ class ProbeLatencyTest {
         for (int i = 1; i <= 100; i++) {
             meters.countSuccess(i * 1_000_000L);
         }
-        meters.countFailure(FailureKind.CONNECT);
+        meters.countFailure(ProbeFailureKind.CONNECT);
 
         Map<String, Number> vars = debugVars();
         assertThat(vars)

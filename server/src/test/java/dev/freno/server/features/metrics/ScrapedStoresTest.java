@@ -2,7 +2,7 @@ package dev.freno.server.features.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricReading;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moment;
 import dev.freno.server.http.RawHttpClient;
@@ -81,7 +81,7 @@ class ScrapedStoresTest {
 
         // Its primary is asked so rarely that the lag looks longer than it is.
         Moment now = node.moments.now();
-        node.stores.ok.recordReading(TestStores.HOST, 0, Reading.ofMeasurement(7, now.nanos()), now);
+        node.stores.ok.recordReading(TestStores.HOST, 0, MetricReading.ofMeasurement(7, now.nanos()), now);
         assertThat(scraped("freno_store_refuses{")).noneMatch(line -> line.contains("mysql/ok"));
     }
 

@@ -33,7 +33,7 @@ class PeerHealthPollerIT {
     private final Vertx vertx = Vertx.vertx();
     private final HttpFetcher fetcher = new HttpFetcher(vertx);
     private final MovableMoments moments = new MovableMoments();
-    private final SharedHealth health = new SharedHealth(List.of(MAIN, OTHER)::contains);
+    private final PeerStoreHealth health = new PeerStoreHealth(List.of(MAIN, OTHER)::contains);
     private final Map<String, String> leaders = new HashMap<>();
 
     @AfterEach

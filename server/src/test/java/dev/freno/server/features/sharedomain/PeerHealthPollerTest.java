@@ -27,7 +27,7 @@ class PeerHealthPollerTest {
 
     private final List<InstanceKey> asked = new ArrayList<>();
     private final List<Boolean> byTls = new ArrayList<>();
-    private final SharedHealth health = new SharedHealth(MAIN::equals);
+    private final PeerStoreHealth health = new PeerStoreHealth(MAIN::equals);
     private Supplier<FetchedResponse> answer = () -> says(0);
     private Moment now = new Moment(0, 0);
     private boolean leading = true;

@@ -33,7 +33,7 @@ class ShareDomainAccessTest {
     private final Vertx vertx = Vertx.vertx();
     private final HttpFetcher fetcher = new HttpFetcher(vertx, NodeTls.trustAllClientOptions(null));
     private TestNode there = TestNode.withSecrets(SECRET);
-    private final SharedHealth health = new SharedHealth(OVER::equals);
+    private final PeerStoreHealth health = new PeerStoreHealth(OVER::equals);
 
     @AfterEach
     void close() {

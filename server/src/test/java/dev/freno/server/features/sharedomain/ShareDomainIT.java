@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.CheckRequest;
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricReading;
 import dev.freno.core.rules.AppName;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.Rules;
@@ -57,7 +57,7 @@ class ShareDomainIT {
     private final TimeSource moments = StoresWithManualHosts.MOMENTS;
     private final Vertx vertx = Vertx.vertx();
     private final HttpFetcher fetcher = new HttpFetcher(vertx);
-    private final SharedHealth health = new SharedHealth(MAIN::equals);
+    private final PeerStoreHealth health = new PeerStoreHealth(MAIN::equals);
     private MariaDbCluster lab;
     private LocalNode there;
     private boolean isGone;
@@ -69,7 +69,7 @@ class ShareDomainIT {
         private static final String ID = "here:8087";
 
         @Override
-        public boolean isLeading() {
+        public boolean isLeader() {
             return true;
         }
 
@@ -122,7 +122,7 @@ class ShareDomainIT {
         LiveStore live = new LiveStore(new StoreSpec(MAIN, List.of(metric), IgnoreRules.NONE));
         Moment now = moments.now();
         live.setHosts(List.of(HOST), now);
-        live.recordReading(HOST, 0, Reading.ofMeasurement(0.3, now.nanos()), now);
+        live.recordReading(HOST, 0, MetricReading.ofMeasurement(0.3, now.nanos()), now);
         return live;
     }
 
@@ -144,7 +144,13 @@ class ShareDomainIT {
 
     private CheckReason internalVerdict() {
         return here.check(new CheckRequest(
-                        AppName.SELF_CHECK, MAIN.type(), MAIN.name(), null, false, false, CheckRequest.Origin.INTERNAL))
+                        AppName.SELF_CHECK,
+                        MAIN.type(),
+                        MAIN.name(),
+                        null,
+                        false,
+                        false,
+                        CheckRequest.CheckOrigin.INTERNAL))
                 .reason();
     }
 

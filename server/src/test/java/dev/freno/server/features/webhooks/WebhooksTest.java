@@ -4,16 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.freno.core.check.CheckReason;
-import dev.freno.core.check.MetricFinding;
+import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.check.StoreState;
-import dev.freno.core.reading.FailureKind;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
-import dev.freno.core.store.QuantityKind;
+import dev.freno.core.store.MetricUnitKind;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
@@ -141,7 +141,9 @@ class WebhooksTest {
 
     private static Event refuses(StoreKey store) {
         return new Event.StoreRefusesWrites(
-                store, new MetricFinding("default", CheckReason.NO_HOSTS, 0, 1, null, MetricFinding.NO_AGE, null), "s");
+                store,
+                new MetricCheckResult("default", CheckReason.NO_HOSTS, 0, 1, null, MetricCheckResult.NO_AGE, null),
+                "s");
     }
 
     private Message await(int count) {
@@ -235,7 +237,7 @@ class WebhooksTest {
     /** @param failing the metric that db1 has no value for; null for none */
     private static StoreReport report(boolean isDormant, @Nullable String failing) {
         List<MetricSpec> metrics = Stream.of("lag", "threads")
-                .map(name -> new MetricSpec(name, 1, 1, QuantityKind.NUMBER, false))
+                .map(name -> new MetricSpec(name, 1, 1, MetricUnitKind.NUMBER, false))
                 .toList();
         return new StoreReport(
                 StoreState.notCollected(new StoreSpec(MAIN1, metrics, IgnoreRules.NONE)),
@@ -273,7 +275,7 @@ class WebhooksTest {
     }
 
     private static Event fails(String metric) {
-        return new Event.HostFails(MAIN1, DB1, metric, FailureKind.CONNECT, "refused");
+        return new Event.HostFails(MAIN1, DB1, metric, ProbeFailureKind.CONNECT, "refused");
     }
 
     /**

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.within;
 
 import dev.freno.core.time.Moment;
 import dev.freno.server.features.writers.AccountWriteStatistics.LastCheckTimes;
-import dev.freno.server.stores.probe.ServerSession.WritesByAccount;
+import dev.freno.server.stores.probe.DatabaseSession.WritesByAccount;
 import dev.freno.server.stores.report.WriterStatistics;
 import dev.freno.server.stores.report.WriterStatistics.SendsChecks;
-import dev.freno.server.stores.report.WriterStatistics.Unit;
-import dev.freno.server.stores.report.WriterStatistics.Writer;
+import dev.freno.server.stores.report.WriterStatistics.WriteUnit;
+import dev.freno.server.stores.report.WriterStatistics.WritingAccount;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -45,7 +45,7 @@ class AccountWriteStatisticsTest {
 
     private void ask() {
         now += 2 * SECOND;
-        tally.addCounterReading(new WritesByAccount(Unit.BYTES, server, written, log), now);
+        tally.addCounterReading(new WritesByAccount(WriteUnit.BYTES, server, written, log), now);
     }
 
     private void write(int times, Map<String, Long> each) {
@@ -60,11 +60,11 @@ class AccountWriteStatisticsTest {
     }
 
     private @Nullable String named() {
-        Writer silent = summarize().silent();
+        WritingAccount silent = summarize().silent();
         return silent == null ? null : silent.account();
     }
 
-    private Writer writer(String account) {
+    private WritingAccount writer(String account) {
         return summarize().all().stream()
                 .filter(writer -> writer.account().equals(account))
                 .findFirst()
@@ -80,7 +80,7 @@ class AccountWriteStatisticsTest {
         write(1, Map.of("batch", MEGABYTE, "nightly_report", 4 * MEGABYTE));
         assertThat(named()).isEqualTo("nightly_report");
 
-        Writer silent = writer("nightly_report");
+        WritingAccount silent = writer("nightly_report");
         assertThat(silent.share()).isCloseTo(0.8, within(0.001));
         assertThat(silent.perSecond()).isEqualTo(2e6);
         assertThat(silent.total()).isEqualTo(12 * MEGABYTE);
@@ -106,7 +106,7 @@ class AccountWriteStatisticsTest {
         assertThat(named()).isNull();
         assertThat(writer("batch_rw").asks()).isEqualTo(SendsChecks.YES);
         assertThat(writer("shop").asks()).isEqualTo(SendsChecks.NEED_NOT);
-        assertThat(summarize().all()).extracting(Writer::account).containsExactly("shop", "batch_rw");
+        assertThat(summarize().all()).extracting(WritingAccount::account).containsExactly("shop", "batch_rw");
     }
 
     @Test
@@ -204,7 +204,7 @@ class AccountWriteStatisticsTest {
     void present_whenServersThemselvesWrite_leavesThatOut() {
         ask();
         write(5, Map.of("system user", MEGABYTE, "rdsadmin", MEGABYTE, "batch", MEGABYTE));
-        assertThat(summarize().all()).extracting(Writer::account).containsExactly("batch");
+        assertThat(summarize().all()).extracting(WritingAccount::account).containsExactly("batch");
     }
 
     @Test
@@ -216,7 +216,7 @@ class AccountWriteStatisticsTest {
         assertThat(summarize().all())
                 .hasSize(10)
                 .first()
-                .extracting(Writer::account)
+                .extracting(WritingAccount::account)
                 .isEqualTo("tenant1000");
     }
 
@@ -246,7 +246,7 @@ class AccountWriteStatisticsTest {
                     // Small ones that never ask, by fits and starts.
                     count(counts, "tool" + other, random.nextInt(10) == 0 ? busy * random.nextDouble() : busy / 50);
                 }
-                run.addCounterReading(new WritesByAccount(Unit.BYTES, host, counts, 0), at);
+                run.addCounterReading(new WritesByAccount(WriteUnit.BYTES, host, counts, 0), at);
                 WriterStatistics writers = run.summarize(
                         new LastCheckTimes(Map.of("batch", at / SECOND), Duration.ofHours(1)),
                         i * SECOND,

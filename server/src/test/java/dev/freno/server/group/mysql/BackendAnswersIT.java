@@ -49,7 +49,7 @@ final class BackendAnswersIT {
     }
 
     private static void awaitLeading(MySqlGroup group) {
-        eventually("it leads", SOON, group::isLeading);
+        eventually("it leads", SOON, group::isLeader);
     }
 
     @Test
@@ -62,7 +62,7 @@ final class BackendAnswersIT {
             assertThat(network.hasDroppedResponse()).isTrue();
             assertThat(throttle(leader, "b")).isEqualTo(new CommandResult.Committed());
             assertThat(leader.rules().throttles()).extracting(Throttle::app).containsExactly("a", "b");
-            assertThat(leader.isLeading()).isTrue();
+            assertThat(leader.isLeader()).isTrue();
         }
     }
 
@@ -80,7 +80,7 @@ final class BackendAnswersIT {
                 eventually("it is lost", SOON, network::hasDroppedResponse);
                 eventually("it is over", SOON, () -> failures.lines().size() >= failed + 2);
             }
-            assertThat(leader.isLeading()).isTrue();
+            assertThat(leader.isLeader()).isTrue();
             assertThat(log.lines()).isEmpty();
         }
     }
@@ -107,7 +107,7 @@ final class BackendAnswersIT {
             String app = "set-meanwhile-" + i;
             fixture.execute("insert into %s.throttled_apps (app_name, ratio) values ('" + app + "', 1)");
             clock.moveMonotonicClock(LeaseElection.CLAIM_DURATION);
-            assertThat(leader.isLeading()).isFalse();
+            assertThat(leader.isLeader()).isFalse();
             awaitLeading(leader);
             assertThat(leader.rules().throttles()).extracting(Throttle::app).contains(app);
         }
@@ -127,14 +127,14 @@ final class BackendAnswersIT {
             relay.closeAndRefuseConnections();
             relay.clearFaults();
             eventually("it is noticed", SOON, () -> {
-                assertThat(frozen.group().isLeading()).isFalse();
+                assertThat(frozen.group().isLeader()).isFalse();
                 return log.lines().size() > said;
             });
-            assertThat(started.isLeading()).isTrue();
+            assertThat(started.isLeader()).isTrue();
             frozen.group().close();
             assertThat(fixture.queryText("select service_id from %s.service_election"))
                     .isEqualTo(NAME);
-            assertThat(started.isLeading()).isTrue();
+            assertThat(started.isLeader()).isTrue();
         }
     }
 }

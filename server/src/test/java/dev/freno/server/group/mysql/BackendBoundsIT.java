@@ -37,7 +37,7 @@ final class BackendBoundsIT {
     private MySqlGroup leader() throws Exception {
         MySqlGroup group = fixture.openNode(BackendFixture.member("127.0.0.1:1"), new RecordingListener(), moments)
                 .group();
-        eventually("it leads", SOON, group::isLeading);
+        eventually("it leads", SOON, group::isLeader);
         return group;
     }
 
@@ -81,7 +81,7 @@ final class BackendBoundsIT {
                 SOON,
                 () -> throttle(leader, "a").get(60, TimeUnit.SECONDS).equals(new CommandResult.Committed()));
         assertThat(leader.rules().throttles()).hasSize(1);
-        assertThat(leader.isLeading()).isTrue();
+        assertThat(leader.isLeader()).isTrue();
     }
 
     @Test
@@ -108,7 +108,7 @@ final class BackendBoundsIT {
             fixture.execute("delete from %s.throttled_apps");
             eventually("they are gone", SOON, () -> leader.rules().throttles().isEmpty());
             assertThat(throttle(leader, "b").get(60, TimeUnit.SECONDS)).isEqualTo(new CommandResult.Committed());
-            assertThat(leader.isLeading()).isTrue();
+            assertThat(leader.isLeader()).isTrue();
         }
     }
 
@@ -119,6 +119,6 @@ final class BackendBoundsIT {
         assertThat(throttle(leader, "b").get(60, TimeUnit.SECONDS)).isEqualTo(new CommandResult.Committed());
         fixture.execute("insert into %s.throttled_apps (app_name, ratio) values ('z', 0.5)");
         eventually("they are read", SOON, () -> leader.rules().throttles().size() == 2);
-        assertThat(leader.isLeading()).isTrue();
+        assertThat(leader.isLeader()).isTrue();
     }
 }

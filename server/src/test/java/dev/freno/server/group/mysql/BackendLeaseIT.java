@@ -50,7 +50,7 @@ final class BackendLeaseIT {
         Watch(MySqlGroup... groups) {
             thread = Thread.ofPlatform().start(() -> {
                 while (!over) {
-                    if (Arrays.stream(groups).filter(MySqlGroup::isLeading).count() > 1) {
+                    if (Arrays.stream(groups).filter(MySqlGroup::isLeader).count() > 1) {
                         both.incrementAndGet();
                     }
                     LockSupport.parkNanos(1_000_000);
@@ -83,7 +83,7 @@ final class BackendLeaseIT {
     }
 
     private static void awaitLeading(MySqlGroup group) {
-        eventually("it leads", SOON, group::isLeading);
+        eventually("it leads", SOON, group::isLeader);
     }
 
     private static void awaitHealthy(MySqlGroup group) {
@@ -126,7 +126,7 @@ final class BackendLeaseIT {
                 CommandResult uncertain = submit(one, throttle("b"));
                 assertThat(uncertain).isNotEqualTo(new CommandResult.Committed());
                 millisUntilLeading("backend frozen", two, since);
-                assertThat(one.isLeading()).isFalse();
+                assertThat(one.isLeader()).isFalse();
                 assertThat(one.status().state()).isEqualTo("Unhealthy");
                 assertThat(one.rules().throttles()).hasSize(1);
                 assertThat(two.rules().throttles()).hasSize(1);
@@ -153,7 +153,7 @@ final class BackendLeaseIT {
         try (Watch _ = new Watch(one.group(), two)) {
             long since = System.nanoTime();
             one.group().handOverLeadership();
-            assertThat(one.group().isLeading()).isFalse();
+            assertThat(one.group().isLeader()).isFalse();
             millisUntilLeading("handed over", two, since);
             eventually(
                     "it knows who leads",
@@ -211,13 +211,13 @@ final class BackendLeaseIT {
         awaitHealthy(two);
         try (Watch _ = new Watch(one, two)) {
             fixture.execute("delete from %s.service_election");
-            eventually("it gives up", SOON, () -> !one.isLeading());
-            eventually("one of them leads again", SOON, () -> one.isLeading() || two.isLeading());
+            eventually("it gives up", SOON, () -> !one.isLeader());
+            eventually("one of them leads again", SOON, () -> one.isLeader() || two.isLeader());
 
             fixture.execute("update %s.service_election set service_id = '127.0.0.1:2', last_seen_active = now()");
             eventually("the one leads that the row names, or that waited it out", SOON, () -> {
                 String holder = fixture.queryText("select service_id from %s.service_election");
-                return (holder.equals("127.0.0.1:1") ? one : two).isLeading();
+                return (holder.equals("127.0.0.1:1") ? one : two).isLeader();
             });
         }
     }
@@ -236,7 +236,7 @@ final class BackendLeaseIT {
                     LockSupport.parkNanos(50_000_000);
                 }
             }
-            assertThat(one.isLeading()).isTrue();
+            assertThat(one.isLeader()).isTrue();
         }
     }
 
@@ -293,7 +293,7 @@ final class BackendLeaseIT {
                     "it tells",
                     SOON,
                     () -> log.lines().stream().anyMatch(line -> line.startsWith("ERROR") && line.contains("'domain'")));
-            assertThat(one.isLeading()).isFalse();
+            assertThat(one.isLeader()).isFalse();
             assertThat(fixture.queryLong("select count(*) from %s.service_election"))
                     .isEqualTo(1);
         }

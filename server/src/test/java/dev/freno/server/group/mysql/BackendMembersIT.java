@@ -67,7 +67,7 @@ final class BackendMembersIT {
     void members_withoutTheTableOfHealth_areItselfAndTheLeader() throws Exception {
         fixture.execute("drop table %s.service_health");
         MySqlGroup one = open("127.0.0.1:1").group();
-        eventually("it leads", one::isLeading);
+        eventually("it leads", one::isLeader);
         MySqlGroup two = open("127.0.0.1:2").group();
         eventually("it knows the leader", () -> two.members().size() == 2);
         assertThat(two.members().getFirst().isLeader()).isTrue();

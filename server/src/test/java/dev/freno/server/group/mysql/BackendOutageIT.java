@@ -49,7 +49,7 @@ final class BackendOutageIT {
 
     private MySqlGroup leader() throws Exception {
         MySqlGroup group = open();
-        eventually("it leads", SOON, group::isLeading);
+        eventually("it leads", SOON, group::isLeader);
         return group;
     }
 
@@ -97,12 +97,12 @@ final class BackendOutageIT {
             MySqlGroup node = leader();
             assertThat(throttle(node, "a")).isEqualTo(new CommandResult.Committed());
             lab.killPrimary();
-            eventually("it gives up", SOON, () -> !node.isLeading());
+            eventually("it gives up", SOON, () -> !node.isLeader());
             awaitUnhealthy(node);
             assertThat(throttle(node, "b")).isEqualTo(new CommandResult.NoLeader());
             assertThat(node.rules().throttles()).extracting(Throttle::app).containsExactly("a");
             lab.repairPrimary();
-            eventually("it leads again", SOON, node::isLeading);
+            eventually("it leads again", SOON, node::isLeader);
             assertThat(node.rules().throttles()).extracting(Throttle::app).containsExactly("a");
             assertThat(throttle(node, "c")).isEqualTo(new CommandResult.Committed());
             awaitSaid(log, "WARN", "MySQL backend at 127.0.0.1:" + fixture.server.port(), 3);
@@ -116,15 +116,15 @@ final class BackendOutageIT {
         assertThat(throttle(node, "a")).isEqualTo(new CommandResult.Committed());
         lab.freezePrimary();
         assertThat(throttle(node, "b")).isInstanceOf(CommandResult.Failed.class);
-        eventually("it gives up", SOON, () -> !node.isLeading());
+        eventually("it gives up", SOON, () -> !node.isLeader());
         assertThat(throttle(node, "c")).isEqualTo(new CommandResult.NoLeader());
         awaitUnhealthy(node);
         MySqlGroup another = open();
         another.close();
-        assertThat(another.isLeading()).isFalse();
+        assertThat(another.isLeader()).isFalse();
 
         lab.repairPrimary();
-        eventually("it leads again", SOON, node::isLeading);
+        eventually("it leads again", SOON, node::isLeader);
         assertThat(node.rules().throttles()).extracting(Throttle::app).containsExactly("a");
         assertThat(throttle(node, "d")).isEqualTo(new CommandResult.Committed());
     }
@@ -136,11 +136,11 @@ final class BackendOutageIT {
             assertThat(throttle(node, "a")).isEqualTo(new CommandResult.Committed());
             fixture.server.execute("set global read_only = 1");
             assertThat(throttle(node, "b")).isInstanceOf(CommandResult.Failed.class);
-            eventually("it gives up", SOON, () -> !node.isLeading());
+            eventually("it gives up", SOON, () -> !node.isLeader());
             awaitUnhealthy(node);
             assertThat(node.rules().throttles()).extracting(Throttle::app).containsExactly("a");
             fixture.server.execute("set global read_only = 0");
-            eventually("it leads again", SOON, node::isLeading);
+            eventually("it leads again", SOON, node::isLeader);
             awaitSaid(log, "WARN", "read-only", 2);
         }
     }
@@ -155,13 +155,13 @@ final class BackendOutageIT {
                         new RecordingListener(),
                         moments)
                 .group();
-        eventually("it leads", SOON, forced::isLeading);
+        eventually("it leads", SOON, forced::isLeader);
         assertThat(forced.status().forced()).isTrue();
 
         lab.repairPrimary();
         eventually("it is not forced", SOON, () -> !forced.status().forced());
         MySqlGroup other = open();
-        eventually("one leads", SOON, () -> forced.isLeading() != other.isLeading());
+        eventually("one leads", SOON, () -> forced.isLeader() != other.isLeader());
         assertThat(forced.status().forced()).isFalse();
     }
 
@@ -173,7 +173,7 @@ final class BackendOutageIT {
         MySqlGroup before = fixture.openNode(
                         fixture.settings(port, false), member, state, new RecordingListener(), moments)
                 .group();
-        eventually("it leads", SOON, before::isLeading);
+        eventually("it leads", SOON, before::isLeader);
         assertThat(throttle(before, "a")).isEqualTo(new CommandResult.Committed());
         eventually("the rules are copied", SOON, () -> before.rules().equals(new LocalRulesCopy(state).loadRules()));
         before.close();
@@ -182,14 +182,14 @@ final class BackendOutageIT {
         MySqlGroup forced = fixture.openNode(
                         fixture.settings(port, true), member, state, new RecordingListener(), moments)
                 .group();
-        eventually("it leads", SOON, forced::isLeading);
+        eventually("it leads", SOON, forced::isLeader);
         assertThat(forced.rules()).isEqualTo(before.rules());
         assertThat(forced.warnings()).hasSize(1);
 
         MySqlGroup withoutCopy = fixture.openNode(
                         fixture.settings(port, true), member, null, new RecordingListener(), moments)
                 .group();
-        eventually("it leads", SOON, withoutCopy::isLeading);
+        eventually("it leads", SOON, withoutCopy::isLeader);
         assertThat(withoutCopy.warnings()).anyMatch(warning -> warning.contains("no copy of the rules"));
     }
 
@@ -199,11 +199,11 @@ final class BackendOutageIT {
         try (CapturedLog log = new CapturedLog(BackendErrors.class)) {
             MySqlGroup node = open();
             eventually("it tells", SOON, () -> log.lines().size() >= 3);
-            assertThat(node.isLeading()).isFalse();
+            assertThat(node.isLeader()).isFalse();
             assertThat(node.status().state()).isEqualTo("Unhealthy");
             fixture.server.execute("create database " + fixture.schema + " character set utf8mb4");
             fixture.createTables(BackendSchema.createTableStatements(BackendSchema.DEFAULT_COLLATION));
-            eventually("it leads", SOON, node::isLeading);
+            eventually("it leads", SOON, node::isLeader);
             awaitSaid(log, "ERROR", fixture.schema, 3);
         }
     }

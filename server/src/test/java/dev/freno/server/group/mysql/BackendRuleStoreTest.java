@@ -22,20 +22,20 @@ class BackendRuleStoreTest {
 
     @Test
     void after_whenOnlyTheRatioIsGiven_keepsTheExpiryOfTheRow() {
-        assertThat(BackendRuleStore.applyToRow(row(9_000, 0.5), throttle(0.25, null)))
+        assertThat(BackendRuleStore.applyCommandToRow(row(9_000, 0.5), throttle(0.25, null)))
                 .isEqualTo(row(9_000, 0.25));
     }
 
     /** D21: A TTL alone lost the ratio on other nodes. */
     @Test
     void after_whenOnlyTheExpiryIsGiven_keepsTheRatioOfTheRow() {
-        assertThat(BackendRuleStore.applyToRow(row(9_000, 0.5), throttle(null, new Expiry(7_001))))
+        assertThat(BackendRuleStore.applyCommandToRow(row(9_000, 0.5), throttle(null, new Expiry(7_001))))
                 .isEqualTo(row(8_000, 0.5));
     }
 
     @Test
     void after_whenTheRowHasEnded_keepsNothingOfIt() {
-        assertThat(BackendRuleStore.applyToRow(row(5_000, 0.5), throttle(null, null)))
+        assertThat(BackendRuleStore.applyCommandToRow(row(5_000, 0.5), throttle(null, null)))
                 .isEqualTo(row(61_000, 1.0));
     }
 

@@ -63,7 +63,7 @@ final class BackendRulesIT {
 
     private MySqlGroup leader() throws Exception {
         MySqlGroup group = node("127.0.0.1:1");
-        eventually("it leads", group::isLeading);
+        eventually("it leads", group::isLeader);
         return group;
     }
 
@@ -160,7 +160,7 @@ final class BackendRulesIT {
         assertThat(submit(leader, new SkipHost("fine", inMinutes(1), RuleOrigin.ofTime(begunMillis))))
                 .isEqualTo(new CommandResult.Committed());
 
-        assertThat(leader.isLeading()).isTrue();
+        assertThat(leader.isLeader()).isTrue();
         assertThat(leader.rules().throttles()).isEqualTo(before.throttles());
         assertThat(fixture.queryLong("select count(*) from %s.throttled_apps")).isEqualTo(1);
     }
@@ -418,7 +418,7 @@ final class BackendRulesIT {
                 var statement = connection.createStatement()) {
             statement.execute("lock tables " + fixture.schema + ".throttled_apps write");
             assertThat(submit(leader, throttle("a", 1.0, null))).isInstanceOf(CommandResult.Failed.class);
-            assertThat(leader.isLeading()).isTrue();
+            assertThat(leader.isLeader()).isTrue();
         }
         eventually(
                 "it works again", () -> submit(leader, throttle("a", 1.0, null)).equals(new CommandResult.Committed()));

@@ -14,8 +14,8 @@ class NamesakeLogTest {
 
     private void saw(LeaseRow row, int times) {
         for (int i = 0; i < times; i++) {
-            namesakes.recordRow(row, true);
-            namesakes.recordRow(row, false);
+            namesakes.recordLeaseRow(row, true);
+            namesakes.recordLeaseRow(row, false);
         }
     }
 

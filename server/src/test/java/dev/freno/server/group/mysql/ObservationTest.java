@@ -20,45 +20,45 @@ class ObservationTest {
 
     @Test
     void mayTake_whenTheBackendSaysExpiredAtFirstSight_isFalseUntilItWasWatchedForALease() {
-        observation.recordRow(EXPIRED, SECOND);
+        observation.recordLeaseRow(EXPIRED, SECOND);
         assertThat(observation.mayTakeOverLease(6 * SECOND - 1)).isFalse();
         assertThat(observation.mayTakeOverLease(6 * SECOND)).isTrue();
     }
 
     @Test
     void mayTake_whenTheBackendSaysLive_isFalseHoweverLongItWasWatched() {
-        observation.recordRow(LIVE, 0);
-        observation.recordRow(LIVE, 100 * SECOND);
+        observation.recordLeaseRow(LIVE, 0);
+        observation.recordLeaseRow(LIVE, 100 * SECOND);
         assertThat(observation.mayTakeOverLease(100 * SECOND)).isFalse();
     }
 
     @Test
     void mayTake_whenItExpiresWhileWatched_countsFromTheFirstSightOfThatRenewal() {
-        observation.recordRow(LIVE, SECOND);
-        observation.recordRow(EXPIRED, 7 * SECOND);
+        observation.recordLeaseRow(LIVE, SECOND);
+        observation.recordLeaseRow(EXPIRED, 7 * SECOND);
         assertThat(observation.mayTakeOverLease(7 * SECOND)).isTrue();
     }
 
     @Test
     void mayTake_whenItWasRenewedOrTakenMeanwhile_beginsAnew() {
-        observation.recordRow(EXPIRED, 0);
-        observation.recordRow(new LeaseRow("a:1", "2026-01-01 00:00:11", true), 4 * SECOND);
+        observation.recordLeaseRow(EXPIRED, 0);
+        observation.recordLeaseRow(new LeaseRow("a:1", "2026-01-01 00:00:11", true), 4 * SECOND);
         assertThat(observation.mayTakeOverLease(8 * SECOND)).isFalse();
-        observation.recordRow(new LeaseRow("b:1", "2026-01-01 00:00:11", true), 8 * SECOND);
+        observation.recordLeaseRow(new LeaseRow("b:1", "2026-01-01 00:00:11", true), 8 * SECOND);
         assertThat(observation.mayTakeOverLease(12 * SECOND)).isFalse();
         assertThat(observation.mayTakeOverLease(13 * SECOND)).isTrue();
     }
 
     @Test
     void mayTake_whenItWasReleased_isTrueAtOnce() {
-        observation.recordRow(new LeaseRow("", "1970-01-01 00:00:01", true), 0);
+        observation.recordLeaseRow(new LeaseRow("", "1970-01-01 00:00:01", true), 0);
         assertThat(observation.mayTakeOverLease(0)).isTrue();
     }
 
     @Test
     void mayTake_afterForget_isFalse() {
-        observation.recordRow(EXPIRED, 0);
-        observation.discardObservedRow();
+        observation.recordLeaseRow(EXPIRED, 0);
+        observation.discardObservedLeaseRow();
         assertThat(observation.mayTakeOverLease(100 * SECOND)).isFalse();
     }
 }

@@ -44,7 +44,7 @@ public final class CrashingWriter {
                 new GroupSettings.Raft(arguments[1], List.of(arguments[1]), Path.of(arguments[0]), false);
         RaftGroup group = RaftGroup.open(
                 settings, null, TUNING, new RecordingListener(), new MovableMoments(), System.err::println);
-        Eventually.eventually("the writer leads", group::isLeading);
+        Eventually.eventually("the writer leads", group::isLeader);
         System.out.println("LEADING");
         Semaphore window = new Semaphore(WINDOW);
         int round = Integer.parseInt(arguments[2]);

@@ -59,7 +59,7 @@ final class ForgedSnapshotIT {
                 assertThat(everything()).isEqualTo(before);
                 assertThat(Status.fromThrowable(answer).getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
             }
-            eventually("it leads", () -> nodes.get(0).isLeading());
+            eventually("it leads", () -> nodes.get(0).isLeader());
             assertThat(nodes.throttle(0, "after")).isEqualTo(new CommandResult.Committed());
         }
     }

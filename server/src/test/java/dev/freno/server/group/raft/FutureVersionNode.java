@@ -59,14 +59,14 @@ final class FutureVersionNode implements AutoCloseable {
         RaftLeadership leadership = new RaftLeadership(
                 members,
                 notForced,
-                new LeaderLogEntry.Announced(members.ownName(), null),
+                new LeaderLogEntry.LeaderAnnouncement(members.ownName(), null),
                 node,
                 delay -> {},
                 moments,
                 () -> {});
         Machine machine = new Machine(directory, leadership, events);
         new RaftNodeStarter(members, directory, port, node, moments)
-                .startAndJoin(machine, leadership.quorum(), message -> {});
+                .startAndJoin(machine, leadership.quorumTracker(), message -> {});
         return new FutureVersionNode(directory, events, node, machine);
     }
 

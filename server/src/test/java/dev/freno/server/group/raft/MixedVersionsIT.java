@@ -124,7 +124,7 @@ final class MixedVersionsIT {
                         .contains("a rule command of version 4; this freno knows versions up to 3: run the freno"
                                 + " that wrote it"));
         for (int node : older) {
-            assertThat(nodes.get(node).isLeading()).isFalse();
+            assertThat(nodes.get(node).isLeader()).isFalse();
             assertThat(nodes.throttle(node, "after")).isEqualTo(new CommandResult.NoLeader());
         }
 

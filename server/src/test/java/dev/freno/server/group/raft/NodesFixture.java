@@ -139,7 +139,7 @@ final class NodesFixture implements AutoCloseable {
 
     private String currentLeader() {
         List<String> leading = running.entrySet().stream()
-                .filter(node -> node.getValue().isLeading())
+                .filter(node -> node.getValue().isLeader())
                 .map(Map.Entry::getKey)
                 .toList();
         assertThat(leading).hasSizeLessThan(2);

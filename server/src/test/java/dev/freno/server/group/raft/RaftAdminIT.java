@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.Eventually;
-import dev.freno.server.group.GroupReport;
-import dev.freno.server.group.PeerState;
+import dev.freno.server.group.RaftGroupReport;
+import dev.freno.server.group.RaftPeerState;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,16 +79,16 @@ final class RaftAdminIT {
     @Test
     void status_ofAWorkingGroup_showsEachMember() throws Exception {
         eventually(Eventually.DEFAULT_TIMEOUT, () -> {
-            GroupReport report = adminOfWhole().status();
+            RaftGroupReport report = adminOfWhole().status();
             assertThat(report.findLeader())
-                    .extracting(GroupReport.Leader::address)
+                    .extracting(RaftGroupReport.Leader::address)
                     .hasToString(whole.awaitLeader());
             assertThat(report.members()).isEqualTo(keys(WHOLE));
             assertThat(report.membersDifferFromConfiguration()).isFalse();
             assertThat(report.hasMajority()).isTrue();
             assertThat(report.leaderHttp()).isEqualTo(NodesFixture.http(whole.awaitLeader()));
             assertThat(report.nodes().keySet()).containsExactlyElementsOf(keys(WHOLE));
-            assertThat(report.nodes().values()).hasOnlyElementsOfType(PeerState.Member.class);
+            assertThat(report.nodes().values()).hasOnlyElementsOfType(RaftPeerState.Member.class);
         });
     }
 
@@ -100,11 +100,12 @@ final class RaftAdminIT {
         nodes.stop(three.get(0));
         nodes.stop(three.get(1));
 
-        GroupReport report = admin().status();
+        RaftGroupReport report = admin().status();
 
         assertThat(report.hasMajority()).isFalse();
         assertThat(report.members()).isEqualTo(keys(three));
-        assertThat(report.nodes().get(InstanceKey.parse(three.get(0), 1))).isInstanceOf(PeerState.Unreachable.class);
+        assertThat(report.nodes().get(InstanceKey.parse(three.get(0), 1)))
+                .isInstanceOf(RaftPeerState.Unreachable.class);
     }
 
     @Test
@@ -134,7 +135,7 @@ final class RaftAdminIT {
     void add_ofWhatCannotBeAdded_isRefusedWithTheReason() throws Exception {
         String foreign = NodesFixture.addresses(1).getFirst();
         var _ = nodes.start(foreign, List.of(foreign));
-        eventually("the other group leads", () -> nodes.node(foreign).isLeading());
+        eventually("the other group leads", () -> nodes.node(foreign).isLeader());
 
         assertThatThrownBy(() -> adminOfWhole().addMember(fourth, progress::add))
                 .isInstanceOf(GroupChangeException.class)
@@ -280,7 +281,7 @@ final class RaftAdminIT {
         adminOfWhole().transferLeadership(target, progress::add);
 
         assertThat(progress).containsExactly(first + " hands over to " + target, target + " leads");
-        assertThat(whole.node(first).isLeading()).isFalse();
+        assertThat(whole.node(first).isLeader()).isFalse();
         assertThat(whole.awaitLeader()).isEqualTo(target);
         whole.throttle("b");
         whole.awaitEqualRules();
@@ -328,7 +329,7 @@ final class RaftAdminIT {
         AtomicInteger both = new AtomicInteger();
         Thread sampler = Thread.ofPlatform().start(() -> {
             while (goesOn.get()) {
-                if (first.isLeading() && other.isLeading() && first.isLeading()) {
+                if (first.isLeader() && other.isLeader() && first.isLeader()) {
                     both.incrementAndGet();
                 }
                 LockSupport.parkNanos(100_000);
@@ -338,11 +339,11 @@ final class RaftAdminIT {
             RaftAdmin admin = RaftAdmin.of(nodes.settings(sole, List.of(sole)));
             admin.addMember(second, progress::add);
             admin.transferLeadership(second, progress::add);
-            eventually("the second leads", other::isLeading);
+            eventually("the second leads", other::isLeader);
             admin.transferLeadership(sole, progress::add);
-            eventually("the first leads", first::isLeading);
+            eventually("the first leads", first::isLeader);
             nodes.stop(second);
-            eventually("alone of two it cannot lead", () -> !first.isLeading());
+            eventually("alone of two it cannot lead", () -> !first.isLeader());
         } finally {
             goesOn.set(false);
             sampler.join();

@@ -55,7 +55,7 @@ final class RaftAdmissionIT {
         var _ = nodes.start(three.get(0), three);
         RaftGroup second = nodes.start(three.get(1), three);
 
-        assertThat(second.isLeading()).isFalse();
+        assertThat(second.isLeader()).isFalse();
         assertThat(second.status().state()).isEqualTo("Follower");
         assertThat(second.status().healthy()).isFalse();
 

@@ -135,7 +135,7 @@ final class RaftAdviceIT {
     private void awaitRememberedBeyond(long index) throws Exception {
         ConfiguredMembers members = ConfiguredMembers.of(nodes.settings(0, false));
         RaftPeerClient port = new RaftPeerClient(members, new Parameters());
-        eventually("they know", () -> port.highestRememberedCommit(members.otherNodes()) > index);
+        eventually("they know", () -> port.highestCommitIndexSeenByPeers(members.otherNodes()) > index);
     }
 
     @Test

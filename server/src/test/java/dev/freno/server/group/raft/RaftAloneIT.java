@@ -7,8 +7,8 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.FreePorts;
 import dev.freno.server.config.GroupSecret;
 import dev.freno.server.config.GroupSettings;
-import dev.freno.server.group.GroupReport;
 import dev.freno.server.group.MovableMoments;
+import dev.freno.server.group.RaftGroupReport;
 import dev.freno.server.group.RecordingListener;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -40,13 +40,13 @@ final class RaftAloneIT {
     void open_whenBoundToAllInterfacesWithoutProtection_letsOnlyThisMachineIn() throws Exception {
         RaftFixture alone = new RaftFixture(directory, "0.0.0.0:" + port);
         try (RaftGroup group = alone.openAndAwaitLeadership()) {
-            assertThat(group.isLeading()).isTrue();
+            assertThat(group.isLeader()).isTrue();
             assertThat(listensAt("127.0.0.1")).isTrue();
             assertThat(listensAt("127.0.0.2")).isFalse();
 
             RaftAdmin admin = RaftAdmin.of(alone.settings(false));
             assertThat(admin.status().findLeader())
-                    .extracting(GroupReport.Leader::address)
+                    .extracting(RaftGroupReport.Leader::address)
                     .isEqualTo(new InstanceKey("0.0.0.0", port));
             assertThatThrownBy(() -> admin.addMember("other.example:1", progress -> {}))
                     .isInstanceOf(GroupChangeException.class)

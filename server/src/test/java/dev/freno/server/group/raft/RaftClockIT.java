@@ -12,7 +12,7 @@ import dev.freno.core.time.Moment;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.group.CommandResult;
 import dev.freno.server.group.MovableMoments;
-import dev.freno.server.group.PeerState;
+import dev.freno.server.group.RaftPeerState;
 import dev.freno.server.group.RecordingListener;
 import dev.freno.server.group.raft.ratis.RaftPeerClient;
 import dev.freno.server.group.raft.ratis.RaftTuning;
@@ -45,7 +45,7 @@ final class RaftClockIT {
     @BeforeEach
     void open() throws Exception {
         group = new RaftFixture(directory).open(RaftFixture.FAST, listener, moments, false);
-        eventually("the node leads", group::isLeading);
+        eventually("the node leads", group::isLeader);
     }
 
     @AfterEach
@@ -164,7 +164,7 @@ final class RaftClockIT {
 
     private static long lastEntry(RaftNodes nodes) {
         return nodes.get(0).queryNodeStates().nodes().values().stream()
-                .mapToLong(node -> node instanceof PeerState.Member member ? member.applied() : -1)
+                .mapToLong(node -> node instanceof RaftPeerState.Member member ? member.applied() : -1)
                 .max()
                 .orElse(-1);
     }

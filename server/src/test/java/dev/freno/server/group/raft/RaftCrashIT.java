@@ -95,7 +95,7 @@ final class RaftCrashIT {
             if (i >= acknowledged && expected.equals(after)) {
                 return after;
             }
-            expected = expected.apply(CrashingWriter.command(round, i)).rules();
+            expected = expected.applyCommand(CrashingWriter.command(round, i)).rules();
         }
         throw new AssertionError("round " + round + ": after " + acknowledged
                 + " acknowledged commands the rules are those after no number of commands: " + after);

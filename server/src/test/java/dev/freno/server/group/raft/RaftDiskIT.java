@@ -88,7 +88,7 @@ final class RaftDiskIT {
 
             eventually("the node dies", () -> !fixture.fatalErrors.isEmpty());
             assertThat(fixture.fatalErrors).hasSize(1);
-            assertThat(group.isLeading()).isFalse();
+            assertThat(group.isLeader()).isFalse();
             assertThat(group.status().healthy()).isFalse();
             assertThat(submit(group, "late", 0, 1)).containsExactly(new CommandResult.NoLeader());
         }

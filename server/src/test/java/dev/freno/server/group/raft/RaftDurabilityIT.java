@@ -123,7 +123,7 @@ final class RaftDurabilityIT {
     void reopen_whenNoCommandIsPastTheSnapshot_theListenerHearsItsRules() throws Exception {
         Rules before;
         try (RaftGroup group = fixture.open(quiet(), new RecordingListener(), new MovableMoments(), false)) {
-            eventually("the node leads", group::isLeading);
+            eventually("the node leads", group::isLeader);
             commitAll(group, List.of(new SkipHost("replica-1", Expiry.NEVER, RuleOrigin.ofTime(0))));
             before = group.rules();
             awaitSnapshotOf(before);
@@ -131,7 +131,7 @@ final class RaftDurabilityIT {
         RecordingListener listener = new RecordingListener();
 
         try (RaftGroup group = fixture.open(quiet(), listener, new MovableMoments(), false)) {
-            eventually("the node leads", group::isLeading);
+            eventually("the node leads", group::isLeader);
 
             eventually("the listener hears", () -> listener.rules().equals(before));
             assertThat(group.rules()).isEqualTo(before);
@@ -251,7 +251,7 @@ final class RaftDurabilityIT {
                     .first()
                     .asString()
                     .contains("entry " + next, "version " + (RuleCommandCodec.VERSION + 1));
-            assertThat(group.isLeading()).isFalse();
+            assertThat(group.isLeader()).isFalse();
             assertThat(group.status().healthy()).isFalse();
             assertThat(group.rules()).isEqualTo(before);
             assertThat(group.submit(throttle("a")).toCompletableFuture().get(60, TimeUnit.SECONDS))

@@ -169,7 +169,7 @@ final class RaftFailuresIT {
                 eventually("it dies", () -> !nodes.fatalErrors.isEmpty());
                 assertThat(nodes.fatalErrors).hasSize(1);
                 assertThat(nodes.fatalErrors.getFirst()).startsWith(victim + ": ");
-                assertThat(nodes.get(victim).isLeading()).isFalse();
+                assertThat(nodes.get(victim).isLeader()).isFalse();
                 nodes.awaitLeaderOtherThan(victim);
                 nodes.commitThrottles("after", 1);
                 assertThat(acknowledged).hasSizeGreaterThan(BATCH);

@@ -81,7 +81,7 @@ public final class RaftFixture {
 
     RaftGroup openAndAwaitLeadership(RaftTuning tuning) throws GroupStartException {
         RaftGroup group = open(tuning, new RecordingListener(), new MovableMoments(), false);
-        eventually("the node leads", group::isLeading);
+        eventually("the node leads", group::isLeader);
         return group;
     }
 

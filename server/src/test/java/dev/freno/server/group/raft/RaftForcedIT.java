@@ -45,7 +45,7 @@ final class RaftForcedIT {
             RecordingListener listener = new RecordingListener();
             nodes.open(forced, listener, true);
 
-            assertThat(nodes.get(forced).isLeading()).isFalse();
+            assertThat(nodes.get(forced).isLeader()).isFalse();
             assertThat(nodes.get(forced).status().forced()).isFalse();
             assertThat(listener.leaderships()).isEmpty();
             nodes.awaitLeader();
@@ -60,7 +60,7 @@ final class RaftForcedIT {
             nodes.closeAll();
 
             nodes.open(0, new RecordingListener(), true);
-            assertThat(nodes.get(0).isLeading()).isTrue();
+            assertThat(nodes.get(0).isLeader()).isTrue();
             assertThat(nodes.get(0).status().forced()).isTrue();
             assertThat(nodes.get(0).warnings()).singleElement().asString().contains("forced");
 
@@ -89,7 +89,7 @@ final class RaftForcedIT {
             }
 
             nodes.open(0, new RecordingListener(), true);
-            assertThat(nodes.get(0).isLeading()).isTrue();
+            assertThat(nodes.get(0).isLeader()).isTrue();
             assertThat(nodes.get(0).rules().throttles())
                     .extracting(Throttle::app)
                     .containsExactly("job");

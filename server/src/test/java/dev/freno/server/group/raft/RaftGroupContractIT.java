@@ -33,7 +33,7 @@ final class RaftGroupContractIT extends GroupContract {
     @Test
     void isLeading_whenForced_isSoFromTheStartAndSaysWhy() throws Exception {
         try (Group group = fixture.open(RaftFixture.FAST, listener, moments, true)) {
-            assertThat(group.isLeading()).isTrue();
+            assertThat(group.isLeader()).isTrue();
             assertThat(group.status().leading()).isTrue();
             assertThat(group.status().forced()).isTrue();
             assertThat(group.status().leader()).isEqualTo(group.status().serviceId());

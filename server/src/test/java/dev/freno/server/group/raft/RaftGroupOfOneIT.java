@@ -101,7 +101,7 @@ final class RaftGroupOfOneIT {
 
         RaftGroup again = nodes.start(first, List.of(first));
 
-        eventually("it leads", again::isLeading);
+        eventually("it leads", again::isLeader);
         nodes.awaitEqualRules();
         assertThat(nodes.dataDirectory(first).resolve("alone")).doesNotExist();
     }
@@ -147,7 +147,7 @@ final class RaftGroupOfOneIT {
         nodes.stop(first);
         assertThat(nodes.dataDirectory(first)).isDirectoryNotContaining("glob:**renamed*");
         var _ = nodes.start(first, List.of(first));
-        eventually("it leads", nodes.node(first)::isLeading);
+        eventually("it leads", nodes.node(first)::isLeader);
         nodes.awaitEqualRules();
     }
 
@@ -156,7 +156,7 @@ final class RaftGroupOfOneIT {
     void start_whenItsNameChangedAndAnotherNodeIsAdded_thatHasItsRules() throws Exception {
         nodes.runAsSingleNode(first, "a", "b");
         RaftGroup alone = nodes.start(first, List.of(first));
-        eventually("it leads", alone::isLeading);
+        eventually("it leads", alone::isLeader);
 
         var _ = nodes.start(second, List.of(first, second));
         RaftAdmin.of(nodes.settings(first, List.of(first))).addMember(second, System.out::println);
@@ -188,7 +188,7 @@ final class RaftGroupOfOneIT {
 
     private void startAloneAndStop() throws Exception {
         RaftGroup group = nodes.start(first, List.of(first));
-        eventually("it leads", group::isLeading);
+        eventually("it leads", group::isLeader);
         nodes.awaitEqualRules();
         nodes.stop(first);
     }
@@ -245,13 +245,13 @@ final class RaftGroupOfOneIT {
 
         RaftGroup again = nodes.start(second, List.of(second));
 
-        eventually("it leads", again::isLeading);
+        eventually("it leads", again::isLeader);
         nodes.awaitEqualRules();
     }
 
     private void startAlone(String node) throws Exception {
         RaftGroup alone = nodes.start(node, List.of(node));
-        eventually("it leads", alone::isLeading);
+        eventually("it leads", alone::isLeader);
     }
 
     private void startWaiting(String node) throws Exception {

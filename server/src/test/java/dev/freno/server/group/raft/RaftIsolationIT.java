@@ -41,7 +41,7 @@ final class RaftIsolationIT {
             while (!over) {
                 List<Integer> leading = leading();
                 // Only one that still leads when the other has been seen to is one too many.
-                if (leading.size() > 1 && groups.get(leading.getFirst()).isLeading()) {
+                if (leading.size() > 1 && groups.get(leading.getFirst()).isLeader()) {
                     violations.add("look " + looks + ": " + leading);
                 }
                 looks.incrementAndGet();
@@ -51,7 +51,7 @@ final class RaftIsolationIT {
 
         private List<Integer> leading() {
             return IntStream.range(0, groups.size())
-                    .filter(node -> groups.get(node).isLeading())
+                    .filter(node -> groups.get(node).isLeader())
                     .boxed()
                     .toList();
         }
@@ -77,7 +77,7 @@ final class RaftIsolationIT {
                 nodes.awaitLeaderOtherThan(first);
                 millis.add((System.nanoTime() - start) / 1_000_000);
 
-                assertThat(nodes.get(first).isLeading()).isFalse();
+                assertThat(nodes.get(first).isLeader()).isFalse();
                 assertThat(nodes.get(first).status().leader()).isNotEqualTo(nodes.name(first));
                 nodes.commitThrottles("after" + round, 1);
 
@@ -112,7 +112,7 @@ final class RaftIsolationIT {
             isolation.isolate(nodes.name(leader));
             nodes.awaitLeaderOtherThan(leader);
 
-            assertThat(nodes.get(leader).isLeading()).isFalse();
+            assertThat(nodes.get(leader).isLeader()).isFalse();
             assertThat(watch.violations).isEmpty();
         }
     }

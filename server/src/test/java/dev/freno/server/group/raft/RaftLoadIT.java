@@ -43,7 +43,7 @@ final class RaftLoadIT {
                 RaftFixture.FAST.electionTimeout());
         RaftFixture fixture = new RaftFixture(directory);
         try (RaftGroup group = fixture.open(tuning, new RecordingListener(), new MovableMoments(), false)) {
-            eventually("the node leads", group::isLeading);
+            eventually("the node leads", group::isLeader);
             List<CommandResult> refused = new ArrayList<>();
             List<CompletableFuture<CommandResult>> results = new ArrayList<>();
             for (int i = 0; i < 2_000; i++) {
@@ -72,7 +72,7 @@ final class RaftLoadIT {
         StuckListener stuck = new StuckListener(release);
         RaftFixture fixture = new RaftFixture(directory);
         try (RaftGroup group = fixture.open(RaftFixture.FAST, stuck, new MovableMoments(), false)) {
-            eventually("the node leads", group::isLeading);
+            eventually("the node leads", group::isLeader);
             CompletableFuture<CommandResult> result = group.submit(throttle(1)).toCompletableFuture();
 
             eventually("the rule is in force", () -> group.rules().throttles().size() == 1);

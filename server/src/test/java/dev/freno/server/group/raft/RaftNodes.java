@@ -154,7 +154,7 @@ final class RaftNodes implements AutoCloseable {
     }
 
     List<Integer> currentLeaders() {
-        return open().stream().filter(node -> get(node).isLeading()).toList();
+        return open().stream().filter(node -> get(node).isLeader()).toList();
     }
 
     /** Waits until one leads. */

@@ -8,7 +8,7 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.FaultProxy;
 import dev.freno.lab.FreePorts;
 import dev.freno.server.config.GroupSecret;
-import dev.freno.server.group.PeerState;
+import dev.freno.server.group.RaftPeerState;
 import dev.freno.server.group.raft.ratis.ConfiguredMembers;
 import dev.freno.server.group.raft.ratis.RaftPeerClient;
 import dev.freno.server.group.raft.ratis.RatisSettings;
@@ -62,7 +62,7 @@ final class RaftSecretIT {
             nodes.commitThrottles("with-" + known.length, 2);
 
             assertThat(nodes.get(2).rules().throttles()).isEmpty();
-            assertThat(nodes.get(2).isLeading()).isFalse();
+            assertThat(nodes.get(2).isLeader()).isFalse();
             RaftAdmin stranger = RaftAdmin.of(nodes.settings(2, false));
             assertThat(stranger.status().members()).isEmpty();
             eventually("it says why", () -> stranger.status().toString().contains("GroupSecret"));
@@ -117,12 +117,12 @@ final class RaftSecretIT {
         InstanceKey dialled = InstanceKey.parse("127.0.0.1:" + FreePorts.allocate(), 1);
         RaftPeerClient client = RaftPeerClient.withLongTimeout(
                 ConfiguredMembers.of(nodes.settings(1, false)), RatisSettings.tlsParameters(nodes.settings(1, false)));
-        eventually("it answers", () -> !(client.queryLocalState(real) instanceof PeerState.Unreachable));
+        eventually("it answers", () -> !(client.queryLocalState(real) instanceof RaftPeerState.Unreachable));
 
         try (FaultProxy proxy = FaultProxy.start(at(dialled), at(real))) {
             assertThat(proxy).isNotNull();
             assertThat(client.queryLocalState(dialled))
-                    .isInstanceOf(PeerState.Unreachable.class)
+                    .isInstanceOf(RaftPeerState.Unreachable.class)
                     .asString()
                     .contains(dialled + " is " + real);
         }

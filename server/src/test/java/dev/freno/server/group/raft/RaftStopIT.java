@@ -79,7 +79,7 @@ final class RaftStopIT {
                 var _ = second.accept()) {
             assertThat(stop(left)).isLessThan(LIMIT);
 
-            assertThat(nodes.open(left).isLeading()).isFalse();
+            assertThat(nodes.open(left).isLeader()).isFalse();
         }
     }
 }

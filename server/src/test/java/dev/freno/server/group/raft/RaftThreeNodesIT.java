@@ -135,7 +135,7 @@ final class RaftThreeNodesIT {
         nodes.throttle(leader, "a");
         nodes.open().stream().filter(node -> node != leader).forEach(nodes::close);
 
-        eventually("the claim has run out", () -> !nodes.get(leader).isLeading());
+        eventually("the claim has run out", () -> !nodes.get(leader).isLeader());
         assertThat(nodes.get(leader).status().leader()).isNull();
         assertThat(nodes.throttle(leader, "b")).isNotEqualTo(new CommandResult.Committed());
     }
@@ -147,7 +147,7 @@ final class RaftThreeNodesIT {
 
         nodes.get(first).handOverLeadership();
 
-        assertThat(nodes.get(first).isLeading()).isFalse();
+        assertThat(nodes.get(first).isLeader()).isFalse();
         assertThat(nodes.get(first).status().leader()).isNotNull().isNotEqualTo(nodes.name(first));
         nodes.awaitLeaderOtherThan(first);
         nodes.commitThrottles("b", 1);
@@ -164,7 +164,7 @@ final class RaftThreeNodesIT {
 
         nodes.get(leader).handOverLeadership();
 
-        assertThat(nodes.get(leader).isLeading()).isFalse();
+        assertThat(nodes.get(leader).isLeader()).isFalse();
     }
 
     @Test
@@ -196,7 +196,7 @@ final class RaftThreeNodesIT {
             // On a busy machine, the leader may notice first that the target is gone.
             assertThat(answer).isIn("ok", nodes.name(target) + " is not a member that answers");
             if (answer.equals("ok")) {
-                eventually("the claim is held", () -> !nodes.get(first).isLeading());
+                eventually("the claim is held", () -> !nodes.get(first).isLeader());
             }
             assertThat(nodes.awaitLeader()).isNotEqualTo(target);
             nodes.commitThrottles("a", 1);

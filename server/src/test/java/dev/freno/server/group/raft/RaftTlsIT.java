@@ -9,7 +9,7 @@ import dev.freno.lab.FaultProxy;
 import dev.freno.lab.LabCertificates;
 import dev.freno.server.config.GroupSettings.RaftTls;
 import dev.freno.server.group.GroupStartException;
-import dev.freno.server.group.PeerState;
+import dev.freno.server.group.RaftPeerState;
 import dev.freno.server.group.raft.ratis.ConfiguredMembers;
 import dev.freno.server.group.raft.ratis.RaftPeerClient;
 import dev.freno.server.group.raft.ratis.RatisSettings;
@@ -91,7 +91,7 @@ final class RaftTlsIT {
             nodes.open(2);
             nodes.commitThrottles("foreign", 3);
             assertThat(nodes.get(2).rules().throttles()).isEmpty();
-            assertThat(nodes.get(2).isLeading()).isFalse();
+            assertThat(nodes.get(2).isLeader()).isFalse();
             nodes.close(2);
 
             nodes.protect(2, ours);
@@ -133,9 +133,9 @@ final class RaftTlsIT {
 
             try (FaultProxy proxy = FaultProxy.start(at(other), at(real))) {
                 assertThat(proxy).isNotNull();
-                eventually("it answers", () -> client.queryLocalState(real) instanceof PeerState.Member);
+                eventually("it answers", () -> client.queryLocalState(real) instanceof RaftPeerState.Member);
                 assertThat(client.queryLocalState(other))
-                        .isInstanceOf(PeerState.Unreachable.class)
+                        .isInstanceOf(RaftPeerState.Unreachable.class)
                         .asString()
                         .contains("127.0.0.2");
             }

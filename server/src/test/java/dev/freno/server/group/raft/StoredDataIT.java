@@ -159,7 +159,7 @@ final class StoredDataIT {
                     Duration.ofMinutes(2),
                     () -> first.open(RaftFixture.FAST, new RecordingListener(), thatDay, false),
                     Objects::nonNull)) {
-                eventually("it leads", group::isLeading);
+                eventually("it leads", group::isLeader);
                 Rules rules = group.rules();
                 assertThat(rules.throttles())
                         .extracting(Throttle::key, Throttle::ratio, Throttle::expiry)

@@ -56,9 +56,10 @@ class PlainCheckTest {
     void begins_withTheSameBytes_only() {
         SimpleCheck plain = plain(CHECK);
 
-        assertThat(plain.isPrefixOf(bytes(CHECK + CHECK), 2 * CHECK.length())).isTrue();
-        assertThat(plain.isPrefixOf(bytes(CHECK), CHECK.length() - 1)).isFalse();
-        assertThat(plain.isPrefixOf(bytes(CHECK.replace("app", "apq")), CHECK.length()))
+        assertThat(plain.matchesStartOf(bytes(CHECK + CHECK), 2 * CHECK.length()))
+                .isTrue();
+        assertThat(plain.matchesStartOf(bytes(CHECK), CHECK.length() - 1)).isFalse();
+        assertThat(plain.matchesStartOf(bytes(CHECK.replace("app", "apq")), CHECK.length()))
                 .isFalse();
     }
 

@@ -29,12 +29,13 @@ class ForwardRequestTest {
 
     @Test
     void isTooLong_whenItsTargetGrowsByBeingEscaped_countsThat() {
-        assertThat(get("x".repeat(ForwardRequest.MAX_TARGET), "").isTooLong()).isFalse();
-        assertThat(get("x".repeat(ForwardRequest.MAX_TARGET + 1), "").isTooLong())
-                .isTrue();
-        assertThat(get("\u00e9".repeat(ForwardRequest.MAX_TARGET / 3), "").isTooLong())
+        assertThat(get("x".repeat(ForwardRequest.MAX_TARGET), "").exceedsSizeLimits())
                 .isFalse();
-        assertThat(get("\u00e9".repeat(ForwardRequest.MAX_TARGET / 3 + 1), "").isTooLong())
+        assertThat(get("x".repeat(ForwardRequest.MAX_TARGET + 1), "").exceedsSizeLimits())
+                .isTrue();
+        assertThat(get("\u00e9".repeat(ForwardRequest.MAX_TARGET / 3), "").exceedsSizeLimits())
+                .isFalse();
+        assertThat(get("\u00e9".repeat(ForwardRequest.MAX_TARGET / 3 + 1), "").exceedsSizeLimits())
                 .isTrue();
     }
 }

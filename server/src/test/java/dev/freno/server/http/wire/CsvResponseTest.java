@@ -13,7 +13,7 @@ class CsvResponseTest {
         csv.addRow(Arrays.asList(null, 5, 0.25, 3.0, Double.NaN));
         csv.addRow(List.of("a \"b\", c", "line\nbreak", "-"));
 
-        assertThat(csv.toAnswer().body())
+        assertThat(csv.toHttpAnswer().body())
                 .hasToString("App,Checks\r\n,5,0.25,3,\r\n\"a \"\"b\"\", c\",\"line\nbreak\",'-\r\n");
     }
 
@@ -21,6 +21,6 @@ class CsvResponseTest {
     void add_aTextThatLooksLikeAFormula_disarmsIt() {
         CsvResponse csv = new CsvResponse(List.of("=1+1", "+1", "-1", "@sum"));
 
-        assertThat(csv.toAnswer().body()).hasToString("'=1+1,'+1,'-1,'@sum\r\n");
+        assertThat(csv.toHttpAnswer().body()).hasToString("'=1+1,'+1,'-1,'@sum\r\n");
     }
 }

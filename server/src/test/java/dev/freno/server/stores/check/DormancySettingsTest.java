@@ -44,7 +44,7 @@ class DormancySettingsTest {
     private static boolean maySleep(NodeConfig config, boolean sharesHealth) {
         DormancySettings dormancy = DormancySettings.DEFAULT.withHealthSharing(sharesHealth);
         dormancy.warnIfIneffective(config);
-        return dormancy.newReadingsTracker(config.stores().getFirst(), 0)
+        return dormancy.newOnDemandProbing(config.stores().getFirst(), 0)
                 .becomeDormantIfIdle(Duration.ofHours(1).toNanos());
     }
 

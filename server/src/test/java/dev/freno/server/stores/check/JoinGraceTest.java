@@ -6,15 +6,15 @@ import dev.freno.core.reading.HostReading;
 import dev.freno.core.reading.HostStatus;
 import dev.freno.core.reading.MetricAggregate;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.stores.check.MetricState.NewHostGrace;
+import dev.freno.server.stores.check.MetricState.NewHostGracePeriods;
 import org.junit.jupiter.api.Test;
 
 class JoinGraceTest {
     private static final InstanceKey HOST = new InstanceKey("a", 3306);
     private static final long GRACE = 1_000_000_000_000L;
-    private static final long ABSENCE = NewHostGrace.MIN_ABSENCE.toNanos();
+    private static final long ABSENCE = NewHostGracePeriods.MIN_ABSENCE.toNanos();
 
-    private final NewHostGrace newcomers = new NewHostGrace(GRACE, 5);
+    private final NewHostGracePeriods newcomers = new NewHostGracePeriods(GRACE, 5);
 
     private static HostReading host(InstanceKey key, long sinceNanos) {
         return new HostReading(key, HostStatus.COUNTED, sinceNanos, null);
@@ -46,7 +46,7 @@ class JoinGraceTest {
 
     @Test
     void join_whenNoGraceIsConfigured_givesNone() {
-        NewHostGrace none = new NewHostGrace(0, 5);
+        NewHostGracePeriods none = new NewHostGracePeriods(0, 5);
         none.recordAggregate(new MetricAggregate.HighestValue(0, HOST, 0, 0));
         assertThat(none.applyGracePeriod(host(HOST, 7), true).graceUntilNanos()).isEqualTo(HostReading.NO_GRACE);
         none.recordDeparture(host(HOST, 7), 8);
@@ -84,10 +84,10 @@ class JoinGraceTest {
     @Test
     void leave_whenVeryManyLeave_remembersTheLast() {
         collect(1);
-        for (int i = 0; i <= NewHostGrace.MAX_REMEMBERED; i++) {
+        for (int i = 0; i <= NewHostGracePeriods.MAX_REMEMBERED; i++) {
             newcomers.recordDeparture(host(new InstanceKey("h" + i, 1), 0), 1);
         }
-        assertThat(newcomers.departureCount()).isEqualTo(NewHostGrace.MAX_REMEMBERED);
+        assertThat(newcomers.departureCount()).isEqualTo(NewHostGracePeriods.MAX_REMEMBERED);
         assertThat(newcomers
                         .applyGracePeriod(host(new InstanceKey("h0", 1), 2), true)
                         .graceUntilNanos())

@@ -2,14 +2,14 @@ package dev.freno.server.stores.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.FailureKind;
 import dev.freno.core.reading.HostStatus;
 import dev.freno.core.reading.MetricAggregate;
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
-import dev.freno.core.store.QuantityKind;
+import dev.freno.core.store.MetricUnitKind;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
@@ -42,16 +42,16 @@ final class LiveStoreTest {
 
     @Test
     void state_beforeTheInventoryIsKnown_isNotCollected() {
-        live.reviewExpiredReadings(at(10 * FRESHNESS));
+        live.reaggregateIfReadingsExpired(at(10 * FRESHNESS));
         assertThat(aggregate()).isEqualTo(MetricAggregate.NOT_COLLECTED);
     }
 
     @Test
     void accept_whenItReturns_isVisible() {
         live.setHosts(List.of(A), at(0));
-        live.recordReading(A, 0, new Reading.Value(1, 10), at(11));
+        live.recordReading(A, 0, new MetricReading.Value(1, 10), at(11));
         assertThat(aggregate()).isEqualTo(new MetricAggregate.HighestValue(1, A, 10, 10 + FRESHNESS));
-        live.recordReading(A, 0, new Reading.Value(2, 12), at(13));
+        live.recordReading(A, 0, new MetricReading.Value(2, 12), at(13));
         assertThat(aggregate()).isEqualTo(new MetricAggregate.HighestValue(2, A, 12, 10 + FRESHNESS));
     }
 
@@ -64,15 +64,15 @@ final class LiveStoreTest {
         long second = Duration.ofSeconds(1).toNanos();
         LiveStore many = live(new MetricSpec("default", 5, second));
         many.setHosts(hosts, at(0));
-        hosts.forEach(host -> many.recordReading(host, 0, new Reading.Value(1, 1), at(1)));
-        long now = many.nextReviewNanos();
-        many.reviewExpiredReadings(at(now));
-        many.recordReading(hosts.getFirst(), 0, new Reading.Failure(FailureKind.TIMEOUT, "", now), at(now));
+        hosts.forEach(host -> many.recordReading(host, 0, new MetricReading.Value(1, 1), at(1)));
+        long now = many.nextAggregationDueNanos();
+        many.reaggregateIfReadingsExpired(at(now));
+        many.recordReading(hosts.getFirst(), 0, new MetricReading.Failure(ProbeFailureKind.TIMEOUT, "", now), at(now));
         assertThat(many.state().aggregates().getFirst()).isInstanceOf(MetricAggregate.Failed.class);
-        many.recordReading(hosts.getFirst(), 0, new Reading.Value(1, now), at(now));
+        many.recordReading(hosts.getFirst(), 0, new MetricReading.Value(1, now), at(now));
         assertThat(many.state().aggregates().getFirst()).as("for a moment").isInstanceOf(MetricAggregate.Failed.class);
-        assertThat(many.nextReviewNanos() - now).isLessThan(second / 100);
-        many.reviewExpiredReadings(at(many.nextReviewNanos()));
+        assertThat(many.nextAggregationDueNanos() - now).isLessThan(second / 100);
+        many.reaggregateIfReadingsExpired(at(many.nextAggregationDueNanos()));
         assertThat(many.state().aggregates().getFirst()).isInstanceOf(MetricAggregate.HighestValue.class);
     }
 
@@ -82,7 +82,8 @@ final class LiveStoreTest {
         List<InstanceKey> hosts = IntStream.range(0, 200)
                 .mapToObj(i -> new InstanceKey("h" + i, 3306))
                 .toList();
-        FreshReadings dormancy = new FreshReadings(DormancySettings.DEFAULT_IDLE_TIMEOUT, Duration.ofSeconds(60), 0);
+        OnDemandProbing dormancy =
+                new OnDemandProbing(DormancySettings.DEFAULT_IDLE_TIMEOUT, Duration.ofSeconds(60), 0);
         LiveStore many = new LiveStore(
                 new StoreSpec(
                         new StoreKey("mysql", "main"),
@@ -90,19 +91,19 @@ final class LiveStoreTest {
                         IgnoreRules.NONE),
                 dormancy);
         many.setHosts(hosts, at(0));
-        hosts.forEach(host -> many.recordReading(host, 0, new Reading.Value(1, 1), at(1)));
-        many.reviewExpiredReadings(at(many.nextReviewNanos()));
+        hosts.forEach(host -> many.recordReading(host, 0, new MetricReading.Value(1, 1), at(1)));
+        many.reaggregateIfReadingsExpired(at(many.nextAggregationDueNanos()));
         assertThat(many.state().aggregates().getFirst())
                 .as("the first answers")
                 .isInstanceOf(MetricAggregate.HighestValue.class);
 
         long now = 2 * DormancySettings.DEFAULT_IDLE_TIMEOUT.toNanos();
         assertThat(dormancy.becomeDormantIfIdle(now)).isTrue();
-        many.reviewExpiredReadings(at(now));
+        many.reaggregateIfReadingsExpired(at(now));
         assertThat(many.state().aggregates().getFirst()).isInstanceOf(MetricAggregate.Failed.class);
         assertThat(many.needsNewReadings(null, now)).isTrue();
         CompletableFuture<Void> waiting = dormancy.awaitNewReadings().toCompletableFuture();
-        hosts.forEach(host -> many.recordReading(host, 0, new Reading.Value(1, now), at(now)));
+        hosts.forEach(host -> many.recordReading(host, 0, new MetricReading.Value(1, now), at(now)));
         assertThat(waiting).isDone();
         assertThat(many.state().aggregates().getFirst()).isInstanceOf(MetricAggregate.HighestValue.class);
     }
@@ -113,17 +114,17 @@ final class LiveStoreTest {
         live.setHosts(List.of(), at(0));
         assertThat(aggregate()).isEqualTo(MetricAggregate.NO_HOSTS);
         live.setHosts(List.of(A, B), at(0));
-        live.recordReading(A, 0, new Reading.Value(1, 10), at(11));
+        live.recordReading(A, 0, new MetricReading.Value(1, 10), at(11));
         assertThat(aggregate()).isEqualTo(MetricAggregate.NOT_COLLECTED);
-        live.recordReading(B, 0, new Reading.Value(2, 12), at(13));
+        live.recordReading(B, 0, new MetricReading.Value(2, 12), at(13));
         assertThat(aggregate()).isEqualTo(new MetricAggregate.HighestValue(2, B, 12, 10 + FRESHNESS));
         live.setHosts(List.of(A, B, C), at(14));
         assertThat(aggregate()).as("later ones join").isInstanceOf(MetricAggregate.HighestValue.class);
 
         LiveStore other = live(new MetricSpec("default", 5, FRESHNESS));
         other.setHosts(List.of(A, B), at(0));
-        other.recordReading(A, 0, new Reading.Value(1, FRESHNESS), at(FRESHNESS));
-        other.reviewExpiredReadings(at(FRESHNESS + 1));
+        other.recordReading(A, 0, new MetricReading.Value(1, FRESHNESS), at(FRESHNESS));
+        other.reaggregateIfReadingsExpired(at(FRESHNESS + 1));
         assertThat(other.state().aggregates().getFirst()).isInstanceOf(MetricAggregate.Failed.class);
     }
 
@@ -131,13 +132,13 @@ final class LiveStoreTest {
     @Test
     void accept_afterAMomentWithoutHosts_saysNothingUntilAllHaveAnswered() {
         live.setHosts(List.of(A, B), at(0));
-        live.recordReading(A, 0, new Reading.Value(1, 10), at(10));
-        live.recordReading(B, 0, new Reading.Value(9, 10), at(10));
+        live.recordReading(A, 0, new MetricReading.Value(1, 10), at(10));
+        live.recordReading(B, 0, new MetricReading.Value(9, 10), at(10));
         live.setHosts(List.of(), at(11));
         live.setHosts(List.of(A, B), at(12));
-        live.recordReading(A, 0, new Reading.Value(1, 13), at(13));
+        live.recordReading(A, 0, new MetricReading.Value(1, 13), at(13));
         assertThat(aggregate()).isEqualTo(MetricAggregate.NOT_COLLECTED);
-        live.recordReading(B, 0, new Reading.Value(9, 14), at(14));
+        live.recordReading(B, 0, new MetricReading.Value(9, 14), at(14));
         assertThat(aggregate()).isEqualTo(new MetricAggregate.HighestValue(9, B, 14, 13 + FRESHNESS));
     }
 
@@ -149,20 +150,20 @@ final class LiveStoreTest {
     void statusesChanged_whenAHostCountsOfWhichNothingIsKnown_refusesUntilItIsRead() {
         live.updateHostStatuses((metric, host) -> host.equals(B) ? HostStatus.SKIPPED : HostStatus.COUNTED, at(0));
         live.setHosts(List.of(A, B), at(0));
-        live.recordReading(A, 0, new Reading.Value(1, 10), at(11));
+        live.recordReading(A, 0, new MetricReading.Value(1, 10), at(11));
         assertThat(aggregate()).isInstanceOf(MetricAggregate.HighestValue.class);
         live.updateHostStatuses((metric, host) -> HostStatus.COUNTED, at(12));
         assertThat(aggregate()).isInstanceOf(MetricAggregate.Failed.class);
-        live.recordReading(B, 0, new Reading.Value(9, 13), at(14));
+        live.recordReading(B, 0, new MetricReading.Value(9, 13), at(14));
         assertThat(aggregate()).isEqualTo(new MetricAggregate.HighestValue(9, B, 13, 10 + FRESHNESS));
     }
 
     @Test
     void accept_ofAHostThatHasLeft_isDropped() {
         live.setHosts(List.of(A, B), at(0));
-        live.recordReading(A, 0, new Reading.Value(1, 10), at(11));
+        live.recordReading(A, 0, new MetricReading.Value(1, 10), at(11));
         live.setHosts(List.of(A), at(12));
-        live.recordReading(B, 0, new Reading.Value(9, 13), at(14));
+        live.recordReading(B, 0, new MetricReading.Value(9, 13), at(14));
         assertThat(aggregate()).isEqualTo(new MetricAggregate.HighestValue(1, A, 10, 10 + FRESHNESS));
     }
 
@@ -170,8 +171,8 @@ final class LiveStoreTest {
     @Test
     void hostsChanged_whenAHostComesBack_doesNotKnowItsOldReading() {
         live.setHosts(List.of(A, B), at(0));
-        live.recordReading(A, 0, new Reading.Value(1, 10), at(10));
-        live.recordReading(B, 0, new Reading.Value(7.5, 10), at(10));
+        live.recordReading(A, 0, new MetricReading.Value(1, 10), at(10));
+        live.recordReading(B, 0, new MetricReading.Value(7.5, 10), at(10));
         live.setHosts(List.of(A), at(11));
         live.setHosts(List.of(A, B), at(12));
         assertThat(live.hostReadings(0))
@@ -183,8 +184,8 @@ final class LiveStoreTest {
     @Test
     void statusesChanged_whenAHostIsSkipped_leavesItOutAtOnce() {
         live.setHosts(List.of(A, B), at(0));
-        live.recordReading(A, 0, new Reading.Value(1, 10), at(10));
-        live.recordReading(B, 0, new Reading.Value(9, 10), at(10));
+        live.recordReading(A, 0, new MetricReading.Value(1, 10), at(10));
+        live.recordReading(B, 0, new MetricReading.Value(9, 10), at(10));
         live.updateHostStatuses((metric, host) -> host.equals(B) ? HostStatus.SKIPPED : HostStatus.COUNTED, at(11));
         assertThat(aggregate()).isEqualTo(new MetricAggregate.HighestValue(1, A, 10, 10 + FRESHNESS));
         live.updateHostStatuses((metric, host) -> HostStatus.SKIPPED, at(12));
@@ -195,29 +196,29 @@ final class LiveStoreTest {
     void standings_whenAHostJoinsLater_holdForItToo() {
         live.updateHostStatuses((metric, host) -> host.equals(B) ? HostStatus.IGNORED : HostStatus.COUNTED, at(0));
         live.setHosts(List.of(A, B), at(1));
-        live.recordReading(B, 0, new Reading.Value(9, 2), at(2));
-        live.recordReading(A, 0, new Reading.Value(1, 2), at(2));
+        live.recordReading(B, 0, new MetricReading.Value(9, 2), at(2));
+        live.recordReading(A, 0, new MetricReading.Value(1, 2), at(2));
         assertThat(aggregate()).isEqualTo(new MetricAggregate.HighestValue(1, A, 2, 2 + FRESHNESS));
     }
 
     @Test
     void review_whenAReadingIsPastItsDeadline_turnsItIntoAFailure() {
         live.setHosts(List.of(A), at(0));
-        live.recordReading(A, 0, new Reading.Value(1, 10), at(10));
-        live.reviewExpiredReadings(at(10 + FRESHNESS));
+        live.recordReading(A, 0, new MetricReading.Value(1, 10), at(10));
+        live.reaggregateIfReadingsExpired(at(10 + FRESHNESS));
         assertThat(aggregate()).isInstanceOf(MetricAggregate.HighestValue.class);
-        live.reviewExpiredReadings(at(11 + FRESHNESS));
+        live.reaggregateIfReadingsExpired(at(11 + FRESHNESS));
         assertThat(aggregate())
                 .isInstanceOfSatisfying(
                         MetricAggregate.Failed.class,
-                        failed -> assertThat(failed.failure().kind()).isEqualTo(FailureKind.STALE));
+                        failed -> assertThat(failed.failure().kind()).isEqualTo(ProbeFailureKind.STALE));
     }
 
     @Test
     void accept_ofOneMetric_leavesTheOthersAlone() {
         LiveStore two = live(new MetricSpec("lag", 5, FRESHNESS), new MetricSpec("load", 5, FRESHNESS));
         two.setHosts(List.of(A), at(0));
-        two.recordReading(A, 1, new Reading.Value(3, 1), at(1));
+        two.recordReading(A, 1, new MetricReading.Value(3, 1), at(1));
         assertThat(two.state().aggregates())
                 .containsExactly(
                         MetricAggregate.NOT_COLLECTED, new MetricAggregate.HighestValue(3, A, 1, 1 + FRESHNESS));
@@ -226,7 +227,7 @@ final class LiveStoreTest {
     @Test
     void lowPriorityMark_lastsForASecond() {
         assertThat(live.isLowPriorityBlocked(0)).isFalse();
-        live.blockLowPriority(5);
+        live.blockLowPriorityChecks(5);
         assertThat(live.isLowPriorityBlocked(1_000_000_004L)).isTrue();
         assertThat(live.isLowPriorityBlocked(1_000_000_005L)).isFalse();
     }
@@ -234,12 +235,12 @@ final class LiveStoreTest {
     @Test
     void stores_findByTypeAndName_andKnowTypesWithoutStores() {
         StoreRegistry stores = new StoreRegistry(Set.of("mysql", "postgresql"), List.of(live));
-        assertThat(stores.find("mysql", "main")).isSameAs(live);
-        assertThat(stores.find("mysql", "other")).isNull();
-        assertThat(stores.find("redis", "main")).isNull();
+        assertThat(stores.findStore("mysql", "main")).isSameAs(live);
+        assertThat(stores.findStore("mysql", "other")).isNull();
+        assertThat(stores.findStore("redis", "main")).isNull();
         assertThat(stores.hasStoreType("postgresql")).isTrue();
         assertThat(stores.hasStoreType("redis")).isFalse();
-        assertThat(stores.all()).containsExactly(live);
+        assertThat(stores.allStores()).containsExactly(live);
     }
 
     private static final long GRACE = 10 * FRESHNESS;
@@ -249,7 +250,7 @@ final class LiveStoreTest {
     }
 
     private static void read(LiveStore live, InstanceKey host, int metric, double value, long nanos) {
-        live.recordReading(host, metric, new Reading.Value(value, nanos), at(nanos));
+        live.recordReading(host, metric, new MetricReading.Value(value, nanos), at(nanos));
     }
 
     private static double value(LiveStore live, int metric) {
@@ -280,9 +281,9 @@ final class LiveStoreTest {
         read(store, A, 0, 1, 1);
         store.setHosts(List.of(A, B), at(2));
         read(store, B, 0, 600, 3);
-        store.reviewExpiredReadings(at(2 + GRACE));
+        store.reaggregateIfReadingsExpired(at(2 + GRACE));
         assertThat(value(store, 0)).isEqualTo(1);
-        store.reviewExpiredReadings(at(3 + GRACE));
+        store.reaggregateIfReadingsExpired(at(3 + GRACE));
         assertThat(value(store, 0)).isEqualTo(600);
     }
 
@@ -340,35 +341,37 @@ final class LiveStoreTest {
 
     @Test
     void reviewAtNanos_isTheFirstInstantAtWhichTimeAloneChangesTheState() {
-        assertThat(live.nextReviewNanos()).isEqualTo(Long.MAX_VALUE);
+        assertThat(live.nextAggregationDueNanos()).isEqualTo(Long.MAX_VALUE);
         live.setHosts(List.of(A), at(0));
-        assertThat(live.nextReviewNanos()).isEqualTo(FRESHNESS + 1);
-        live.recordReading(A, 0, new Reading.Value(1, 300), at(301));
-        assertThat(live.nextReviewNanos()).isEqualTo(300 + FRESHNESS + 1);
-        live.reviewExpiredReadings(at(300 + FRESHNESS + 1));
+        assertThat(live.nextAggregationDueNanos()).isEqualTo(FRESHNESS + 1);
+        live.recordReading(A, 0, new MetricReading.Value(1, 300), at(301));
+        assertThat(live.nextAggregationDueNanos()).isEqualTo(300 + FRESHNESS + 1);
+        live.reaggregateIfReadingsExpired(at(300 + FRESHNESS + 1));
         assertThat(aggregate()).isInstanceOf(MetricAggregate.Failed.class);
-        assertThat(live.nextReviewNanos()).isEqualTo(Long.MAX_VALUE);
+        assertThat(live.nextAggregationDueNanos()).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test
     void reviewAtNanos_whileChecksWait_isAllTheTime() {
-        FreshReadings dormancy = new FreshReadings(DormancySettings.DEFAULT_IDLE_TIMEOUT, Duration.ofSeconds(60), 0);
+        OnDemandProbing dormancy =
+                new OnDemandProbing(DormancySettings.DEFAULT_IDLE_TIMEOUT, Duration.ofSeconds(60), 0);
         MetricSpec metric = new MetricSpec("default", 5, FRESHNESS);
         LiveStore sleeping = new LiveStore(
                 new StoreSpec(new StoreKey("mysql", "main"), List.of(metric), IgnoreRules.NONE), dormancy);
         long now = 2 * DormancySettings.DEFAULT_IDLE_TIMEOUT.toNanos();
         assertThat(dormancy.becomeDormantIfIdle(now)).isTrue();
-        assertThat(sleeping.nextReviewNanos()).isEqualTo(Long.MAX_VALUE);
+        assertThat(sleeping.nextAggregationDueNanos()).isEqualTo(Long.MAX_VALUE);
         assertThat(sleeping.needsNewReadings(null, now)).isTrue();
-        assertThat(sleeping.nextReviewNanos()).isEqualTo(Long.MIN_VALUE);
-        sleeping.reviewExpiredReadings(at(now));
-        assertThat(sleeping.nextReviewNanos()).isEqualTo(Long.MAX_VALUE);
+        assertThat(sleeping.nextAggregationDueNanos()).isEqualTo(Long.MIN_VALUE);
+        sleeping.reaggregateIfReadingsExpired(at(now));
+        assertThat(sleeping.nextAggregationDueNanos()).isEqualTo(Long.MAX_VALUE);
     }
 
     /** Two metrics, of which the second is not read by the time of the others. */
     @Test
     void accept_whileChecksWait_letsThemGoWhenAllThatCountIsReadSince() {
-        FreshReadings dormancy = new FreshReadings(DormancySettings.DEFAULT_IDLE_TIMEOUT, Duration.ofSeconds(60), 0);
+        OnDemandProbing dormancy =
+                new OnDemandProbing(DormancySettings.DEFAULT_IDLE_TIMEOUT, Duration.ofSeconds(60), 0);
         MetricSpec lag = new MetricSpec("lag", 5, FRESHNESS);
         MetricSpec load = new MetricSpec("load", 5, FRESHNESS);
         LiveStore sleeping = new LiveStore(
@@ -380,13 +383,13 @@ final class LiveStoreTest {
         assertThat(sleeping.isDormant()).isTrue();
         assertThat(sleeping.needsNewReadings(null, now)).isTrue();
         CompletableFuture<Void> waiting = dormancy.awaitNewReadings().toCompletableFuture();
-        sleeping.recordReading(A, 0, new Reading.Value(1, now), at(now));
-        sleeping.recordReading(A, 1, new Reading.Value(1, now - 1), at(now));
-        sleeping.recordReading(C, 0, new Reading.Failure(FailureKind.CONNECT, "", now), at(now));
-        sleeping.recordReading(C, 1, new Reading.Failure(FailureKind.CONNECT, "", now), at(now));
-        sleeping.reviewExpiredReadings(at(now));
+        sleeping.recordReading(A, 0, new MetricReading.Value(1, now), at(now));
+        sleeping.recordReading(A, 1, new MetricReading.Value(1, now - 1), at(now));
+        sleeping.recordReading(C, 0, new MetricReading.Failure(ProbeFailureKind.CONNECT, "", now), at(now));
+        sleeping.recordReading(C, 1, new MetricReading.Failure(ProbeFailureKind.CONNECT, "", now), at(now));
+        sleeping.reaggregateIfReadingsExpired(at(now));
         assertThat(waiting).isNotDone();
-        sleeping.recordReading(A, 1, new Reading.Value(1, now), at(now));
+        sleeping.recordReading(A, 1, new MetricReading.Value(1, now), at(now));
         assertThat(waiting).isDone();
     }
 
@@ -394,16 +397,16 @@ final class LiveStoreTest {
     @Test
     void needsNewReadings_afterATakeover_doesNotTakeOneHostsProofForAll() {
         for (boolean jumps : List.of(false, true)) {
-            FreshReadings readings = new FreshReadings();
+            OnDemandProbing readings = new OnDemandProbing();
             LiveStore store = new LiveStore(
                     new StoreSpec(
                             new StoreKey("mysql", "main"),
-                            List.of(new MetricSpec("lag", 2, 60_000_000_000L, QuantityKind.AGE, false)),
+                            List.of(new MetricSpec("lag", 2, 60_000_000_000L, MetricUnitKind.AGE, false)),
                             IgnoreRules.NONE),
                     readings);
             store.setHosts(List.of(A, B), at(0));
-            store.recordReading(A, 0, new Reading.Value(0, 0), at(0));
-            store.recordReading(B, 0, new Reading.Value(0, 0, jumps, null), at(0));
+            store.recordReading(A, 0, new MetricReading.Value(0, 0), at(0));
+            store.recordReading(B, 0, new MetricReading.Value(0, 0, jumps, null), at(0));
             readings.onBecameFollower();
             readings.onBecameLeader(1_000_000_000);
             assertThat(store.needsNewReadings(null, 1_000_000_000)).isEqualTo(jumps);

@@ -2,8 +2,8 @@ package dev.freno.server.stores.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
@@ -20,10 +20,10 @@ class OverloadRecoveryTest {
     private static final long SECOND = 1_000_000_000;
     private static final long FRESHNESS = 1_500_000_000;
 
-    private LiveStore live = store(new FreshReadings());
+    private LiveStore live = store(new OnDemandProbing());
     private long second = 100;
 
-    private static LiveStore store(FreshReadings dormancy) {
+    private static LiveStore store(OnDemandProbing dormancy) {
         LiveStore store = new LiveStore(
                 new StoreSpec(
                         new StoreKey("mysql", "main"),
@@ -44,21 +44,21 @@ class OverloadRecoveryTest {
     private boolean isHeldAfter(double... values) {
         for (double value : values) {
             second++;
-            live.recordReading(HOST, 0, Reading.ofMeasurement(value, now().nanos()), now());
+            live.recordReading(HOST, 0, MetricReading.ofMeasurement(value, now().nanos()), now());
         }
         return live.state().recovering();
     }
 
     private boolean isHeldAfterAFailure() {
         second++;
-        live.recordReading(HOST, 0, new Reading.Failure(FailureKind.TIMEOUT, "", now().nanos()), now());
+        live.recordReading(HOST, 0, new MetricReading.Failure(ProbeFailureKind.TIMEOUT, "", now().nanos()), now());
         return live.state().recovering();
     }
 
     /** Time passes without a reading. */
     private void nothingForSeconds(int seconds) {
         second += seconds;
-        live.reviewExpiredReadings(now());
+        live.reaggregateIfReadingsExpired(now());
     }
 
     /** In the original, a restart refuses writes to all such stores. */
@@ -109,12 +109,12 @@ class OverloadRecoveryTest {
     @Test
     void observe_whileAnotherNodeLeads_goesOnByItsRareReadings() {
         isHeldAfter(6, 1);
-        live.freshReadings().onBecameFollower();
+        live.onDemandProbing().onBecameFollower();
         nothingForSeconds(2);
         assertThat(live.state().recovering()).isTrue();
         assertThat(isHeldAfter(1)).isFalse();
         nothingForSeconds(5);
-        live.freshReadings().onBecameLeader(now().nanos());
+        live.onDemandProbing().onBecameLeader(now().nanos());
         assertThat(isHeldAfter(1))
                 .as("a value that was old for no other reason")
                 .isFalse();
@@ -122,7 +122,7 @@ class OverloadRecoveryTest {
 
     @Test
     void observe_whileNobodyAsks_doesNotMindOldValues() {
-        FreshReadings dormancy = new FreshReadings(Duration.ofSeconds(1), Duration.ofSeconds(1), now().nanos());
+        OnDemandProbing dormancy = new OnDemandProbing(Duration.ofSeconds(1), Duration.ofSeconds(1), now().nanos());
         live = store(dormancy);
         isHeldAfter(1);
         second += 10;
@@ -136,7 +136,7 @@ class OverloadRecoveryTest {
     void succeed_goesOnWithTheRecoveryOfTheOther() {
         isHeldAfter(6, 1, 1);
         LiveStore before = live;
-        live = store(new FreshReadings());
+        live = store(new OnDemandProbing());
         isHeldAfter(1);
         live.inheritFrom(before);
         assertThat(live.state().recovering()).isTrue();

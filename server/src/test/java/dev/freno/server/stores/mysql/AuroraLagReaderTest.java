@@ -2,9 +2,9 @@ package dev.freno.server.stores.mysql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.Reading;
-import dev.freno.core.reading.Reading.Failure;
-import dev.freno.core.reading.Reading.Value;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.MetricReading.Failure;
+import dev.freno.core.reading.MetricReading.Value;
 import dev.freno.server.net.QueryResult;
 import java.time.Duration;
 import java.util.List;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class AuroraLagReaderTest {
     private final AuroraLagReader lag = new AuroraLagReader();
 
-    private @Nullable Reading read(@Nullable String seconds, @Nullable String time, int atSecond) {
+    private @Nullable MetricReading read(@Nullable String seconds, @Nullable String time, int atSecond) {
         QueryResult row = new QueryResult(
                 List.of("lag", "time"), List.<@Nullable Object[]>of(new @Nullable Object[] {seconds, time}), 1);
         return lag.parseLag(row, Duration.ofSeconds(atSecond).toNanos());

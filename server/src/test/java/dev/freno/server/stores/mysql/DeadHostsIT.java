@@ -3,8 +3,8 @@ package dev.freno.server.stores.mysql;
 import static dev.freno.server.stores.mysql.ProbedStore.parseAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FreePorts;
@@ -46,8 +46,8 @@ class DeadHostsIT {
                     "all dead hosts found out",
                     PATIENCE,
                     () -> dead.stream()
-                            .allMatch(host -> store.latestReading(host) instanceof Reading.Failure failure
-                                    && failure.kind() == FailureKind.CONNECT));
+                            .allMatch(host -> store.latestReading(host) instanceof MetricReading.Failure failure
+                                    && failure.kind() == ProbeFailureKind.CONNECT));
             for (InstanceKey host : living) {
                 long before = values(store, host);
                 Eventually.eventually("values of " + host, PATIENCE, () -> values(store, host) >= before + READINGS);
@@ -69,7 +69,7 @@ class DeadHostsIT {
 
     private static long values(ProbedStore store, InstanceKey host) {
         return store.readings(host).stream()
-                .filter(Reading.Value.class::isInstance)
+                .filter(MetricReading.Value.class::isInstance)
                 .count();
     }
 
@@ -79,11 +79,11 @@ class DeadHostsIT {
                 ProbedStore store = ProbedStore.of(lab.probeUser())) {
             InstanceKey host = silent.addressOn("127.0.0.1");
             store.setHosts(List.of(host));
-            store.awaitFailure(host, FailureKind.TIMEOUT);
+            store.awaitFailure(host, ProbeFailureKind.TIMEOUT);
             Eventually.eventually("more attempts", PATIENCE, () -> store.failureCount() >= 3);
             assertThat(store.readings(host))
-                    .allMatch(reading ->
-                            reading instanceof Reading.Failure failure && failure.kind() == FailureKind.TIMEOUT);
+                    .allMatch(reading -> reading instanceof MetricReading.Failure failure
+                            && failure.kind() == ProbeFailureKind.TIMEOUT);
             assertThat(Sockets.tcpStatesToPort(host.port())).hasSizeLessThanOrEqualTo(1);
         }
     }

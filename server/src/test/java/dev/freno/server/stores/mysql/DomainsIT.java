@@ -3,8 +3,8 @@ package dev.freno.server.stores.mysql;
 import static dev.freno.server.stores.mysql.ProbedStore.parseAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Reading.Value;
+import dev.freno.core.reading.MetricReading.Value;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.MariaDbCluster;
@@ -144,7 +144,7 @@ class DomainsIT {
             store.awaitValue(host, lag -> lag < SMALL);
             replica.execute("stop slave ''");
             writeToDomainTwo();
-            store.awaitFailure(host, FailureKind.REPLICATION_BROKEN);
+            store.awaitFailure(host, ProbeFailureKind.REPLICATION_BROKEN);
         }
     }
 }

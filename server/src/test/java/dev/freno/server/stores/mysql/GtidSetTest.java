@@ -110,13 +110,13 @@ class GtidSetTest {
                 .mapToObj(i -> String.format("%08x-71ca-11e1-9e33-c80aa9429562:1-%d:%d-%d", i, i + 1, i + 9, i + 99))
                 .collect(Collectors.joining(",\n"));
         GtidSet before = mySql(past + ",A:1-7");
-        GtidSet now = mySql(past + ",A:1-8,B:1").sharingMemoryWith(before);
+        GtidSet now = mySql(past + ",A:1-8,B:1").reusingObjectsOf(before);
         assertThat(now).isEqualTo(mySql(past + ",A:1-8,B:1"));
         assertThat(now.contains(before)).isTrue();
         assertThat(before.contains(now)).isFalse();
         String old = "00000007-71ca-11e1-9e33-c80aa9429562";
         assertThat(now.ranges().get(old)).isSameAs(before.ranges().get(old));
-        assertThat(mySql("B:1").sharingMemoryWith(before)).isEqualTo(mySql("B:1"));
+        assertThat(mySql("B:1").reusingObjectsOf(before)).isEqualTo(mySql("B:1"));
     }
 
     @ParameterizedTest

@@ -2,9 +2,9 @@ package dev.freno.server.stores.mysql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.Reading;
-import dev.freno.core.reading.Reading.Failure;
-import dev.freno.core.reading.Reading.Value;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.MetricReading.Failure;
+import dev.freno.core.reading.MetricReading.Value;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moment;
 import dev.freno.server.config.Secret;
@@ -60,11 +60,11 @@ class HeartbeatLagReaderTest {
         }
     }
 
-    private Reading read() throws SQLException {
+    private MetricReading read() throws SQLException {
         return read(watch);
     }
 
-    private Reading read(HeartbeatLagReader watch) throws SQLException {
+    private MetricReading read(HeartbeatLagReader watch) throws SQLException {
         List<@Nullable Object[]> rows = written.entrySet().stream()
                 .sorted(Map.Entry.<Integer, Double>comparingByValue(Comparator.reverseOrder()))
                 .map(row -> new @Nullable Object[] {

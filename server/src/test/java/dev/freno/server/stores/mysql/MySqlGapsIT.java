@@ -2,8 +2,8 @@ package dev.freno.server.stores.mysql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.Reading;
-import dev.freno.core.reading.Reading.Value;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.MetricReading.Value;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.MySqlServer;
@@ -195,7 +195,7 @@ class MySqlGapsIT {
                                 () -> store.latestReading(key(pair.replica)) instanceof Value value
                                         && value.value() > 3 * BEHIND
                                         && String.valueOf(value.note()).contains(note));
-                        List<Reading> meanwhile = store.readings(key(pair.replica));
+                        List<MetricReading> meanwhile = store.readings(key(pair.replica));
                         assertThat(meanwhile.subList(from, meanwhile.size()))
                                 .noneMatch(reading -> String.valueOf(reading).contains(FOR_GOOD));
                         lock.rollback();

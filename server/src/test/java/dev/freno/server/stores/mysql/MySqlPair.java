@@ -2,9 +2,9 @@ package dev.freno.server.stores.mysql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Reading;
-import dev.freno.core.reading.Reading.Value;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.MetricReading.Value;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.MySqlServer;
@@ -114,12 +114,12 @@ final class MySqlPair implements AutoCloseable {
     }
 
     /** All readings of the replica by one query. */
-    List<Reading> readings(String query) {
+    List<MetricReading> readings(String query) {
         return store(query).readings(host);
     }
 
     /** The worst of these readings, all of which must be values. */
-    static DoubleSummaryStatistics valueRange(List<Reading> readings) {
+    static DoubleSummaryStatistics valueRange(List<MetricReading> readings) {
         assertThat(readings).allMatch(Value.class::isInstance);
         return readings.stream()
                 .mapToDouble(reading -> ((Value) reading).value())
@@ -147,8 +147,8 @@ final class MySqlPair implements AutoCloseable {
         var _ = store(query).awaitValue(host, value -> value >= least && value <= most);
     }
 
-    void awaitFailure(String situation, String query, FailureKind kind) {
-        Reading.Failure failure = store(query).awaitFailure(host, kind);
+    void awaitFailure(String situation, String query, ProbeFailureKind kind) {
+        MetricReading.Failure failure = store(query).awaitFailure(host, kind);
         printResultRow(situation, query, kind.description() + " (" + failure.detail() + ")");
     }
 

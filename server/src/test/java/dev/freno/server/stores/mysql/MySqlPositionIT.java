@@ -2,10 +2,10 @@ package dev.freno.server.stores.mysql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.FailureKind;
 import dev.freno.core.reading.MetricAggregate;
-import dev.freno.core.reading.Reading;
-import dev.freno.core.reading.Reading.Value;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.MetricReading.Value;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FreePorts;
@@ -102,7 +102,7 @@ class MySqlPositionIT {
             pair.setHeartbeatPaused(true);
             int from = store.readings(key(pair.replica)).size();
             Eventually.eventually(ProbedStore.SOON, () -> {
-                List<Reading> readings = store.readings(key(pair.replica));
+                List<MetricReading> readings = store.readings(key(pair.replica));
                 assertThat(readings).hasSizeGreaterThan(from + SEVERAL);
                 assertThat(readings.subList(readings.size() - SEVERAL, readings.size()))
                         .as("the latest readings while the primary is idle")
@@ -140,7 +140,7 @@ class MySqlPositionIT {
             last.execute("start replica");
             grant(pair.replica);
             try (ProbedStore store = probing(pair, last)) {
-                store.awaitFailure(key(last), FailureKind.PRIMARY_UNKNOWN);
+                store.awaitFailure(key(last), ProbeFailureKind.PRIMARY_UNKNOWN);
                 assertThat(store.readings(key(last))).noneMatch(Value.class::isInstance);
             }
         }

@@ -2,8 +2,8 @@ package dev.freno.server.stores.mysql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.lab.MySqlServer;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
@@ -46,7 +46,7 @@ class MySqlReplicationIT {
         pair.replicate(position);
         pair.replica.execute("start replica");
         pair.startProbing(ALL);
-        BY_THREADS.forEach(query -> pair.awaitFailure("no rights", query, FailureKind.AUTH));
+        BY_THREADS.forEach(query -> pair.awaitFailure("no rights", query, ProbeFailureKind.AUTH));
         grant(pair);
         pair.setHeartbeatPaused(false);
         ALL.forEach(query -> pair.awaitValueBetween(query, 0, SMALL));
@@ -83,7 +83,7 @@ class MySqlReplicationIT {
         pair.writeHeartbeat();
         pair.awaitValueBetween(TABLES, DELAY - 1, 2 * DELAY);
         pair.awaitValueBetween(TABLES, 0, 0);
-        List<Reading> seen = pair.readings(TABLES);
+        List<MetricReading> seen = pair.readings(TABLES);
         double worst = MySqlPair.valueRange(seen.subList(from, seen.size())).getMax();
         pair.printResultRow("SOURCE_DELAY = 3, one write after a silence", TABLES, "at most " + worst + " s, then 0 s");
         assertThat(worst).isLessThan(2 * DELAY);
@@ -104,11 +104,11 @@ class MySqlReplicationIT {
         pair.primary.execute("create database twice");
         awaitBroken(pair, "duplicate database");
         pair.replica.execute("stop replica", "reset replica all");
-        BY_THREADS.forEach(query -> pair.awaitFailure("reset replica all", query, FailureKind.NOT_A_REPLICA));
+        BY_THREADS.forEach(query -> pair.awaitFailure("reset replica all", query, ProbeFailureKind.NOT_A_REPLICA));
     }
 
     private static void awaitBroken(MySqlPair pair, String situation) {
-        BY_THREADS.forEach(query -> pair.awaitFailure(situation, query, FailureKind.REPLICATION_BROKEN));
+        BY_THREADS.forEach(query -> pair.awaitFailure(situation, query, ProbeFailureKind.REPLICATION_BROKEN));
     }
 
     @Test
@@ -139,11 +139,11 @@ class MySqlReplicationIT {
         try (MySqlPair pair = new MySqlPair("")) {
             pair.startProbing(List.of("threads-running", "history-list-length"));
             pair.awaitValueBetween("threads-running", 1, 100);
-            pair.awaitFailure("no rights", "history-list-length", FailureKind.AUTH);
+            pair.awaitFailure("no rights", "history-list-length", ProbeFailureKind.AUTH);
             pair.replica.execute("grant process on *.* to freno@'%'");
             pair.awaitValueBetween("history-list-length", 0, 1e6);
             pair.replica.execute("set global innodb_monitor_disable = 'trx_rseg_history_len'");
-            pair.awaitFailure("counter disabled", "history-list-length", FailureKind.PARSE);
+            pair.awaitFailure("counter disabled", "history-list-length", ProbeFailureKind.PARSE);
         }
     }
 }

@@ -2,7 +2,7 @@ package dev.freno.server.stores.mysql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.FailureKind;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.DatabaseAccount;
 import java.util.List;
@@ -25,7 +25,7 @@ class NameResolutionIT {
     void host_whenItsNameDoesNotExist_cannotBeConnected() {
         InstanceKey nowhere = new InstanceKey("no-such-host.invalid", 3306);
         try (ProbedStore store = ProbedStore.of(ANYBODY, "select n")) {
-            store.setHosts(List.of(nowhere)).awaitFailure(nowhere, FailureKind.CONNECT);
+            store.setHosts(List.of(nowhere)).awaitFailure(nowhere, ProbeFailureKind.CONNECT);
         }
     }
 }

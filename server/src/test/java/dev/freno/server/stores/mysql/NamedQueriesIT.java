@@ -4,7 +4,7 @@ import static dev.freno.server.stores.mysql.ProbedStore.parseAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.freno.core.reading.FailureKind;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.DatabaseAccount;
 import dev.freno.lab.Eventually;
@@ -64,7 +64,7 @@ class NamedQueriesIT {
                 ProbedStore heartbeat = probing("heartbeat:meta.heartbeat")) {
             status.awaitValue(replica);
             lab.stopReplicaIoThread(0);
-            status.awaitFailure(replica, FailureKind.REPLICATION_BROKEN);
+            status.awaitFailure(replica, ProbeFailureKind.REPLICATION_BROKEN);
             heartbeat.awaitValue(replica, value -> value > 2);
         }
     }
@@ -72,7 +72,7 @@ class NamedQueriesIT {
     @Test
     void performanceSchemaLag_onMariaDb_isAFailureThatSaysWhatToUse() {
         try (ProbedStore store = probing("performance-schema-lag")) {
-            assertThat(store.awaitFailure(replica, FailureKind.QUERY).detail())
+            assertThat(store.awaitFailure(replica, ProbeFailureKind.QUERY).detail())
                     .contains("this is MariaDB 1", "use lag or heartbeat:schema.table");
         }
     }
@@ -83,7 +83,7 @@ class NamedQueriesIT {
         MariaDbTestServer server = lab.replica(0);
         server.execute("create or replace user late@'%' identified by 'secret'");
         try (ProbedStore store = ProbedStore.of(late).setHosts(List.of(replica))) {
-            store.awaitFailure(replica, FailureKind.AUTH);
+            store.awaitFailure(replica, ProbeFailureKind.AUTH);
             server.execute("grant slave monitor on *.* to late@'%'");
             store.awaitValue(replica);
         } finally {
@@ -100,8 +100,9 @@ class NamedQueriesIT {
         lab.repairReplica(0);
         try (ProbedStore silent = probing("heartbeat:meta.silent");
                 ProbedStore secret = probing("heartbeat:meta.none")) {
-            assertThat(silent.awaitFailure(replica, FailureKind.PARSE).detail()).isEqualTo("no row");
-            secret.awaitFailure(replica, FailureKind.AUTH);
+            assertThat(silent.awaitFailure(replica, ProbeFailureKind.PARSE).detail())
+                    .isEqualTo("no row");
+            secret.awaitFailure(replica, ProbeFailureKind.AUTH);
             lab.primary().execute("insert into meta.silent values ('no time', 1)");
             lab.repairReplica(0);
             silent.awaitFailure(replica, "NULL");
@@ -152,7 +153,7 @@ class NamedQueriesIT {
     @Test
     void busy_forAnAccountThatSeesOnlyItsOwnSessions_isAFailure() {
         try (ProbedStore store = probing("busy")) {
-            assertThat(store.awaitFailure(parseAddress(lab.primary().address()), FailureKind.AUTH)
+            assertThat(store.awaitFailure(parseAddress(lab.primary().address()), ProbeFailureKind.AUTH)
                             .detail())
                     .contains("PROCESS");
         }
@@ -171,7 +172,7 @@ class NamedQueriesIT {
                 both.execute("STOP SLAVE 'second'");
                 // The applier stops first.
                 assertThat(store.awaitFailure(host, "receiver running: No").kind())
-                        .isEqualTo(FailureKind.REPLICATION_BROKEN);
+                        .isEqualTo(ProbeFailureKind.REPLICATION_BROKEN);
                 both.execute("CHANGE MASTER 'second' TO MASTER_DELAY=3");
                 both.execute("START SLAVE 'second'");
                 assertThat(store.awaitValue(host, value -> value >= DELAY_SECONDS)

@@ -2,10 +2,10 @@ package dev.freno.server.stores.mysql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Reading;
-import dev.freno.core.reading.Reading.Failure;
-import dev.freno.core.reading.Reading.Value;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.MetricReading.Failure;
+import dev.freno.core.reading.MetricReading.Value;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.server.net.QueryResult;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -39,7 +39,7 @@ class PerformanceSchemaLagTest {
         }
     }
 
-    private static Reading lag(Channel... channels) {
+    private static MetricReading lag(Channel... channels) {
         List<@Nullable Object[]> rows = new ArrayList<>();
         for (Channel channel : channels) {
             rows.add(channel.cells.values().toArray());
@@ -52,7 +52,7 @@ class PerformanceSchemaLagTest {
         assertThat(lag(channels)).isEqualTo(new Value(seconds, AT));
     }
 
-    private static void assertFailure(FailureKind kind, String detail, Channel... channels) {
+    private static void assertFailure(ProbeFailureKind kind, String detail, Channel... channels) {
         assertThat(lag(channels)).isInstanceOfSatisfying(Failure.class, failure -> {
             assertThat(failure.kind()).isEqualTo(kind);
             assertThat(failure.detail()).contains(detail);
@@ -105,10 +105,10 @@ class PerformanceSchemaLagTest {
 
     @Test
     void lag_whenNoCommitTimeIsKnown_isAFailure() {
-        assertFailure(FailureKind.PARSE, "commit time is not known", new Channel().with("applying", 1));
-        assertFailure(FailureKind.PARSE, "commit time is not known", new Channel().with("queueing", 1));
+        assertFailure(ProbeFailureKind.PARSE, "commit time is not known", new Channel().with("applying", 1));
+        assertFailure(ProbeFailureKind.PARSE, "commit time is not known", new Channel().with("queueing", 1));
         assertFailure(
-                FailureKind.PARSE,
+                ProbeFailureKind.PARSE,
                 "commit time is not known",
                 new Channel().with("missing", 2).with("applied_age", null));
     }
@@ -116,30 +116,33 @@ class PerformanceSchemaLagTest {
     @Test
     void lag_whenTheSourcesClockIsFarAhead_isAFailureAndNotZero() {
         assertFailure(
-                FailureKind.PARSE, "-2.0", new Channel().with("applying", 1).with("applying_age", -2_000_000L));
+                ProbeFailureKind.PARSE,
+                "-2.0",
+                new Channel().with("applying", 1).with("applying_age", -2_000_000L));
     }
 
     @Test
     void lag_whenAThreadDoesNotRun_isBrokenWhateverTheAges() {
         for (String state : List.of("OFF", "CONNECTING", "")) {
-            assertFailure(FailureKind.REPLICATION_BROKEN, "running: " + state, new Channel().with("receiver", state));
             assertFailure(
-                    FailureKind.REPLICATION_BROKEN,
+                    ProbeFailureKind.REPLICATION_BROKEN, "running: " + state, new Channel().with("receiver", state));
+            assertFailure(
+                    ProbeFailureKind.REPLICATION_BROKEN,
                     "applier running: " + state + ", last error: duplicate",
                     new Channel().with("applier", state).with("error", "duplicate"));
         }
-        assertFailure(FailureKind.REPLICATION_BROKEN, "applier", new Channel().with("applier", null));
+        assertFailure(ProbeFailureKind.REPLICATION_BROKEN, "applier", new Channel().with("applier", null));
     }
 
     @Test
     void lag_whenThereAreSeveralChannels_isThatOfTheWorst() {
         Channel late = new Channel().with("applying", 1).with("applying_age", 2_000_000L);
         assertLag(2, new Channel(), late, new Channel());
-        assertFailure(FailureKind.REPLICATION_BROKEN, "OFF", late, new Channel().with("receiver", "OFF"));
+        assertFailure(ProbeFailureKind.REPLICATION_BROKEN, "OFF", late, new Channel().with("receiver", "OFF"));
     }
 
     @Test
     void lag_whenThereIsNoChannel_isNotAReplica() {
-        assertFailure(FailureKind.NOT_A_REPLICA, "no replication channel");
+        assertFailure(ProbeFailureKind.NOT_A_REPLICA, "no replication channel");
     }
 }

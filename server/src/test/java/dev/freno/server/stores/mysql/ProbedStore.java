@@ -1,10 +1,10 @@
 package dev.freno.server.stores.mysql;
 
-import dev.freno.core.check.MetricFinding;
+import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.check.StoreState;
-import dev.freno.core.reading.FailureKind;
 import dev.freno.core.reading.MetricAggregate;
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
@@ -60,9 +60,9 @@ final class ProbedStore implements AutoCloseable {
     private final HttpFetcher fetcher = new HttpFetcher(vertx);
     private final ProbeThreads threads = new ProbeThreads(MOMENTS);
     private final ScheduledExecutorService time = RunningStores.newTimerThread();
-    private final Map<InstanceKey, List<Reading>> readings = new ConcurrentHashMap<>();
+    private final Map<InstanceKey, List<MetricReading>> readings = new ConcurrentHashMap<>();
     /** The latest one of each metric, by its place. */
-    private final Map<Integer, Reading> latest = new ConcurrentSkipListMap<>();
+    private final Map<Integer, MetricReading> latest = new ConcurrentSkipListMap<>();
 
     private final AtomicInteger failures = new AtomicInteger();
     private final LiveStore live;
@@ -164,52 +164,52 @@ final class ProbedStore implements AutoCloseable {
     }
 
     /** All readings of a host, of all metrics, in the order in which they came. */
-    List<Reading> readings(InstanceKey host) {
-        List<Reading> all = readings.getOrDefault(host, List.of());
+    List<MetricReading> readings(InstanceKey host) {
+        List<MetricReading> all = readings.getOrDefault(host, List.of());
         synchronized (all) {
             return List.copyOf(all);
         }
     }
 
     /** What was last read of each metric, in their order; of a store with one host. */
-    List<Reading> latestReading() {
+    List<MetricReading> latestReading() {
         return List.copyOf(latest.values());
     }
 
-    @Nullable Reading latestReading(InstanceKey host) {
-        List<Reading> all = readings(host);
+    @Nullable MetricReading latestReading(InstanceKey host) {
+        List<MetricReading> all = readings(host);
         return all.isEmpty() ? null : all.getLast();
     }
 
-    Reading.Value awaitValue(InstanceKey host) {
+    MetricReading.Value awaitValue(InstanceKey host) {
         long from = MOMENTS.now().nanos();
-        return (Reading.Value)
-                awaitReading(host, reading -> reading instanceof Reading.Value && reading.atNanos() >= from);
+        return (MetricReading.Value)
+                awaitReading(host, reading -> reading instanceof MetricReading.Value && reading.atNanos() >= from);
     }
 
-    Reading.Value awaitValue(InstanceKey host, DoublePredicate wanted) {
-        return (Reading.Value) awaitReading(
-                host, reading -> reading instanceof Reading.Value value && wanted.test(value.value()));
+    MetricReading.Value awaitValue(InstanceKey host, DoublePredicate wanted) {
+        return (MetricReading.Value) awaitReading(
+                host, reading -> reading instanceof MetricReading.Value value && wanted.test(value.value()));
     }
 
-    Reading.Failure awaitFailure(InstanceKey host, String detail) {
-        return (Reading.Failure) awaitReading(
+    MetricReading.Failure awaitFailure(InstanceKey host, String detail) {
+        return (MetricReading.Failure) awaitReading(
                 host,
-                reading -> reading instanceof Reading.Failure failure
+                reading -> reading instanceof MetricReading.Failure failure
                         && failure.detail().contains(detail));
     }
 
-    Reading.Failure awaitFailure(InstanceKey host, FailureKind kind) {
-        return (Reading.Failure) awaitReading(
-                host, reading -> reading instanceof Reading.Failure failure && failure.kind() == kind);
+    MetricReading.Failure awaitFailure(InstanceKey host, ProbeFailureKind kind) {
+        return (MetricReading.Failure) awaitReading(
+                host, reading -> reading instanceof MetricReading.Failure failure && failure.kind() == kind);
     }
 
-    private Reading awaitReading(InstanceKey host, Predicate<Reading> wanted) {
+    private MetricReading awaitReading(InstanceKey host, Predicate<MetricReading> wanted) {
         return Eventually.eventually(
                 "latest reading of " + host,
                 SOON,
                 () -> {
-                    Reading latest = latestReading(host);
+                    MetricReading latest = latestReading(host);
                     if (latest == null) {
                         throw new AssertionError("no reading of " + host);
                     }
@@ -232,10 +232,10 @@ final class ProbedStore implements AutoCloseable {
         public void hostsChanged(Collection<InstanceKey> latest) {}
 
         @Override
-        public void onFindings(List<MetricFinding> findings) {}
+        public void onFindings(List<MetricCheckResult> findings) {}
 
         @Override
-        public void onReading(InstanceKey host, int metric, Reading reading) {
+        public void onReading(InstanceKey host, int metric, MetricReading reading) {
             latest.put(metric, reading);
             readings.computeIfAbsent(host, added -> Collections.synchronizedList(new ArrayList<>()))
                     .add(reading);
@@ -247,7 +247,7 @@ final class ProbedStore implements AutoCloseable {
         public void countSuccess(long latencyNanos) {}
 
         @Override
-        public void countFailure(FailureKind kind) {
+        public void countFailure(ProbeFailureKind kind) {
             failures.incrementAndGet();
         }
     }

@@ -3,8 +3,8 @@ package dev.freno.server.stores.mysql;
 import static dev.freno.server.stores.mysql.ProbedStore.parseAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.DatabaseAccount;
 import dev.freno.lab.Eventually;
@@ -45,8 +45,8 @@ class ProbingIT {
     void lag_whenHostIsThePrimary_isAFailureAndNotZero() {
         InstanceKey primary = parseAddress(lab.primary().address());
         try (ProbedStore store = ProbedStore.of(lab.probeUser()).setHosts(List.of(primary))) {
-            store.awaitFailure(primary, FailureKind.NOT_A_REPLICA);
-            assertThat(store.readings(primary)).noneMatch(Reading.Value.class::isInstance);
+            store.awaitFailure(primary, ProbeFailureKind.NOT_A_REPLICA);
+            assertThat(store.readings(primary)).noneMatch(MetricReading.Value.class::isInstance);
         }
     }
 
@@ -71,7 +71,7 @@ class ProbingIT {
         String tooLarge = "select repeat('9', " + MySqlSettings.MAX_ANSWER_BYTES + ")";
         String large = "select char_length(repeat('9', " + MySqlSettings.MAX_ANSWER_BYTES + "))";
         try (ProbedStore store = ProbedStore.of(lab.probeUser(), tooLarge).setHosts(List.of(replica))) {
-            assertThat(store.awaitFailure(replica, FailureKind.QUERY).detail())
+            assertThat(store.awaitFailure(replica, ProbeFailureKind.QUERY).detail())
                     .isEqualTo("the answer is larger than " + MySqlSettings.MAX_ANSWER_BYTES + " bytes");
         }
         try (ProbedStore store = ProbedStore.of(lab.probeUser(), large).setHosts(List.of(replica))) {
@@ -85,7 +85,7 @@ class ProbingIT {
             store.awaitValue(replica);
             lab.replica(0).closeIdleConnection();
             lab.freezeReplica(0);
-            store.awaitFailure(replica, FailureKind.TIMEOUT);
+            store.awaitFailure(replica, ProbeFailureKind.TIMEOUT);
             int before = store.failureCount();
             Eventually.eventually("more attempts", () -> store.failureCount() >= before + 3);
             assertThat(Sockets.tcpStatesToPort(replica.port()))
@@ -101,7 +101,7 @@ class ProbingIT {
         try (ProbedStore store = ProbedStore.of(lab.probeUser()).setHosts(List.of(replica))) {
             store.awaitValue(replica);
             lab.killReplica(0);
-            store.awaitFailure(replica, FailureKind.CONNECT);
+            store.awaitFailure(replica, ProbeFailureKind.CONNECT);
             lab.repairReplica(0);
             store.awaitValue(replica);
         }
@@ -111,7 +111,7 @@ class ProbingIT {
     void connect_whenPasswordIsWrong_isAnAccessFailure() {
         DatabaseAccount stranger = new DatabaseAccount(lab.probeUser().name(), "wrong");
         try (ProbedStore store = ProbedStore.of(stranger).setHosts(List.of(replica))) {
-            Reading.Failure failure = store.awaitFailure(replica, FailureKind.AUTH);
+            MetricReading.Failure failure = store.awaitFailure(replica, ProbeFailureKind.AUTH);
             assertThat(failure.detail()).doesNotContain("wrong");
         }
     }
@@ -120,7 +120,7 @@ class ProbingIT {
     void query_whenTheRightIsMissing_isAnAccessFailureOnTheSameConnection() {
         try (ProbedStore store = ProbedStore.of(lab.probeUser(), "select count(*) from mysql.global_priv")
                 .setHosts(List.of(replica))) {
-            store.awaitFailure(replica, FailureKind.AUTH);
+            store.awaitFailure(replica, ProbeFailureKind.AUTH);
             Eventually.eventually(
                     "more readings",
                     ProbedStore.SOON,
@@ -148,27 +148,27 @@ class ProbingIT {
                 .setHosts(List.of(replica))) {
             // The first answer of a busy machine may come too late.
             Eventually.eventually(ProbedStore.SOON, () -> {
-                List<Reading> round = store.latestReading();
+                List<MetricReading> round = store.latestReading();
                 assertThat(round).hasSize(10);
                 assertThat(value(round.get(0))).isBetween(0.0, 5.0);
                 assertThat(value(round.get(1))).isGreaterThanOrEqualTo(1);
-                assertThat(kind(round.get(2))).isEqualTo(FailureKind.PARSE);
-                assertThat(kind(round.get(3))).isEqualTo(FailureKind.PARSE);
-                assertThat(kind(round.get(4))).isEqualTo(FailureKind.PARSE);
+                assertThat(kind(round.get(2))).isEqualTo(ProbeFailureKind.PARSE);
+                assertThat(kind(round.get(3))).isEqualTo(ProbeFailureKind.PARSE);
+                assertThat(kind(round.get(4))).isEqualTo(ProbeFailureKind.PARSE);
                 assertThat(value(round.get(5))).isEqualTo(3);
-                assertThat(kind(round.get(6))).isEqualTo(FailureKind.QUERY);
+                assertThat(kind(round.get(6))).isEqualTo(ProbeFailureKind.QUERY);
                 assertThat(value(round.get(7))).isEqualTo(0);
-                assertThat(kind(round.get(8))).isEqualTo(FailureKind.PARSE);
+                assertThat(kind(round.get(8))).isEqualTo(ProbeFailureKind.PARSE);
                 assertThat(value(round.get(9))).isEqualTo(4.25);
             });
         }
     }
 
-    private static double value(Reading reading) {
-        return ((Reading.Value) reading).value();
+    private static double value(MetricReading reading) {
+        return ((MetricReading.Value) reading).value();
     }
 
-    private static FailureKind kind(Reading reading) {
-        return ((Reading.Failure) reading).kind();
+    private static ProbeFailureKind kind(MetricReading reading) {
+        return ((MetricReading.Failure) reading).kind();
     }
 }

@@ -2,13 +2,13 @@ package dev.freno.server.stores.mysql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.position.Position;
+import dev.freno.core.position.ReplicationPosition;
 import dev.freno.core.time.Moment;
 import dev.freno.server.config.Secret;
 import dev.freno.server.config.TlsSettings;
 import dev.freno.server.stores.mysql.ScriptedMySqlServer.Answer;
+import dev.freno.server.stores.probe.DatabaseSession;
 import dev.freno.server.stores.probe.ServerException;
-import dev.freno.server.stores.probe.ServerSession;
 import dev.freno.server.stores.probe.ServerSettings;
 import java.time.Duration;
 import java.util.Arrays;
@@ -97,7 +97,7 @@ class ReplicaByFileTest {
     void position_whereGtidsCannotBeCompared_isByFile(
             String primaryMode, String written, String replicaMode, String applied, String situation)
             throws ServerException {
-        ServerSettings.Connector connector = new MySqlSettings(
+        ServerSettings.DatabaseConnector connector = new MySqlSettings(
                         "freno",
                         new Secret("secret"),
                         "",
@@ -114,11 +114,12 @@ class ReplicaByFileTest {
                             : applied;
                     return replica(sql, replicaMode, executed.replace("P", P), offset[0]);
                 });
-                ServerSession source = connector.connect(first.key());
-                ServerSession follower = connector.connect(second.key())) {
-            Position behind =
+                DatabaseSession source = connector.connect(first.key());
+                DatabaseSession follower = connector.connect(second.key())) {
+            ReplicationPosition behind =
                     Objects.requireNonNull(follower.readReplicationState().applied());
-            Position latest = Objects.requireNonNull(source.readLatestWrite().position());
+            ReplicationPosition latest =
+                    Objects.requireNonNull(source.readLatestWrite().position());
             assertThat(behind.isComparableWith(latest)).as(situation).isTrue();
             assertThat(behind.contains(latest)).as(situation).isFalse();
             offset[0] = "9000";

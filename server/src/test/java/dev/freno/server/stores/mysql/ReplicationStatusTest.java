@@ -2,11 +2,11 @@ package dev.freno.server.stores.mysql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.FailureKind;
 import dev.freno.core.reading.KnownProblem;
-import dev.freno.core.reading.Reading;
-import dev.freno.core.reading.Reading.Failure;
-import dev.freno.core.reading.Reading.Value;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.MetricReading.Failure;
+import dev.freno.core.reading.MetricReading.Value;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.net.QueryResult;
@@ -25,7 +25,7 @@ class ReplicationStatusTest {
     private static final List<String> MYSQL =
             List.of("Channel_Name", "Replica_IO_Running", "Replica_SQL_Running", "Last_Error", "Seconds_Behind_Source");
 
-    private static Reading lag(List<String> columns, @Nullable Object[]... channels) {
+    private static MetricReading lag(List<String> columns, @Nullable Object[]... channels) {
         return new ReplicationStatus(new QueryResult(columns, List.of(channels), channels.length))
                 .secondsBehindSource(AT);
     }
@@ -34,7 +34,7 @@ class ReplicationStatusTest {
         return cells;
     }
 
-    private static void assertFailure(Reading reading, FailureKind kind, String detail) {
+    private static void assertFailure(MetricReading reading, ProbeFailureKind kind, String detail) {
         assertThat(reading).isInstanceOfSatisfying(Failure.class, failure -> {
             assertThat(failure.kind()).isEqualTo(kind);
             assertThat(failure.detail()).contains(detail);
@@ -81,22 +81,22 @@ class ReplicationStatusTest {
     @Test
     void lag_whenThereIsNoRow_isNotAReplica() {
         // Defect: an empty status was read as no lag, so a primary was always writable.
-        assertFailure(lag(MARIADB), FailureKind.NOT_A_REPLICA, "empty");
+        assertFailure(lag(MARIADB), ProbeFailureKind.NOT_A_REPLICA, "empty");
     }
 
     @Test
     void lag_whenSecondsAreNull_isBroken() {
         assertFailure(
                 lag(MARIADB, channel("", "Yes", "No", "duplicate key", null)),
-                FailureKind.REPLICATION_BROKEN,
+                ProbeFailureKind.REPLICATION_BROKEN,
                 "applier running: No, last error: duplicate key");
     }
 
     @Test
     void lag_whenAThreadDoesNotRun_isBrokenWhateverTheSecondsSay() {
         assertFailure(
-                lag(MYSQL, channel("", "Connecting", "Yes", "", 0)), FailureKind.REPLICATION_BROKEN, "Connecting");
-        assertFailure(lag(MYSQL, channel("", "Yes", "No", "", 0)), FailureKind.REPLICATION_BROKEN, "No");
+                lag(MYSQL, channel("", "Connecting", "Yes", "", 0)), ProbeFailureKind.REPLICATION_BROKEN, "Connecting");
+        assertFailure(lag(MYSQL, channel("", "Yes", "No", "", 0)), ProbeFailureKind.REPLICATION_BROKEN, "No");
     }
 
     @Test
@@ -105,13 +105,13 @@ class ReplicationStatusTest {
                 .isEqualTo(new Value(4, AT));
         assertFailure(
                 lag(MYSQL, channel("a", "Yes", "Yes", "", 4), channel("b", "No", "Yes", "", null)),
-                FailureKind.REPLICATION_BROKEN,
+                ProbeFailureKind.REPLICATION_BROKEN,
                 "receiver running: No");
     }
 
     @Test
     void lag_whenTheColumnIsMissing_isUnusable() {
-        assertFailure(lag(List.of("x"), channel(1)), FailureKind.PARSE, "no column");
+        assertFailure(lag(List.of("x"), channel(1)), ProbeFailureKind.PARSE, "no column");
     }
 
     @Test
@@ -119,7 +119,7 @@ class ReplicationStatusTest {
         assertFailure(
                 new ReplicationStatus(new QueryResult(List.of("Seconds_Behind_Source"), List.of(), 1_000))
                         .secondsBehindSource(AT),
-                FailureKind.PARSE,
+                ProbeFailureKind.PARSE,
                 "1000 replication channels");
     }
 
@@ -209,7 +209,7 @@ class ReplicationStatusTest {
                         new SourceChannel(new InstanceKey("db3", 3306), "", true, false));
         assertFailure(
                 status(columns, working, stopped).secondsBehindSource(AT),
-                FailureKind.REPLICATION_BROKEN,
+                ProbeFailureKind.REPLICATION_BROKEN,
                 "receiver running: No");
         assertThat(status(columns, unused).sources())
                 .as("there is no other")
@@ -236,7 +236,7 @@ class ReplicationStatusTest {
                 columns,
                 channel("db1", 3306, "Yes", "Yes", "binlog.000001", 1, "", 0),
                 channel("db3", 3306, "No", applier, "", 2, error, null));
-        assertFailure(status.secondsBehindSource(AT), FailureKind.REPLICATION_BROKEN, "receiver running: No");
+        assertFailure(status.secondsBehindSource(AT), ProbeFailureKind.REPLICATION_BROKEN, "receiver running: No");
         assertThat(status.sources())
                 .as("the number is that of the source before")
                 .contains(new SourceChannel(new InstanceKey("db3", 3306), "", true, false));

@@ -2,9 +2,9 @@ package dev.freno.server.stores.mysql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.position.Position;
-import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Reading;
+import dev.freno.core.position.ReplicationPosition;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
 import dev.freno.lab.DatabaseAccount;
@@ -13,8 +13,8 @@ import dev.freno.server.config.Secret;
 import dev.freno.server.config.TlsSettings;
 import dev.freno.server.group.MovableMoments;
 import dev.freno.server.stores.mysql.ScriptedMySqlServer.Answer;
+import dev.freno.server.stores.probe.DatabaseSession;
 import dev.freno.server.stores.probe.ServerException;
-import dev.freno.server.stores.probe.ServerSession;
 import dev.freno.server.stores.probe.ServerSettings;
 import dev.freno.server.stores.topology.ServerStatus;
 import java.net.InetAddress;
@@ -105,7 +105,7 @@ class ServerKindsIT {
                 List.of(MetricQuery.BuiltInQuery.COARSE_LAG));
         try (ScriptedMySqlServer server =
                         ScriptedMySqlServer.of("8.4.2", knowing(NEW, status("Seconds_Behind_Source", "0")));
-                ServerSession session = settings.newConnector(Duration.ofSeconds(10), ProbedStore.MOMENTS)
+                DatabaseSession session = settings.newConnector(Duration.ofSeconds(10), ProbedStore.MOMENTS)
                         .connect(server.key())) {
             assertThat(session.readMetric(0, 0)).asString().contains("the replica itself reports, in whole seconds");
         }
@@ -119,8 +119,8 @@ class ServerKindsIT {
         MySqlSettings settings = new MySqlSettings(
                 "freno", new Secret("secret"), "", TlsSettings.DISABLED, null, List.of(MetricQuery.BuiltInQuery.BUSY));
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of("8.4.2", sql -> denied)) {
-            ServerSettings.Connector connector = settings.newConnector(Duration.ofSeconds(10), moments);
-            ServerSession session = connector.connect(server.key());
+            ServerSettings.DatabaseConnector connector = settings.newConnector(Duration.ofSeconds(10), moments);
+            DatabaseSession session = connector.connect(server.key());
             List<Integer> logins = new ArrayList<>();
             for (int second = 0; second < 600; second++) {
                 if (isUseless(session)) {
@@ -141,9 +141,9 @@ class ServerKindsIT {
         }
     }
 
-    private static boolean isUseless(ServerSession session) {
+    private static boolean isUseless(DatabaseSession session) {
         try {
-            assertThat(session.readMetric(0, 0)).isInstanceOf(Reading.Failure.class);
+            assertThat(session.readMetric(0, 0)).isInstanceOf(MetricReading.Failure.class);
             return false;
         } catch (ServerException hopeless) {
             return true;
@@ -171,10 +171,10 @@ class ServerKindsIT {
         MySqlSettings settings = new MySqlSettings(
                 "freno", new Secret("secret"), "", TlsSettings.DISABLED, null, List.of(MetricQuery.BuiltInQuery.LAG));
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of("8.4.2", primary);
-                ServerSession session = settings.newConnector(Duration.ofSeconds(10), ProbedStore.MOMENTS)
+                DatabaseSession session = settings.newConnector(Duration.ofSeconds(10), ProbedStore.MOMENTS)
                         .connect(server.key())) {
             assertThat(session.readLatestWrite().position()).isNotNull();
-            Position applied =
+            ReplicationPosition applied =
                     Objects.requireNonNull(session.readReplicationState().applied());
             assertThat(applied.isComparableWith(GtidSet.parse(counted + ":1-9", false)))
                     .isFalse();
@@ -208,7 +208,7 @@ class ServerKindsIT {
         MySqlSettings settings = new MySqlSettings(
                 "freno", new Secret("secret"), "", TlsSettings.DISABLED, null, List.of(MetricQuery.BuiltInQuery.LAG));
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of(version, replica);
-                ServerSession session = settings.newConnector(Duration.ofSeconds(10), ProbedStore.MOMENTS)
+                DatabaseSession session = settings.newConnector(Duration.ofSeconds(10), ProbedStore.MOMENTS)
                         .connect(server.key())) {
             assertThat(session.readReplicationState().sources()).hasSize(1);
             isPromoted.set(true);
@@ -245,10 +245,10 @@ class ServerKindsIT {
                             : row(List.of("id", "machine"), "u2", "db2:3306");
             try (ScriptedMySqlServer server = ScriptedMySqlServer.of("8.4.2", replica);
                     ProbedStore store = probing(server, "")) {
-                Reading.Failure failure = store.awaitFailure(server.key(), "its primary 127.0.0.1:");
-                assertThat(failure.kind()).isEqualTo(FailureKind.TIMEOUT);
+                MetricReading.Failure failure = store.awaitFailure(server.key(), "its primary 127.0.0.1:");
+                assertThat(failure.kind()).isEqualTo(ProbeFailureKind.TIMEOUT);
                 assertThat(failure.detail()).contains("does not answer");
-                assertThat(store.readings(server.key())).noneMatch(Reading.Value.class::isInstance);
+                assertThat(store.readings(server.key())).noneMatch(MetricReading.Value.class::isInstance);
             }
         }
     }
@@ -258,7 +258,7 @@ class ServerKindsIT {
         try (ScriptedMySqlServer server =
                         ScriptedMySqlServer.of("5.7.25-TiDB", sql -> ScriptedMySqlServer.SYNTAX_ERROR);
                 ProbedStore store = probing(server, "replication-lag")) {
-            store.awaitFailure(server.key(), FailureKind.QUERY);
+            store.awaitFailure(server.key(), ProbeFailureKind.QUERY);
         }
     }
 
@@ -269,7 +269,7 @@ class ServerKindsIT {
                 : unknown(1054, "Unknown column 'r.queueing_transaction' in 'field list'");
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of("5.7.44-log", old);
                 ProbedStore store = probing(server, "performance-schema-lag", "select n", "performance-schema-lag")) {
-            assertThat(store.awaitFailure(server.key(), FailureKind.QUERY).detail())
+            assertThat(store.awaitFailure(server.key(), ProbeFailureKind.QUERY).detail())
                     .isEqualTo("performance-schema-lag needs MySQL 8.0.1 or later, and this is MySQL 5.7.44:"
                             + " use lag or heartbeat:schema.table");
             store.awaitValue(server.key());
@@ -280,7 +280,7 @@ class ServerKindsIT {
     void connect_whenTheServerHasTooManyConnections_isNotTakenForADeadHost() {
         try (ScriptedMySqlServer server = ScriptedMySqlServer.withTooManyConnections();
                 ProbedStore store = probing(server, "replication-lag")) {
-            assertThat(store.awaitFailure(server.key(), FailureKind.AUTH).detail())
+            assertThat(store.awaitFailure(server.key(), ProbeFailureKind.AUTH).detail())
                     .isEqualTo("it has no connection left for freno: Too many connections");
         }
     }
@@ -307,7 +307,7 @@ class ServerKindsIT {
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of("8.0.36", sql -> ScriptedMySqlServer.number("1"))
                         .withAuthPlugin(method);
                 ProbedStore store = probing(server, "select n")) {
-            assertThat(store.awaitFailure(server.key(), FailureKind.LOGIN_METHOD)
+            assertThat(store.awaitFailure(server.key(), ProbeFailureKind.LOGIN_METHOD)
                             .detail())
                     .isEqualTo("the account's login method " + method + " " + why
                             + "; use mysql_native_password, caching_sha2_password or ed25519");
@@ -327,9 +327,9 @@ class ServerKindsIT {
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of("8.0.36", moody);
                 ProbedStore store = probing(server, "select n")) {
             Eventually.eventually("connections", ProbedStore.SOON, () -> server.connectionCount() > 3);
-            assertThat(store.readings(server.key())).allMatch(Reading.Value.class::isInstance);
+            assertThat(store.readings(server.key())).allMatch(MetricReading.Value.class::isInstance);
             isBroken.set(true);
-            store.awaitFailure(server.key(), FailureKind.QUERY);
+            store.awaitFailure(server.key(), ProbeFailureKind.QUERY);
             isBroken.set(false);
             store.awaitValue(server.key());
         }
@@ -345,7 +345,7 @@ class ServerKindsIT {
                     "a failure",
                     ProbedStore.SOON,
                     () -> !store.readings(server.key()).isEmpty());
-            assertThat(store.latestReading(server.key())).isInstanceOf(Reading.Failure.class);
+            assertThat(store.latestReading(server.key())).isInstanceOf(MetricReading.Failure.class);
         }
     }
 
@@ -480,13 +480,13 @@ class ServerKindsIT {
                 "show global variables", row(List.of("n", "v"), "wsrep_on", "ON"),
                 "wsrep_ready", galera("2", "db1:3306,db2:3306")));
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of("8.0.36-28.1", node);
-                ServerSession session = asking(server)) {
+                DatabaseSession session = asking(server)) {
             ServerStatus state = session.readReplicationState();
             assertThat(state.sources())
                     .extracting(source -> source.address().host())
                     .containsExactly("db1", "db2", "outside");
             assertThat(state.view()).isEqualTo(new ServerStatus.ClusterView(2));
-            Position applied = Objects.requireNonNull(state.applied());
+            ReplicationPosition applied = Objects.requireNonNull(state.applied());
             assertThat(applied.contains(new GaleraPosition("aaaa-bbbb", 7))).isTrue();
             assertThat(applied.contains(new GaleraPosition("aaaa-bbbb", 8))).isFalse();
             assertThat(applied.contains(GtidSet.parse("u9:1-9", false))).isTrue();
@@ -503,7 +503,7 @@ class ServerKindsIT {
                 "wsrep_ready", galera("2", "db1:3306,db2:3306"),
                 "@@global.read_only", row(List.of("r"), variable)));
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of("11.4.5-MariaDB", node);
-                ServerSession session = asking(server)) {
+                DatabaseSession session = asking(server)) {
             assertThat(session.readLatestWrite().readOnly()).isEqualTo(expected);
         }
     }
@@ -518,7 +518,7 @@ class ServerKindsIT {
                         Arrays.asList("db1", "3306", "u1", null, "ONLINE"),
                         Arrays.asList("db2", "3306", "u2", null, "ONLINE")));
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of("5.7.44-log", member);
-                ServerSession session = asking(server)) {
+                DatabaseSession session = asking(server)) {
             assertThat(session.readReplicationState().sources()).hasSize(sources);
             assertThat(session.readReplicationState().refusal()).isNull();
         }
@@ -529,7 +529,7 @@ class ServerKindsIT {
     void look_atAServerOfMySql57ThatHasNotJoinedItsGroup_saysSo() throws ServerException {
         Function<String, Answer> member = memberOfMySql57("", List.of(Arrays.asList("", null, "", null, "OFFLINE")));
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of("5.7.44-log", member);
-                ServerSession session = asking(server)) {
+                DatabaseSession session = asking(server)) {
             assertThat(session.readReplicationState().note()).asString().isEqualTo("its state in the group is OFFLINE");
         }
     }
@@ -564,7 +564,7 @@ class ServerKindsIT {
                 .apply(sql);
         MovableMoments moments = new MovableMoments();
         try (ScriptedMySqlServer first = ScriptedMySqlServer.of("8.4.2", server);
-                ServerSession session = asking(first, moments)) {
+                DatabaseSession session = asking(first, moments)) {
             assertThat(session.readReplicationState().sources()).isEmpty();
             group.set("g");
             moments.moveMonotonicClock(Duration.ofSeconds(1));
@@ -572,11 +572,11 @@ class ServerKindsIT {
         }
     }
 
-    private static ServerSession asking(ScriptedMySqlServer server) throws ServerException {
+    private static DatabaseSession asking(ScriptedMySqlServer server) throws ServerException {
         return asking(server, ProbedStore.MOMENTS);
     }
 
-    private static ServerSession asking(ScriptedMySqlServer server, TimeSource moments) throws ServerException {
+    private static DatabaseSession asking(ScriptedMySqlServer server, TimeSource moments) throws ServerException {
         MySqlSettings settings = new MySqlSettings(
                 "freno", new Secret("secret"), "", TlsSettings.DISABLED, null, List.of(MetricQuery.BuiltInQuery.LAG));
         return settings.newConnector(Duration.ofSeconds(10), moments).connect(server.key());
@@ -672,7 +672,7 @@ class ServerKindsIT {
                 .apply(sql);
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of("8.0.28", reader);
                 ProbedStore store = probing(server, "")) {
-            Reading.Value lag = store.awaitValue(server.key());
+            MetricReading.Value lag = store.awaitValue(server.key());
             assertThat(lag.value()).isEqualTo(0.0214);
             assertThat(lag.mayJump()).isTrue();
             isFrozen.set(true);

@@ -3,8 +3,8 @@ package dev.freno.server.stores.mysql;
 import static dev.freno.server.stores.mysql.ProbedStore.parseAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.FailureKind;
 import dev.freno.core.reading.MetricAggregate;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.Eventually;
@@ -57,7 +57,7 @@ class StoreStateIT {
             lab.killReplica(0);
             Eventually.eventually(
                     "failed", ProbedStore.SOON, () -> strict.aggregate() instanceof MetricAggregate.Failed);
-            lenient.awaitFailure(first, FailureKind.CONNECT);
+            lenient.awaitFailure(first, ProbeFailureKind.CONNECT);
             awaitCollected(lenient);
             lab.repairReplica(0);
             awaitCollected(strict);
@@ -104,7 +104,7 @@ class StoreStateIT {
             assertThat(isCollected(strict)).isTrue();
             Eventually.eventually(
                     "failed", ProbedStore.SOON, () -> strict.aggregate() instanceof MetricAggregate.Failed);
-            lenient.awaitFailure(hung, FailureKind.TIMEOUT);
+            lenient.awaitFailure(hung, ProbeFailureKind.TIMEOUT);
             awaitCollected(lenient);
         }
     }

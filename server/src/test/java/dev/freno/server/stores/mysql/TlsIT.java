@@ -4,8 +4,8 @@ import static dev.freno.server.stores.mysql.ProbedStore.parseAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.LabCertificates;
@@ -82,14 +82,14 @@ class TlsIT {
     void connect_whenAuthorityIsAnother_isRefused() {
         try (ProbedStore store =
                 store(lab, TlsSettings.Mode.VERIFY_FULL, certificates.unrelatedAuthority(), server())) {
-            store.awaitFailure(server(), FailureKind.AUTH);
+            store.awaitFailure(server(), ProbeFailureKind.AUTH);
         }
     }
 
     @Test
     void connect_whenAuthorityIsUnknownToTheJvm_isRefused() {
         try (ProbedStore store = store(lab, TlsSettings.Mode.VERIFY_FULL, null, server())) {
-            store.awaitFailure(server(), FailureKind.AUTH);
+            store.awaitFailure(server(), ProbeFailureKind.AUTH);
         }
     }
 
@@ -97,7 +97,7 @@ class TlsIT {
     void connect_whenCertificateIsForAnotherName_isRefused() {
         InstanceKey other = new InstanceKey(OTHER_NAME, lab.primary().port());
         try (ProbedStore store = store(lab, TlsSettings.Mode.VERIFY_FULL, certificates.authority(), other)) {
-            assertThat(store.awaitFailure(other, FailureKind.AUTH).detail())
+            assertThat(store.awaitFailure(other, ProbeFailureKind.AUTH).detail())
                     .startsWith("TLS failed: ")
                     .contains(OTHER_NAME)
                     .doesNotContain("sslMode");
@@ -112,7 +112,7 @@ class TlsIT {
             assertThat(store.awaitValue(other).value()).isPositive();
         }
         try (ProbedStore store = store(lab, TlsSettings.Mode.VERIFY_CA, certificates.unrelatedAuthority(), other)) {
-            store.awaitFailure(other, FailureKind.AUTH);
+            store.awaitFailure(other, ProbeFailureKind.AUTH);
         }
     }
 
@@ -133,8 +133,8 @@ class TlsIT {
         MariaDbCluster plain = SharedTestCluster.cluster();
         InstanceKey host = parseAddress(plain.replica(0).address());
         try (ProbedStore store = store(plain, TlsSettings.Mode.REQUIRED, null, host)) {
-            store.awaitFailure(host, FailureKind.AUTH);
-            assertThat(store.readings(host)).noneMatch(Reading.Value.class::isInstance);
+            store.awaitFailure(host, ProbeFailureKind.AUTH);
+            assertThat(store.readings(host)).noneMatch(MetricReading.Value.class::isInstance);
         }
     }
 }

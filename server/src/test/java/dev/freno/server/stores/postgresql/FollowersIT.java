@@ -4,7 +4,7 @@ import static dev.freno.lab.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.freno.core.reading.Reading.Value;
+import dev.freno.core.reading.MetricReading.Value;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moment;
 import dev.freno.lab.DatabaseAccount;
@@ -13,9 +13,9 @@ import dev.freno.lab.TestClusterConfig;
 import dev.freno.server.config.Secret;
 import dev.freno.server.config.TlsSettings;
 import dev.freno.server.net.SqlConnection;
-import dev.freno.server.stores.postgresql.PostgresQuery.BuiltInMetric;
+import dev.freno.server.stores.postgresql.PostgresMetricQuery.BuiltInMetric;
+import dev.freno.server.stores.probe.DatabaseSession.ConsumerReading;
 import dev.freno.server.stores.probe.ServerException;
-import dev.freno.server.stores.probe.ServerSession.ConsumerReading;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -38,7 +38,7 @@ class FollowersIT {
     private static SqlConnection monitor;
     private static SqlConnection plain;
 
-    private final WalConsumers followers = new WalConsumers(10e9, () -> new Moment(System.nanoTime(), 0));
+    private final WalConsumerMonitor followers = new WalConsumerMonitor(10e9, () -> new Moment(System.nanoTime(), 0));
 
     @BeforeAll
     static void start() throws ServerException {
@@ -204,13 +204,15 @@ class FollowersIT {
     @Test
     void slots_thatNobodyReads_tellWhatTheyKeep() throws SQLException {
         lab.primary().execute("select pg_create_physical_replication_slot('unused')");
-        assertThat(only(followers.readSlots(plain, 1)).note()).asString().isEqualTo("was never used");
+        assertThat(only(followers.readReplicationSlots(plain, 1)).note())
+                .asString()
+                .isEqualTo("was never used");
         lab.primary().execute("select pg_drop_replication_slot('unused')");
 
         lab.checkpoint();
         lab.primary().execute("select pg_create_physical_replication_slot('unread', true)");
         fill(2);
-        Value unread = only(followers.readSlots(plain, 1));
+        Value unread = only(followers.readReplicationSlots(plain, 1));
         assertThat(unread.value() * 10e9).isBetween(SEGMENT, 3 * SEGMENT);
         assertThat(unread.note()).asString().contains("its consumer is not connected");
         lab.primary().execute("select pg_drop_replication_slot('unread')");

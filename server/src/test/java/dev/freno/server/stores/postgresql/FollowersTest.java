@@ -2,15 +2,15 @@ package dev.freno.server.stores.postgresql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.Reading.Failure;
-import dev.freno.core.reading.Reading.Value;
+import dev.freno.core.reading.MetricReading.Failure;
+import dev.freno.core.reading.MetricReading.Value;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moment;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.Secret;
 import dev.freno.server.config.TlsSettings;
 import dev.freno.server.net.QueryResult;
-import dev.freno.server.stores.probe.ServerSession.ConsumerReading;
+import dev.freno.server.stores.probe.DatabaseSession.ConsumerReading;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +26,7 @@ class FollowersTest {
     private static final long NOON = Duration.ofHours(12).toMillis();
     private static final String ROOM = "3000000000";
 
-    private final WalConsumers followers = new WalConsumers(10e9, () -> new Moment(START, NOON));
+    private final WalConsumerMonitor followers = new WalConsumerMonitor(10e9, () -> new Moment(START, NOON));
 
     private static QueryResult rows(@Nullable Object... cells) {
         List<@Nullable Object[]> rows = new ArrayList<>();
@@ -35,7 +35,7 @@ class FollowersTest {
     }
 
     private ConsumerReading slot(Duration after, @Nullable Object... cells) {
-        Map<InstanceKey, ConsumerReading> all = followers.readSlots(rows(cells), START + after.toNanos());
+        Map<InstanceKey, ConsumerReading> all = followers.readReplicationSlots(rows(cells), START + after.toNanos());
         assertThat(all).containsOnlyKeys(new InstanceKey("slot.orders", InstanceKey.NO_PORT));
         return all.values().iterator().next();
     }
@@ -158,15 +158,17 @@ class FollowersTest {
                 TlsSettings.DISABLED,
                 10e9,
                 1,
-                List.of(PostgresQuery.BuiltInMetric.SLOTS));
+                List.of(PostgresMetricQuery.BuiltInMetric.SLOTS));
         TimeSource moments = () -> new Moment(START, 0);
         var before = (PostgresSettings.StoreConnector) settings.newConnector(Duration.ofSeconds(1), moments);
         var after = (PostgresSettings.StoreConnector) settings.newConnector(Duration.ofSeconds(1), moments);
         QueryResult slot = rows("orders", "f", "reserved", "1000000000", ROOM, "0", null, "0/1");
-        before.consumersOfCluster("7").readSlots(slot, START);
+        before.walConsumersOfCluster("7").readReplicationSlots(slot, START);
         after.inheritFrom(before);
         long later = START + Duration.ofMinutes(11).toNanos();
-        assertThat(after.consumersOfCluster("7").readSlots(slot, later).values())
+        assertThat(after.walConsumersOfCluster("7")
+                        .readReplicationSlots(slot, later)
+                        .values())
                 .singleElement()
                 .matches(ConsumerReading::isAbandoned);
     }

@@ -35,10 +35,11 @@ class OnlyPrimaryTest {
 
     @Test
     void read_ofOneHost_asksNoOtherServerForItsStandbys() {
-        PostgresQuery added =
+        PostgresMetricQuery added =
                 ((PostgresSettings) store("\"db1\"", "").kind()).queries().getLast();
-        assertThat(added.forServer(new InstanceKey("db1", 5432))).isEqualTo(PostgresQuery.BuiltInMetric.STANDBYS);
-        assertThat(added.forServer(new InstanceKey("db2", 5432))).isNotEqualTo(PostgresQuery.BuiltInMetric.STANDBYS);
+        assertThat(added.forServer(new InstanceKey("db1", 5432))).isEqualTo(PostgresMetricQuery.BuiltInMetric.STANDBYS);
+        assertThat(added.forServer(new InstanceKey("db2", 5432)))
+                .isNotEqualTo(PostgresMetricQuery.BuiltInMetric.STANDBYS);
     }
 
     @ParameterizedTest

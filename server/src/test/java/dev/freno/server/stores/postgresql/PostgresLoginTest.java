@@ -3,8 +3,8 @@ package dev.freno.server.stores.postgresql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import dev.freno.core.reading.FailureKind;
 import dev.freno.core.reading.KnownProblem;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moment;
 import dev.freno.server.config.Secret;
@@ -55,7 +55,7 @@ class PostgresLoginTest {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             CompletableFuture<String> heard = CompletableFuture.supplyAsync(
                     () -> talk(server, ASKS_FOR_THE_PASSWORD), task -> new Thread(task).start());
-            assertThat(refused(server.getLocalPort()).kind()).isEqualTo(FailureKind.LOGIN_METHOD);
+            assertThat(refused(server.getLocalPort()).kind()).isEqualTo(ProbeFailureKind.LOGIN_METHOD);
             assertThat(heard.get()).doesNotContain("geheim");
         }
     }
@@ -67,7 +67,7 @@ class PostgresLoginTest {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             CompletableFuture<String> heard = CompletableFuture.supplyAsync(
                     () -> talk(server, answer.getBytes(StandardCharsets.ISO_8859_1)), task -> new Thread(task).start());
-            assertThat(refused(server.getLocalPort()).kind()).isEqualTo(FailureKind.CONNECT);
+            assertThat(refused(server.getLocalPort()).kind()).isEqualTo(ProbeFailureKind.CONNECT);
             assertThat(heard.get()).doesNotContain("geheim");
         }
     }
@@ -100,6 +100,6 @@ class PostgresLoginTest {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = taken.getLocalPort();
         }
-        assertThat(refused(port).kind()).isEqualTo(FailureKind.CONNECT);
+        assertThat(refused(port).kind()).isEqualTo(ProbeFailureKind.CONNECT);
     }
 }

@@ -3,16 +3,16 @@ package dev.freno.server.stores.postgresql;
 import static dev.freno.lab.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.Reading.Value;
+import dev.freno.core.reading.MetricReading.Value;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moment;
 import dev.freno.lab.PostgresCluster;
 import dev.freno.lab.TestClusterConfig;
 import dev.freno.server.config.Secret;
 import dev.freno.server.config.TlsSettings;
-import dev.freno.server.stores.postgresql.PostgresQuery.CustomSelect;
+import dev.freno.server.stores.postgresql.PostgresMetricQuery.CustomSelect;
+import dev.freno.server.stores.probe.DatabaseSession;
 import dev.freno.server.stores.probe.ServerException;
-import dev.freno.server.stores.probe.ServerSession;
 import dev.freno.server.stores.probe.ServerSettings;
 import dev.freno.server.stores.topology.ServerStatus;
 import java.nio.file.Path;
@@ -34,8 +34,8 @@ class ReplayIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     private static PostgresCluster lab;
-    private static ServerSettings.Connector connector;
-    private static ServerSession standby;
+    private static ServerSettings.DatabaseConnector connector;
+    private static DatabaseSession standby;
 
     @BeforeAll
     static void start() throws ServerException {

@@ -3,7 +3,7 @@ package dev.freno.server.stores.postgresql;
 import static dev.freno.lab.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.Reading.Value;
+import dev.freno.core.reading.MetricReading.Value;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moment;
 import dev.freno.lab.PostgresCluster;
@@ -12,8 +12,8 @@ import dev.freno.lab.TestClusterConfig;
 import dev.freno.server.config.Secret;
 import dev.freno.server.config.TlsSettings;
 import dev.freno.server.net.SqlConnection;
+import dev.freno.server.stores.probe.DatabaseSession.ConsumerReading;
 import dev.freno.server.stores.probe.ServerException;
-import dev.freno.server.stores.probe.ServerSession.ConsumerReading;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

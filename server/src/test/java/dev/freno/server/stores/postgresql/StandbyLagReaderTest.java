@@ -2,12 +2,12 @@ package dev.freno.server.stores.postgresql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.Reading.Failure;
-import dev.freno.core.reading.Reading.Value;
+import dev.freno.core.reading.MetricReading.Failure;
+import dev.freno.core.reading.MetricReading.Value;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moment;
 import dev.freno.server.net.QueryResult;
-import dev.freno.server.stores.probe.ServerSession.ConsumerReading;
+import dev.freno.server.stores.probe.DatabaseSession.ConsumerReading;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.freno.server.stores.postgresql;
 import static dev.freno.lab.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.FailureKind;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moment;
 import dev.freno.lab.PostgresCluster;
@@ -151,7 +151,7 @@ class WalStatusReaderIT {
                     server.readReplicationState();
                     return false;
                 } catch (ServerException past) {
-                    return past.kind() == FailureKind.QUERY;
+                    return past.kind() == ProbeFailureKind.QUERY;
                 }
             });
         }

@@ -2,11 +2,11 @@ package dev.freno.server.stores.probe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Reading.Failure;
-import dev.freno.core.reading.Reading.Value;
+import dev.freno.core.reading.MetricReading.Failure;
+import dev.freno.core.reading.MetricReading.Value;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.MetricSpec;
-import dev.freno.core.store.QuantityKind;
+import dev.freno.core.store.MetricUnitKind;
 import dev.freno.server.config.StoreConfig.ProbeSettings;
 import java.time.Duration;
 import java.util.List;
@@ -19,9 +19,9 @@ class ProbeScheduleTest {
     private static final long LATER = 5_000 * MILLI;
 
     private double lowestAsked = Double.POSITIVE_INFINITY;
-    private ProbeSchedule schedule = schedule(QuantityKind.AGE, false, Duration.ZERO);
+    private ProbeSchedule schedule = schedule(MetricUnitKind.AGE, false, Duration.ZERO);
 
-    private ProbeSchedule schedule(QuantityKind measure, boolean foresight, Duration cache) {
+    private ProbeSchedule schedule(MetricUnitKind measure, boolean foresight, Duration cache) {
         MetricSpec metric = new MetricSpec("default", 1, LATER, measure, foresight);
         ProbeSettings settings = new ProbeSettings(
                 Duration.ofNanos(INTERVAL), Duration.ofMillis(500), cache, Duration.ofSeconds(1), Duration.ZERO);
@@ -31,7 +31,7 @@ class ProbeScheduleTest {
     /** When it is asked next after an answer at once. */
     private long waits(double value, long atNanos) {
         schedule.scheduleAfterProbe(0, new Value(value, atNanos), atNanos, atNanos, INTERVAL);
-        return schedule.dueNanos(0) - atNanos;
+        return schedule.nextProbeDueNanos(0) - atNanos;
     }
 
     private long settledWaits(double value) {
@@ -65,55 +65,55 @@ class ProbeScheduleTest {
 
     @Test
     void read_ofWhatIsNoAge_isAskedInEachInterval() {
-        schedule = schedule(QuantityKind.NUMBER, false, Duration.ZERO);
+        schedule = schedule(MetricUnitKind.NUMBER, false, Duration.ZERO);
         assertThat(settledWaits(0)).isEqualTo(INTERVAL);
-        schedule = schedule(QuantityKind.AGE, true, Duration.ZERO);
+        schedule = schedule(MetricUnitKind.AGE, true, Duration.ZERO);
         assertThat(settledWaits(0)).as("with foresight").isEqualTo(INTERVAL);
-        schedule = schedule(QuantityKind.AGE, false, Duration.ZERO);
+        schedule = schedule(MetricUnitKind.AGE, false, Duration.ZERO);
         schedule.scheduleAfterProbe(0, new Value(0, 0), 0, 0, INTERVAL);
         schedule.scheduleAfterProbe(0, new Value(0, LATER, true, null), LATER, LATER, INTERVAL);
-        assertThat(schedule.dueNanos(0) - LATER).as("what may jump").isEqualTo(INTERVAL);
+        assertThat(schedule.nextProbeDueNanos(0) - LATER).as("what may jump").isEqualTo(INTERVAL);
     }
 
     @Test
     void read_whenTheAnswerWasLate_keepsToTheGridAndLeavesOutWhatWasMissed() {
         schedule.scheduleAfterProbe(0, new Value(0.5, 0), 0, 120 * MILLI, INTERVAL);
-        assertThat(schedule.dueNanos(0)).isEqualTo(3 * INTERVAL);
+        assertThat(schedule.nextProbeDueNanos(0)).isEqualTo(3 * INTERVAL);
     }
 
     @Test
     void read_ofAFailure_isNoReasonToRestAndEndsTheCache() {
-        schedule = schedule(QuantityKind.NUMBER, false, Duration.ofSeconds(2));
+        schedule = schedule(MetricUnitKind.NUMBER, false, Duration.ofSeconds(2));
         assertThat(settledWaits(0)).isEqualTo(2_000 * MILLI);
         schedule.probeAt(0);
-        assertThat(schedule.dueNanos(0)).isEqualTo(LATER + 2_000 * MILLI);
-        assertThat(schedule.isCached(0, LATER)).isTrue();
-        schedule.scheduleAfterProbe(0, new Failure(FailureKind.QUERY, "", LATER), LATER, LATER, INTERVAL);
-        assertThat(schedule.dueNanos(0) - LATER).isEqualTo(INTERVAL);
-        assertThat(schedule.isCached(0, LATER)).isFalse();
+        assertThat(schedule.nextProbeDueNanos(0)).isEqualTo(LATER + 2_000 * MILLI);
+        assertThat(schedule.isReadingCached(0, LATER)).isTrue();
+        schedule.scheduleAfterProbe(0, new Failure(ProbeFailureKind.QUERY, "", LATER), LATER, LATER, INTERVAL);
+        assertThat(schedule.nextProbeDueNanos(0) - LATER).isEqualTo(INTERVAL);
+        assertThat(schedule.isReadingCached(0, LATER)).isFalse();
     }
 
     /** Writes were refused until the cache ended, long after the replica had caught up. */
     @Test
     void read_ofALagAboveTheThreshold_isNotCached() {
-        schedule = schedule(QuantityKind.AGE, false, Duration.ofSeconds(5));
+        schedule = schedule(MetricUnitKind.AGE, false, Duration.ofSeconds(5));
         assertThat(settledWaits(1.1)).isEqualTo(INTERVAL);
-        assertThat(schedule.isCached(0, LATER)).isFalse();
-        schedule = schedule(QuantityKind.NUMBER, false, Duration.ofSeconds(5));
+        assertThat(schedule.isReadingCached(0, LATER)).isFalse();
+        schedule = schedule(MetricUnitKind.NUMBER, false, Duration.ofSeconds(5));
         assertThat(settledWaits(1.1)).as("another metric").isEqualTo(5_000 * MILLI);
     }
 
     /** A cached lag was due again before its cache ended, and could not be read until then. */
     @Test
     void read_ofALagThatIsCachedForLong_isCachedOnlyWhileItProvesAnything() {
-        schedule = schedule(QuantityKind.AGE, false, Duration.ofSeconds(5));
+        schedule = schedule(MetricUnitKind.AGE, false, Duration.ofSeconds(5));
         assertThat(waits(0.1, 0)).isEqualTo(675 * MILLI);
-        assertThat(schedule.isCached(0, 674 * MILLI)).isTrue();
-        assertThat(schedule.isCached(0, 675 * MILLI)).isFalse();
+        assertThat(schedule.isReadingCached(0, 674 * MILLI)).isTrue();
+        assertThat(schedule.isReadingCached(0, 675 * MILLI)).isFalse();
 
         schedule.scheduleAfterProbe(0, new Value(0.1, LATER), LATER, LATER, 20 * INTERVAL);
-        assertThat(schedule.dueNanos(0) - LATER).as("on standby").isEqualTo(1_000 * MILLI);
+        assertThat(schedule.nextProbeDueNanos(0) - LATER).as("on standby").isEqualTo(1_000 * MILLI);
         schedule.probeAt(LATER + 10 * MILLI);
-        assertThat(schedule.dueNanos(0) - LATER).as("when it leads").isEqualTo(675 * MILLI);
+        assertThat(schedule.nextProbeDueNanos(0) - LATER).as("when it leads").isEqualTo(675 * MILLI);
     }
 }

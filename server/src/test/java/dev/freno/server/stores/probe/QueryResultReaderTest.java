@@ -2,10 +2,10 @@ package dev.freno.server.stores.probe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Reading;
-import dev.freno.core.reading.Reading.Failure;
-import dev.freno.core.reading.Reading.Value;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.MetricReading.Failure;
+import dev.freno.core.reading.MetricReading.Value;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.server.net.QueryResult;
 import java.math.BigDecimal;
 import java.time.LocalDate;
@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class QueryResultReaderTest {
     private static final long AT = 42;
 
-    private static Reading select(QueryResult answer) {
+    private static MetricReading select(QueryResult answer) {
         return QueryResultReader.readSingleNumber(answer, AT);
     }
 
@@ -40,9 +40,9 @@ class QueryResultReaderTest {
         return new QueryResult(columns, rows, rows.size());
     }
 
-    private static void assertUnusable(Reading reading, String why) {
+    private static void assertUnusable(MetricReading reading, String why) {
         assertThat(reading).isInstanceOfSatisfying(Failure.class, failure -> {
-            assertThat(failure.kind()).isEqualTo(FailureKind.PARSE);
+            assertThat(failure.kind()).isEqualTo(ProbeFailureKind.PARSE);
             assertThat(failure.detail()).contains(why);
             assertThat(failure.atNanos()).isEqualTo(AT);
         });

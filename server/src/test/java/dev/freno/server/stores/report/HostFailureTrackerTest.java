@@ -2,8 +2,8 @@ package dev.freno.server.stores.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.reading.FailureKind;
-import dev.freno.core.reading.Reading;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.StoreKey;
 import dev.freno.server.events.Event;
@@ -18,16 +18,16 @@ class HostFailureTrackerTest {
     private static final InstanceKey HOST = new InstanceKey("db1", 3306);
     private static final StoreKey MAIN = new StoreKey("mysql", "main");
     private static final HostMetric METRIC = new HostMetric(HOST, "default");
-    private static final Reading.Failure DOWN = new Reading.Failure(FailureKind.CONNECT, "refused", 0);
-    private static final Reading.Value UP = new Reading.Value(1, 3_000_000);
-    private static final Event FAILS = new Event.HostFails(MAIN, HOST, "default", FailureKind.CONNECT, "refused");
+    private static final MetricReading.Failure DOWN = new MetricReading.Failure(ProbeFailureKind.CONNECT, "refused", 0);
+    private static final MetricReading.Value UP = new MetricReading.Value(1, 3_000_000);
+    private static final Event FAILS = new Event.HostFails(MAIN, HOST, "default", ProbeFailureKind.CONNECT, "refused");
 
     private final List<Event> events = new ArrayList<>();
     private final HostFailureTracker watch = new HostFailureTracker(events::add);
 
     @Test
     void accept_whenAHostFailsAndComesBack_tellsItOnceEach() {
-        for (Reading reading : List.of(UP, UP, DOWN, DOWN, DOWN, UP, UP)) {
+        for (MetricReading reading : List.of(UP, UP, DOWN, DOWN, DOWN, UP, UP)) {
             watch.recordReading(MAIN, METRIC, reading);
         }
         assertThat(events).containsExactly(FAILS, new Event.HostRecovered(MAIN, HOST, "default", Duration.ofMillis(3)));
@@ -36,16 +36,16 @@ class HostFailureTrackerTest {
     /** "Host is blocked" was hidden behind the login method that had led to it. */
     @Test
     void accept_whenTheLoginIsRefusedForAnotherReason_tellsThatToo() {
-        Reading.Failure method = new Reading.Failure(FailureKind.LOGIN_METHOD, "ed25519", 1_000_000);
-        Reading.Failure barred = new Reading.Failure(FailureKind.BARRED, "Host is blocked", 2_000_000);
-        for (Reading reading : List.of(DOWN, method, method, DOWN, method, barred, barred, UP)) {
+        MetricReading.Failure method = new MetricReading.Failure(ProbeFailureKind.LOGIN_METHOD, "ed25519", 1_000_000);
+        MetricReading.Failure barred = new MetricReading.Failure(ProbeFailureKind.BARRED, "Host is blocked", 2_000_000);
+        for (MetricReading reading : List.of(DOWN, method, method, DOWN, method, barred, barred, UP)) {
             watch.recordReading(MAIN, METRIC, reading);
         }
         assertThat(events)
                 .containsExactly(
                         FAILS,
-                        new Event.HostFails(MAIN, HOST, "default", FailureKind.LOGIN_METHOD, "ed25519"),
-                        new Event.HostFails(MAIN, HOST, "default", FailureKind.BARRED, "Host is blocked"),
+                        new Event.HostFails(MAIN, HOST, "default", ProbeFailureKind.LOGIN_METHOD, "ed25519"),
+                        new Event.HostFails(MAIN, HOST, "default", ProbeFailureKind.BARRED, "Host is blocked"),
                         new Event.HostRecovered(MAIN, HOST, "default", Duration.ofMillis(3)));
     }
 
@@ -53,15 +53,15 @@ class HostFailureTrackerTest {
     @Test
     void accept_whenAHostFailsForAnotherReason_tellsItAfterAWhile() {
         long later = HostFailureTracker.INITIAL_QUIET_PERIOD.toNanos();
-        for (Reading reading : List.of(
+        for (MetricReading reading : List.of(
                 DOWN,
-                new Reading.Failure(FailureKind.QUERY, "no such table", later - 1),
-                new Reading.Failure(FailureKind.PARSE, "no row", later),
-                new Reading.Failure(FailureKind.PARSE, "no row", 10 * later))) {
+                new MetricReading.Failure(ProbeFailureKind.QUERY, "no such table", later - 1),
+                new MetricReading.Failure(ProbeFailureKind.PARSE, "no row", later),
+                new MetricReading.Failure(ProbeFailureKind.PARSE, "no row", 10 * later))) {
             watch.recordReading(MAIN, METRIC, reading);
         }
         assertThat(events)
-                .containsExactly(FAILS, new Event.HostFails(MAIN, HOST, "default", FailureKind.PARSE, "no row"));
+                .containsExactly(FAILS, new Event.HostFails(MAIN, HOST, "default", ProbeFailureKind.PARSE, "no row"));
     }
 
     @Test

@@ -177,9 +177,9 @@ class ReplicationRolesTest {
         follows(P);
         follows(R1, P);
         ServerStatus primary = states.get(P);
-        states.put(P, primary.withMachine("p:3306"));
-        states.put(R2, primary.withMachine("r2:3306"));
-        states.put(R3, primary.withMachine("p:3306"));
+        states.put(P, primary.withHostName("p:3306"));
+        states.put(R2, primary.withHostName("r2:3306"));
+        states.put(R3, primary.withHostName("p:3306"));
         assertThat(roles().primaries()).as("R3 is the primary by another name").containsOnlyKeys(P, R3);
     }
 

@@ -24,7 +24,7 @@ class WriteHistoryTest {
     /** Positions of before a reload were compared with later ones, and a healthy store refused writes. */
     @Test
     void position_afterAReload_isNotKnown() {
-        assertThat(HISTORY.recordReload().position()).isNull();
+        assertThat(HISTORY.recordConfigReload().position()).isNull();
     }
 
     /** The first write of a promoted replica had no time, so that only a second write ended the refusal. */

@@ -30,7 +30,7 @@ public sealed interface LeaderLogEntry {
      * The raft log entry in which a leader announces its name and HTTP address, so that followers can forward requests
      * to it. The address is null if the leader has none to announce.
      */
-    record Announced(String leader, @Nullable InstanceKey http) implements LeaderLogEntry {
+    record LeaderAnnouncement(String leader, @Nullable InstanceKey http) implements LeaderLogEntry {
         /** Serializes the announcement's fields, without the version and kind bytes. */
         void write(DataOutputStream out) throws IOException {
             out.writeUTF(leader);
@@ -41,18 +41,18 @@ public sealed interface LeaderLogEntry {
             }
         }
 
-        static Announced read(DataInputStream in) throws IOException {
+        static LeaderAnnouncement read(DataInputStream in) throws IOException {
             String leader = in.readUTF();
-            boolean hasHttp = BinaryFields.readPresenceBits(in, 1) != 0;
-            return new Announced(leader, hasHttp ? new InstanceKey(in.readUTF(), in.readInt()) : null);
+            boolean hasHttp = RaftFieldCodec.readPresenceBits(in, 1) != 0;
+            return new LeaderAnnouncement(leader, hasHttp ? new InstanceKey(in.readUTF(), in.readInt()) : null);
         }
     }
 
     /**
      * Declares that the leader of this entry's term has released its lease, so its successor need not wait for the
-     * lease to expire. A later {@link Announced} in the same term revokes the release.
+     * lease to expire. A later {@link LeaderAnnouncement} in the same term revokes the release.
      */
-    record Released(String leader) implements LeaderLogEntry {}
+    record LeaseRelease(String leader) implements LeaderLogEntry {}
 
     /** Returns whether a raft log entry is a leader's announcement or lease release, rather than a rule command. */
     static boolean isLeaderEntry(byte[] bytes) {
@@ -63,14 +63,14 @@ public sealed interface LeaderLogEntry {
     }
 
     static byte[] encode(LeaderLogEntry note) {
-        return BinaryFields.encode(out -> {
+        return RaftFieldCodec.encode(out -> {
             out.writeByte(VERSION);
             switch (note) {
-                case Announced announced -> {
+                case LeaderAnnouncement announced -> {
                     out.writeByte(ANNOUNCED);
                     announced.write(out);
                 }
-                case Released released -> {
+                case LeaseRelease released -> {
                     out.writeByte(RELEASED);
                     out.writeUTF(released.leader());
                 }
@@ -84,11 +84,11 @@ public sealed interface LeaderLogEntry {
      * @throws UnreadableException if the bytes are not exactly one valid entry
      */
     static LeaderLogEntry decode(byte[] bytes) throws UnreadableException {
-        return BinaryFields.decode(
+        return RaftFieldCodec.decode(
                 "a leader's note",
                 bytes,
                 2,
                 bytes.length,
-                in -> bytes[1] == ANNOUNCED ? Announced.read(in) : new Released(in.readUTF()));
+                in -> bytes[1] == ANNOUNCED ? LeaderAnnouncement.read(in) : new LeaseRelease(in.readUTF()));
     }
 }

@@ -47,7 +47,7 @@ final class LogSegmentParser {
     /** Returns whether the segment starts with the Ratis header, or contains only a partly written header. */
     boolean hasHeader() {
         int written = Math.max(0, Arrays.mismatch(bytes, HEADER));
-        return hasHeader(bytes) || isZeroFrom(written);
+        return hasHeader(bytes) || hasOnlyZerosFrom(written);
     }
 
     /** Returns the number of intact log entries before the first damage or the end of the segment. */
@@ -73,7 +73,7 @@ final class LogSegmentParser {
 
     /** Returns whether the segment is undamaged: only zeros follow its intact entries. */
     boolean isUndamaged() {
-        return hasHeader(bytes) ? isZeroFrom(intactLength) : hasHeader();
+        return hasHeader(bytes) ? hasOnlyZerosFrom(intactLength) : hasHeader();
     }
 
     /**
@@ -89,7 +89,7 @@ final class LogSegmentParser {
         return false;
     }
 
-    private boolean isZeroFrom(int position) {
+    private boolean hasOnlyZerosFrom(int position) {
         for (int i = position; i < bytes.length; i++) {
             if (bytes[i] != 0) {
                 return false;

@@ -208,17 +208,17 @@ public final class RaftDataDirectory implements AutoCloseable {
 
     /**
      * Returns the directory that holds a single node's old raft data while the node restarts under a new raft address,
-     * between {@link #beginRenaming} and {@link #endRenaming}.
+     * between {@link #beginNodeRename} and {@link #finishNodeRename}.
      */
     public Path preRenameDirectory() {
         return path.resolve(RENAMED);
     }
 
-    public boolean isRenaming() {
+    public boolean isNodeRenameInProgress() {
         return Files.isDirectory(preRenameDirectory());
     }
 
-    public void beginRenaming() throws IOException {
+    public void beginNodeRename() throws IOException {
         moveDurably(groupDirectory(), preRenameDirectory());
     }
 
@@ -226,7 +226,7 @@ public final class RaftDataDirectory implements AutoCloseable {
      * Completes the change of a single node's raft address: syncs the new raft data to disk, and deletes the old data.
      * Call this once the new group is completely written.
      */
-    public void endRenaming() throws IOException {
+    public void finishNodeRename() throws IOException {
         try (Stream<Path> made = Files.walk(groupDirectory())) {
             for (Path directory : made.filter(Files::isDirectory).toList()) {
                 fsync(directory);
@@ -238,9 +238,9 @@ public final class RaftDataDirectory implements AutoCloseable {
 
     /**
      * Rolls back an interrupted change of this node's raft address by restoring the old raft data. Nothing is lost,
-     * because the new group accepts no commands before {@link #endRenaming}.
+     * because the new group accepts no commands before {@link #finishNodeRename}.
      */
-    public void undoRenaming() throws IOException {
+    public void undoNodeRename() throws IOException {
         deleteGroupData();
         moveDurably(preRenameDirectory(), groupDirectory());
     }
@@ -264,13 +264,13 @@ public final class RaftDataDirectory implements AutoCloseable {
     /**
      * Returns whether this node is still joining its raft group: it started as a non-member, and is not a voter yet.
      */
-    public boolean isJoining() {
+    public boolean isNodeJoining() {
         return Files.exists(path.resolve(JOINING_FILE));
     }
 
     /** Returns whether this node is a former member that lost its data, and rejoins without {@code freno group add}. */
-    public boolean isRejoining() throws IOException {
-        return isJoining() && Files.readString(path.resolve(JOINING_FILE)).startsWith(RETURNS);
+    public boolean isNodeRejoining() throws IOException {
+        return isNodeJoining() && Files.readString(path.resolve(JOINING_FILE)).startsWith(RETURNS);
     }
 
     public void markJoining(boolean isRejoining) throws IOException {

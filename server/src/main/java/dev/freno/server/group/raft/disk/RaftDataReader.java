@@ -33,7 +33,7 @@ public final class RaftDataReader {
             if (entry.getIndex() > index) {
                 byte[] bytes = entry.getStateMachineLogEntry().getLogData().toByteArray();
                 if (entry.hasStateMachineLogEntry() && !LeaderLogEntry.isLeaderEntry(bytes)) {
-                    rules = RuleCommandCodec.apply(rules, bytes).rules();
+                    rules = RuleCommandCodec.decodeAndApply(rules, bytes).rules();
                 }
                 index = entry.getIndex();
             }

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *   9:  as 2: unexempt
  * </pre>
  *
- * <p>Times are epoch milliseconds, and {@link BinaryFields} defines the origin. Trailing bytes are an error. Version 1
+ * <p>Times are epoch milliseconds, and {@link RaftFieldCodec} defines the origin. Trailing bytes are an error. Version 1
  * is still readable: instead of an origin, it has a timestamp in throttles and nothing in other commands.
  *
  * <p>A command that older nodes cannot read needs a new version, so that such a node stops instead of skipping the
@@ -70,7 +70,7 @@ public final class RuleCommandCodec {
     private RuleCommandCodec() {}
 
     /** Returns the format version that a node must support to read the command. */
-    public static int versionOf(RuleCommand command) {
+    public static int requiredFormatVersion(RuleCommand command) {
         return command instanceof ExemptApp || command instanceof UnexemptApp ? VERSION : WITHOUT_EXEMPTIONS;
     }
 
@@ -80,8 +80,8 @@ public final class RuleCommandCodec {
      * @throws IllegalArgumentException if a name in the command is invalid; the message is meant for the client
      */
     public static byte[] encode(RuleCommand command) {
-        return BinaryFields.encode(out -> {
-            out.writeByte(versionOf(command));
+        return RaftFieldCodec.encode(out -> {
+            out.writeByte(requiredFormatVersion(command));
             writeCommand(command, out);
         });
     }
@@ -96,12 +96,12 @@ public final class RuleCommandCodec {
                 out.writeByte(SKIP);
                 out.writeUTF(validateName("host", skip.host()));
                 out.writeLong(skip.expiry().epochMillis());
-                BinaryFields.writeOrigin(skip.origin(), out);
+                RaftFieldCodec.writeRuleOrigin(skip.origin(), out);
             }
             case RecoverHost recover -> {
                 out.writeByte(RECOVER);
                 out.writeUTF(validateName("host", recover.host()));
-                BinaryFields.writeOrigin(recover.origin(), out);
+                RaftFieldCodec.writeRuleOrigin(recover.origin(), out);
             }
             case DropExpired drop -> {
                 out.writeByte(DROP_EXPIRED);
@@ -120,11 +120,11 @@ public final class RuleCommandCodec {
             throws IOException {
         out.writeByte(op);
         out.writeUTF(validateAppName(app));
-        BinaryFields.writeOptional(validateStoreName(store), out);
+        RaftFieldCodec.writeOptionalString(validateStoreName(store), out);
         if (expiry != null) {
             out.writeLong(expiry.epochMillis());
         }
-        BinaryFields.writeOrigin(origin, out);
+        RaftFieldCodec.writeRuleOrigin(origin, out);
     }
 
     private static void writeCommand(ThrottleApp throttle, DataOutputStream out) throws IOException {
@@ -144,7 +144,7 @@ public final class RuleCommandCodec {
             out.writeLong(throttle.expiry().epochMillis());
         }
         out.writeLong(throttle.defaultExpiry().epochMillis());
-        BinaryFields.writeOrigin(throttle.origin(), out);
+        RaftFieldCodec.writeRuleOrigin(throttle.origin(), out);
     }
 
     /**
@@ -153,7 +153,7 @@ public final class RuleCommandCodec {
      * @throws UnreadableException if the bytes are not exactly one valid command
      */
     public static RuleCommand decode(byte[] bytes) throws UnreadableException {
-        return BinaryFields.decode("a rule command", bytes, 0, bytes.length, RuleCommandCodec::readCommand);
+        return RaftFieldCodec.decode("a rule command", bytes, 0, bytes.length, RuleCommandCodec::readCommand);
     }
 
     private static RuleCommand readCommand(DataInputStream in) throws IOException {
@@ -167,16 +167,16 @@ public final class RuleCommandCodec {
             case THROTTLE -> readThrottle(version, in);
             case UNTHROTTLE -> {
                 String app = validateAppName(in.readUTF());
-                RuleScope scope = RuleScope.parse(readStore(in));
+                RuleScope scope = RuleScope.parse(readStoreName(in));
                 yield new UnthrottleApp(app, scope.store(), scope.alert(), readOrigin(version, in));
             }
             case EXEMPT ->
                 new ExemptApp(
                         validateAppName(in.readUTF()),
-                        readStore(in),
+                        readStoreName(in),
                         new Expiry(in.readLong()),
                         readOrigin(version, in));
-            case UNEXEMPT -> new UnexemptApp(validateAppName(in.readUTF()), readStore(in), readOrigin(version, in));
+            case UNEXEMPT -> new UnexemptApp(validateAppName(in.readUTF()), readStoreName(in), readOrigin(version, in));
             case SKIP ->
                 new SkipHost(validateName("host", in.readUTF()), new Expiry(in.readLong()), readOrigin(version, in));
             case RECOVER -> new RecoverHost(validateName("host", in.readUTF()), readOrigin(version, in));
@@ -189,21 +189,22 @@ public final class RuleCommandCodec {
 
     private static ThrottleApp readThrottle(int version, DataInputStream in) throws IOException {
         String app = validateAppName(in.readUTF());
-        int present = BinaryFields.readPresenceBits(in, HAS_STORE | HAS_RATIO | HAS_EXPIRY);
+        int present = RaftFieldCodec.readPresenceBits(in, HAS_STORE | HAS_RATIO | HAS_EXPIRY);
         RuleScope scope = RuleScope.parse((present & HAS_STORE) == 0 ? null : validateName("store", in.readUTF()));
         Double ratio = (present & HAS_RATIO) == 0 ? null : in.readDouble();
         Expiry expiry = (present & HAS_EXPIRY) == 0 ? null : new Expiry(in.readLong());
         Expiry byDefault = new Expiry(in.readLong());
-        RuleOrigin origin = version == WITHOUT_ORIGINS ? RuleOrigin.ofTime(in.readLong()) : BinaryFields.readOrigin(in);
+        RuleOrigin origin =
+                version == WITHOUT_ORIGINS ? RuleOrigin.ofTime(in.readLong()) : RaftFieldCodec.readRuleOrigin(in);
         return new ThrottleApp(app, scope.store(), scope.alert(), ratio, expiry, byDefault, origin);
     }
 
-    private static @Nullable String readStore(DataInputStream in) throws IOException {
-        return validateStoreName(BinaryFields.readOptional(in));
+    private static @Nullable String readStoreName(DataInputStream in) throws IOException {
+        return validateStoreName(RaftFieldCodec.readOptionalString(in));
     }
 
     private static RuleOrigin readOrigin(int version, DataInputStream in) throws IOException {
-        return version == WITHOUT_ORIGINS ? RuleOrigin.UNKNOWN : BinaryFields.readOrigin(in);
+        return version == WITHOUT_ORIGINS ? RuleOrigin.UNKNOWN : RaftFieldCodec.readRuleOrigin(in);
     }
 
     /**
@@ -211,8 +212,9 @@ public final class RuleCommandCodec {
      * replaying the log gives the original result. Format version 1 reserved no room for throttles that block an app
      * completely.
      */
-    public static Rules.ApplyResult apply(Rules rules, byte[] command) throws UnreadableException {
-        return rules.apply(decode(command), command[0] == WITHOUT_ORIGINS ? 0 : Rules.RESERVED_FOR_FULL_THROTTLES);
+    public static Rules.ApplyResult decodeAndApply(Rules rules, byte[] command) throws UnreadableException {
+        return rules.applyCommand(
+                decode(command), command[0] == WITHOUT_ORIGINS ? 0 : Rules.RESERVED_FOR_FULL_THROTTLES);
     }
 
     /** Validates an app name. It must not contain a slash, which separates app and store in a rule's name. */

@@ -40,13 +40,13 @@ import org.jspecify.annotations.Nullable;
  *   digest   32 bytes  SHA-256 of everything before it
  * </pre>
  *
- * <p>{@link BinaryFields} defines the origin. Older versions are still readable: version 2 has no origins, and version 1
+ * <p>{@link RaftFieldCodec} defines the origin. Older versions are still readable: version 2 has no origins, and version 1
  * also has no announcement. Rules are sorted by name, so equal rules give equal bytes. The first sixteen bytes have the
  * same layout in every version.
  *
  * @param announced the latest leader announcement, or null if there was none
  */
-public record RulesSnapshot(long term, long index, Rules rules, LeaderLogEntry.@Nullable Announced announced) {
+public record RulesSnapshot(long term, long index, Rules rules, LeaderLogEntry.@Nullable LeaderAnnouncement announced) {
     /** The highest version of the snapshot format that this freno can read. */
     public static final int VERSION = 4;
 
@@ -67,7 +67,7 @@ public record RulesSnapshot(long term, long index, Rules rules, LeaderLogEntry.@
                 .put(MAGIC)
                 .putInt(rules.exemptions().isEmpty() ? WITHOUT_EXEMPTIONS : VERSION)
                 .array();
-        byte[] content = BinaryFields.encode(out -> {
+        byte[] content = RaftFieldCodec.encode(out -> {
             out.write(magicAndVersion);
             out.writeInt(headerChecksum(magicAndVersion));
             out.writeLong(term);
@@ -93,7 +93,7 @@ public record RulesSnapshot(long term, long index, Rules rules, LeaderLogEntry.@
             switch (rule) {
                 case AppRule app -> {
                     out.writeUTF(app.app());
-                    BinaryFields.writeOptional(app.scope(), out);
+                    RaftFieldCodec.writeOptionalString(app.scope(), out);
                 }
                 case SkippedHost host -> out.writeUTF(host.host());
             }
@@ -101,7 +101,7 @@ public record RulesSnapshot(long term, long index, Rules rules, LeaderLogEntry.@
                 out.writeDouble(throttle.ratio());
             }
             out.writeLong(rule.expiry().epochMillis());
-            BinaryFields.writeOrigin(rule.origin(), out);
+            RaftFieldCodec.writeRuleOrigin(rule.origin(), out);
         }
     }
 
@@ -127,12 +127,12 @@ public record RulesSnapshot(long term, long index, Rules rules, LeaderLogEntry.@
                 || !Arrays.equals(digest(bytes, length), Arrays.copyOfRange(bytes, length, bytes.length))) {
             throw new UnreadableException("its checksum does not match its " + bytes.length + " bytes");
         }
-        return BinaryFields.decode("it has content", bytes, HEADER_LENGTH, length, in -> {
+        return RaftFieldCodec.decode("it has content", bytes, HEADER_LENGTH, length, in -> {
             long term = in.readLong();
             long index = in.readLong();
             Rules rules = readRules(version, in);
-            boolean announced = version > WITHOUT_ANNOUNCEMENT && BinaryFields.readPresenceBits(in, 1) != 0;
-            return new RulesSnapshot(term, index, rules, announced ? LeaderLogEntry.Announced.read(in) : null);
+            boolean announced = version > WITHOUT_ANNOUNCEMENT && RaftFieldCodec.readPresenceBits(in, 1) != 0;
+            return new RulesSnapshot(term, index, rules, announced ? LeaderLogEntry.LeaderAnnouncement.read(in) : null);
         });
     }
 
@@ -140,7 +140,7 @@ public record RulesSnapshot(long term, long index, Rules rules, LeaderLogEntry.@
         List<Rule> rules = new ArrayList<>(); // The reads below rely on Java evaluating arguments from left to right.
         for (int left = in.readInt(); left > 0; left--) {
             String app = in.readUTF();
-            RuleScope scope = RuleScope.parse(BinaryFields.readOptional(in));
+            RuleScope scope = RuleScope.parse(RaftFieldCodec.readOptionalString(in));
             rules.add(new Throttle(
                     app,
                     scope.store(),
@@ -155,15 +155,15 @@ public record RulesSnapshot(long term, long index, Rules rules, LeaderLogEntry.@
         for (int left = version > WITHOUT_EXEMPTIONS ? in.readInt() : 0; left > 0; left--) {
             rules.add(new Exemption(
                     in.readUTF(),
-                    BinaryFields.readOptional(in),
+                    RaftFieldCodec.readOptionalString(in),
                     new Expiry(in.readLong()),
-                    BinaryFields.readOrigin(in)));
+                    RaftFieldCodec.readRuleOrigin(in)));
         }
         return Rules.of(rules);
     }
 
     private static RuleOrigin readOrigin(int version, DataInputStream in) throws IOException {
-        return version <= WITHOUT_ORIGINS ? RuleOrigin.UNKNOWN : BinaryFields.readOrigin(in);
+        return version <= WITHOUT_ORIGINS ? RuleOrigin.UNKNOWN : RaftFieldCodec.readRuleOrigin(in);
     }
 
     private static int headerChecksum(byte[] magicAndVersion) {

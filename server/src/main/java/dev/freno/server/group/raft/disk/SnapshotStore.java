@@ -33,7 +33,7 @@ public record SnapshotStore(Path directory) {
         return RaftDataDirectory.writeAtomically(directory, fileName(snapshot), snapshot.encode());
     }
 
-    public Path fileOf(RulesSnapshot snapshot) {
+    public Path snapshotPath(RulesSnapshot snapshot) {
         return directory.resolve(fileName(snapshot));
     }
 
@@ -107,7 +107,7 @@ public record SnapshotStore(Path directory) {
         }
 
         if (!damaged.isEmpty()) {
-            deleteMatching("snapshot.*" + CORRUPT);
+            deleteMatchingFiles("snapshot.*" + CORRUPT);
             for (SnapshotFile candidate : damaged) {
                 Path aside = candidate.file().resolveSibling(candidate.file().getFileName() + CORRUPT);
                 LOG.warn("set the damaged snapshot aside as {}; the log makes up for it", aside);
@@ -116,7 +116,7 @@ public record SnapshotStore(Path directory) {
             RaftDataDirectory.fsync(directory);
         }
         log.deleteSegmentsBeforeGap();
-        deleteMatching("snapshot.*.tmp");
+        deleteMatchingFiles("snapshot.*.tmp");
         return found;
     }
 
@@ -129,7 +129,7 @@ public record SnapshotStore(Path directory) {
         return snapshot;
     }
 
-    private void deleteMatching(String glob) throws IOException {
+    private void deleteMatchingFiles(String glob) throws IOException {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, glob)) {
             for (Path file : files) {
                 Files.delete(file);

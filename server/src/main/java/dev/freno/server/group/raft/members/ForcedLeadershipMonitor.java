@@ -2,8 +2,8 @@ package dev.freno.server.group.raft.members;
 
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
-import dev.freno.server.group.GroupReport;
-import dev.freno.server.group.PeerState;
+import dev.freno.server.group.RaftGroupReport;
+import dev.freno.server.group.RaftPeerState;
 import dev.freno.server.group.raft.ratis.ConfiguredMembers;
 import dev.freno.server.group.raft.ratis.RaftNode;
 import dev.freno.server.group.raft.ratis.RaftPeerClient;
@@ -100,9 +100,9 @@ public final class ForcedLeadershipMonitor {
             return;
         }
         long begun = moments.now().nanos();
-        GroupReport report = peerClient.queryNodeStates(otherMembers());
+        RaftGroupReport report = peerClient.queryNodeStates(otherMembers());
         report.nodes().forEach((member, state) -> {
-            if (state instanceof PeerState.Member answer) {
+            if (state instanceof RaftPeerState.Member answer) {
                 recordContact(member.toString(), answer.isLeader());
             }
         });

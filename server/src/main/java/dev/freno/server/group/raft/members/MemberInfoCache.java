@@ -2,9 +2,9 @@ package dev.freno.server.group.raft.members;
 
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
-import dev.freno.server.group.GroupReport;
 import dev.freno.server.group.MemberStatus;
 import dev.freno.server.group.PeerInfo;
+import dev.freno.server.group.RaftGroupReport;
 import dev.freno.server.group.raft.disk.RuleCommandCodec;
 import dev.freno.server.group.raft.ratis.ConfiguredMembers;
 import dev.freno.server.group.raft.ratis.QuorumTracker;
@@ -114,7 +114,7 @@ public final class MemberInfoCache {
      * log format that it last reported; if it never reported one, it is ignored.
      */
     public @Nullable String findReasonToRefuseExemptions() {
-        Map<String, QuorumTracker.FollowerProgress> followers = quorum.progress();
+        Map<String, QuorumTracker.FollowerProgress> followers = quorum.replicationProgress();
         for (InstanceKey member : members()) {
             Integer formatVersion = formats.get(member);
             QuorumTracker.FollowerProgress follower = followers.get(member.toString());
@@ -143,8 +143,8 @@ public final class MemberInfoCache {
      * node otherwise only sees that there is no leader. Blocks while querying the other nodes.
      */
     public @Nullable Set<InstanceKey> findGroupWithoutThisNode() {
-        GroupReport.Leader leader =
-                node.leaderName() == null ? JoinLoop.findConfirmedLeader(configured, peerClient) : null;
+        RaftGroupReport.Leader leader =
+                node.leaderName() == null ? RaftJoinLoop.findConfirmedLeader(configured, peerClient) : null;
         return leader == null
                         || !leader.state().settled()
                         || leader.state().members().contains(configured.self())
@@ -163,7 +163,7 @@ public final class MemberInfoCache {
      * @param leader the name of the leader, or null if there is none
      */
     public List<MemberStatus> listMemberStatus(@Nullable String leader) {
-        Map<String, QuorumTracker.FollowerProgress> followers = quorum.progress();
+        Map<String, QuorumTracker.FollowerProgress> followers = quorum.replicationProgress();
         return members().stream()
                 .map(address -> {
                     String name = address.toString();

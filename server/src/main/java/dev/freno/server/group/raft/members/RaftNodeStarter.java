@@ -3,8 +3,8 @@ package dev.freno.server.group.raft.members;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.GroupSecret;
-import dev.freno.server.group.GroupReport;
 import dev.freno.server.group.GroupStartException;
+import dev.freno.server.group.RaftGroupReport;
 import dev.freno.server.group.raft.disk.RaftDataDirectory;
 import dev.freno.server.group.raft.disk.RaftDataReader;
 import dev.freno.server.group.raft.disk.StoredStateException;
@@ -36,7 +36,7 @@ public final class RaftNodeStarter implements AutoCloseable {
     private final RaftPeerClient peerClient;
     private final RaftNode node;
     private final TimeSource moments;
-    private volatile @Nullable JoinLoop admission;
+    private volatile @Nullable RaftJoinLoop admission;
 
     public RaftNodeStarter(
             ConfiguredMembers configured,
@@ -74,20 +74,20 @@ public final class RaftNodeStarter implements AutoCloseable {
             // of an interrupted catch-up, and refuse an outdated backup.
             SingleNodeMigration migration = new SingleNodeMigration(configured, directory, peerClient, moments);
             migration.adaptToConfiguration();
-            JoinLoop.deletePartialRaftData(configured, directory, peerClient);
+            RaftJoinLoop.deletePartialRaftData(configured, directory, peerClient);
             refuseOutdatedBackup();
 
-            boolean joins = directory.isJoining() || (!directory.hasGroupData() && !configured.isSingleNode());
+            boolean joins = directory.isNodeJoining() || (!directory.hasGroupData() && !configured.isSingleNode());
             node.start(
                     joins ? null : configured.toRaftGroup(), directory.storageDirectory(), machine, quorum, onMessage);
-            if (directory.isRenaming()) {
-                migration.endRenaming();
+            if (directory.isNodeRenameInProgress()) {
+                migration.finishNodeRename();
             }
             if (node.hasGroup()) {
                 checkStoredMembership(configured, node.members(), directory);
             }
             if (joins || migration.hasSingleNodeData()) {
-                admission = new JoinLoop(configured, directory, node, peerClient, migration);
+                admission = new RaftJoinLoop(configured, directory, node, peerClient, migration);
                 admission.start();
             }
         } catch (IOException | RuntimeException e) {
@@ -101,10 +101,10 @@ public final class RaftNodeStarter implements AutoCloseable {
      * the other members, which remember this node's commit index until they restart.
      */
     private void refuseOutdatedBackup() throws IOException {
-        if (configured.isSingleNode() || !directory.hasGroupData() || directory.isJoining()) {
+        if (configured.isSingleNode() || !directory.hasGroupData() || directory.isNodeJoining()) {
             return;
         }
-        long rememberedIndex = peerClient.highestRememberedCommit(configured.otherNodes());
+        long rememberedIndex = peerClient.highestCommitIndexSeenByPeers(configured.otherNodes());
         long stored = RaftDataReader.readLastIndex(directory.groupDirectory());
         if (rememberedIndex > stored) {
             throw StoredStateException.forDamagedData(
@@ -122,7 +122,7 @@ public final class RaftNodeStarter implements AutoCloseable {
      */
     private void refuseDataOfEarlierGroup() throws IOException {
         TermIndex stored = RaftDataReader.readSnapshotTermAndIndex(directory.groupDirectory());
-        GroupReport.Leader leader = JoinLoop.findConfirmedLeader(configured, peerClient);
+        RaftGroupReport.Leader leader = RaftJoinLoop.findConfirmedLeader(configured, peerClient);
         if (leader != null
                 && leader.state().members().contains(configured.self())
                 && (stored.getIndex() > leader.state().committed()
@@ -144,7 +144,7 @@ public final class RaftNodeStarter implements AutoCloseable {
     static void checkStoredMembership(
             ConfiguredMembers configured, Set<InstanceKey> stored, RaftDataDirectory directory)
             throws GroupStartException {
-        boolean isBeingAdded = directory.isJoining() && !stored.contains(configured.self());
+        boolean isBeingAdded = directory.isNodeJoining() && !stored.contains(configured.self());
         if (stored.isEmpty() || isBeingAdded || stored.equals(Set.copyOf(configured.all()))) {
             return;
         }

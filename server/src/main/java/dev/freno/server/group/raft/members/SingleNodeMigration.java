@@ -8,8 +8,8 @@ import dev.freno.core.rules.SkippedHost;
 import dev.freno.core.rules.Throttle;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
-import dev.freno.server.group.GroupReport;
-import dev.freno.server.group.PeerState;
+import dev.freno.server.group.RaftGroupReport;
+import dev.freno.server.group.RaftPeerState;
 import dev.freno.server.group.raft.disk.RaftDataDirectory;
 import dev.freno.server.group.raft.disk.RaftDataReader;
 import dev.freno.server.group.raft.disk.RuleCommandCodec;
@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>A node that stays alone starts a group under its new name, with the rules in its first snapshot. The snapshot
  *       is on disk before the node can become leader.
- *   <li>A node that gets peers enters their group like any empty node. Only {@link JoinPlanner} decides whether to
+ *   <li>A node that gets peers enters their group like any empty node. Only {@link RaftJoinPlanner} decides whether to
  *       bootstrap a group, so there are never two. Then {@link #copyRulesToGroup} copies the rules to the group.
  * </ul>
  *
@@ -52,19 +52,19 @@ record SingleNodeMigration(
 
     /** Adapts the stored raft data to the configured node name and peers, before the raft server opens it. */
     void adaptToConfiguration() throws IOException {
-        if (directory.isRenaming()) {
-            directory.undoRenaming(); // The previous process stopped while renaming the node.
+        if (directory.isNodeRenameInProgress()) {
+            directory.undoNodeRename(); // The previous process stopped while renaming the node.
         }
-        if (directory.isJoining()
+        if (directory.isNodeJoining()
                 && directory.hasGroupData()
                 && RaftDataReader.isEmpty(directory.groupDirectory())
                 && (configured.isSingleNode()
-                        || peerClient.queryNodeStates(configured.otherNodes()).areAllNodesEmpty())) {
+                        || peerClient.queryNodeStates(configured.otherNodes()).areAllNodesWithoutRaftData())) {
             // The raft group that this node was joining no longer exists. This node has acknowledged no log entries, so
             // its data can be deleted safely.
             directory.deleteGroupData();
         }
-        if (configured.isSingleNode() && directory.isJoining() && !directory.hasGroupData()) {
+        if (configured.isSingleNode() && directory.isNodeJoining() && !directory.hasGroupData()) {
             directory.markJoined();
         }
         if (configured.isSingleNode() && hasSingleNodeData() && !directory.hasGroupData()) {
@@ -73,7 +73,7 @@ record SingleNodeMigration(
         // Only the data of a single-node group needs migrating. Read the small membership file first, so that the log
         // of a multi-node group need not be read.
         if (!directory.hasGroupData()
-                || directory.isJoining()
+                || directory.isNodeJoining()
                 || RaftDataReader.readCommittedMembers(directory.groupDirectory())
                                 .size()
                         != 1) {
@@ -89,7 +89,7 @@ record SingleNodeMigration(
                 .size();
         if (configured.isSingleNode()) {
             LOG.info("{} was {} before, and keeps its {} rules", configured.ownName(), name, rules);
-            directory.beginRenaming();
+            directory.beginNodeRename();
         } else if (name.equals(configured.self())
                 ? isOtherGroupForming()
                 : !configured.all().contains(name)) {
@@ -107,7 +107,7 @@ record SingleNodeMigration(
      * Completes the change of a single node's raft address: waits until the new group has its rules and membership on
      * disk, then deletes the old data.
      */
-    void endRenaming() throws IOException {
+    void finishNodeRename() throws IOException {
         long deadline = moments.now().nanos() + ELECTION.toNanos();
         while (RaftDataReader.readCommittedMembers(directory.groupDirectory()).isEmpty()) {
             if (moments.now().nanos() >= deadline) {
@@ -115,7 +115,7 @@ record SingleNodeMigration(
             }
             LockSupport.parkNanos(POLL.toNanos());
         }
-        directory.endRenaming();
+        directory.finishNodeRename();
     }
 
     /**
@@ -123,7 +123,7 @@ record SingleNodeMigration(
      * keeps its single-node group, and the peers are added to that.
      */
     private boolean isOtherGroupForming() {
-        GroupReport report = peerClient.queryNodeStates(configured.otherNodes());
+        RaftGroupReport report = peerClient.queryNodeStates(configured.otherNodes());
         if (isElecting(report)) {
             LOG.info("the group elects a leader at present: waiting for that, {} s at most", ELECTION.toSeconds());
         }
@@ -132,12 +132,12 @@ record SingleNodeMigration(
             LockSupport.parkNanos(PAUSE.toNanos());
             report = peerClient.queryNodeStates(configured.otherNodes());
         }
-        GroupReport.Leader leader = report.findLeader();
+        RaftGroupReport.Leader leader = report.findLeader();
         return (leader != null && leader.state().members().size() > 1)
-                || report.nodes().containsValue(new PeerState.Empty(false));
+                || report.nodes().containsValue(new RaftPeerState.WithoutRaftData(false));
     }
 
-    private static boolean isElecting(GroupReport report) {
+    private static boolean isElecting(RaftGroupReport report) {
         return report.findLeader() == null && report.members().size() > 1;
     }
 
@@ -163,19 +163,19 @@ record SingleNodeMigration(
                     .rules();
             Rules activeGroupRules = activeRules(groupRules);
             List<Rule> missing = localRules.stream()
-                    .filter(rule ->
-                            !activeGroupRules.containsRule(rule) && (isActive(rule) || !groupRules.containsRule(rule)))
+                    .filter(rule -> !activeGroupRules.containsRule(rule)
+                            && (isRuleActive(rule) || !groupRules.containsRule(rule)))
                     .toList();
             peerClient.submitEntries(
                     leader,
                     missing.stream()
-                            .map(rule -> RuleCommandCodec.encode(toCommand(rule)))
+                            .map(rule -> RuleCommandCodec.encode(toRuleCommand(rule)))
                             .toList());
             LOG.info("{} has brought its rules into the group: {}", configured.ownName(), ruleKeys(missing));
             Set<Rule> inGroup = new HashSet<>(groupRules.allRules());
             inGroup.addAll(missing);
             List<Rule> dropped = localRules.stream()
-                    .filter(rule -> isActive(rule) && !inGroup.contains(rule))
+                    .filter(rule -> isRuleActive(rule) && !inGroup.contains(rule))
                     .toList();
             if (!dropped.isEmpty()) {
                 LOG.warn(
@@ -195,11 +195,11 @@ record SingleNodeMigration(
         return rules.withoutExpiredRules(moments.now().epochMillis());
     }
 
-    private boolean isActive(Rule rule) {
+    private boolean isRuleActive(Rule rule) {
         return rule.isActiveAt(moments.now().epochMillis());
     }
 
-    private static RuleCommand toCommand(Rule rule) {
+    private static RuleCommand toRuleCommand(Rule rule) {
         return switch (rule) {
             case Throttle t ->
                 new RuleCommand.ThrottleApp(

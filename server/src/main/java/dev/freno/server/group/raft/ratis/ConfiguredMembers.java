@@ -43,7 +43,7 @@ public record ConfiguredMembers(InstanceKey self, List<InstanceKey> all, Instanc
             }
             Set<InstanceKey> all = new TreeSet<>(nodes);
             all.add(self);
-            boolean isLocal = settings.listensOnLoopbackOnly() && !GroupSettings.isLoopback(self.host());
+            boolean isLocal = settings.listensOnLoopbackOnly() && !GroupSettings.isLoopbackAddress(self.host());
             return new ConfiguredMembers(
                     self, List.copyOf(all), isLocal ? new InstanceKey("127.0.0.1", self.port()) : self);
         } catch (IllegalArgumentException e) {
@@ -78,7 +78,7 @@ public record ConfiguredMembers(InstanceKey self, List<InstanceKey> all, Instanc
     }
 
     /** Returns a raft group without members, with which a node starts while it waits to be added. */
-    public static RaftGroup emptyGroup() {
+    public static RaftGroup raftGroupWithoutMembers() {
         return RaftGroup.valueOf(GROUP);
     }
 

@@ -27,7 +27,7 @@ final class LostAckResender {
     }
 
     /** Handles a follower's AppendEntries reply, and resends the last entry if its acknowledgement is overdue. */
-    synchronized void onReply(LogAppender appender, AppendEntriesReplyProto answer) {
+    synchronized void onAppendEntriesReply(LogAppender appender, AppendEntriesReplyProto answer) {
         FollowerInfo follower = appender.getFollower();
         long next = follower.getNextIndex();
         boolean isAwaited = answer.getResult() == AppendResult.SUCCESS

@@ -39,7 +39,7 @@ public final class PeerReconnector {
             // members.
             return;
         }
-        Map<String, QuorumTracker.FollowerProgress> followers = quorum.progress();
+        Map<String, QuorumTracker.FollowerProgress> followers = quorum.replicationProgress();
         for (InstanceKey member : node.members()) {
             String name = member.toString();
             QuorumTracker.FollowerProgress follower = followers.get(name);

@@ -55,13 +55,13 @@ public final class QuorumTracker {
      */
     public interface Listener {
         /** Called when this leader starts replicating to a node, which may become a voter. */
-        void followerJoined();
+        void onFollowerJoined();
 
         /**
          * Called when a majority of the raft members has confirmed this leader. The confirmation proves that no other
          * leader had been elected by {@code sinceNanos}.
          */
-        void majorityConfirmed(long sinceNanos);
+        void onMajorityConfirmed(long sinceNanos);
     }
 
     /**
@@ -96,7 +96,7 @@ public final class QuorumTracker {
             this.term = term;
         }
 
-        FollowerProgress progress() {
+        FollowerProgress replicationProgress() {
             FollowerInfo follower = appender.getFollower();
             long committed = appender.getServer().getRaftLog().getLastCommittedIndex();
             long matchIndex = follower.getMatchIndex();
@@ -118,7 +118,7 @@ public final class QuorumTracker {
             Follower before = followers.put(appender.getFollowerId(), follower);
             follower.reportedUnreachable = before != null && before.term == term && before.reportedUnreachable;
         }
-        events.followerJoined();
+        events.onFollowerJoined();
     }
 
     /** Returns whether this node replicates its log to any other node, including one that is not yet a voter. */
@@ -159,17 +159,17 @@ public final class QuorumTracker {
     }
 
     /** Returns the replication progress of each follower, by follower name. */
-    public synchronized Map<String, FollowerProgress> progress() {
+    public synchronized Map<String, FollowerProgress> replicationProgress() {
         return activeFollowers().stream()
                 .collect(Collectors.toMap(
-                        follower -> follower.appender.getFollowerId().toString(), Follower::progress));
+                        follower -> follower.appender.getFollowerId().toString(), Follower::replicationProgress));
     }
 
     /** Returns the followers that became unreachable (false) or reachable (true) since the previous call, by name. */
     public synchronized Map<String, Boolean> takeReachabilityChanges() {
         Map<String, Boolean> changes = new TreeMap<>();
         for (Follower follower : activeFollowers()) {
-            boolean answers = follower.progress().isReachable();
+            boolean answers = follower.replicationProgress().isReachable();
             if (answers == follower.reportedUnreachable) {
                 follower.reportedUnreachable = !answers;
                 changes.put(follower.appender.getFollowerId().toString(), answers);
@@ -203,7 +203,7 @@ public final class QuorumTracker {
     }
 
     /** Records a follower's AppendEntries reply, and reports up to which time a majority has confirmed this leader. */
-    void onReply(LogAppender appender, AppendEntriesReplyProto answer) {
+    void onAppendEntriesReply(LogAppender appender, AppendEntriesReplyProto answer) {
         long since;
         synchronized (this) {
             Follower follower = followers.get(appender.getFollowerId());
@@ -230,7 +230,7 @@ public final class QuorumTracker {
             }
         }
         if (since != LeaderLease.DISTANT_PAST) {
-            events.majorityConfirmed(since);
+            events.onMajorityConfirmed(since);
         }
     }
 

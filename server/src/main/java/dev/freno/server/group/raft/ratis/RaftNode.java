@@ -142,7 +142,7 @@ public final class RaftNode implements AutoCloseable {
                         .workerEventLoopGroup(loop);
             }
         });
-        RaftRpc.installFactory(parameters, quorum, moments);
+        RaftRpc.installGrpcFactory(parameters, quorum, moments);
         return RaftServer.newBuilder()
                 .setServerId(members.peerId())
                 .setGroup(group)
@@ -157,7 +157,7 @@ public final class RaftNode implements AutoCloseable {
         return Objects.requireNonNull(server, "not started");
     }
 
-    private RaftServer.Division division() {
+    private RaftServer.Division ratisDivision() {
         try {
             return server().getDivision(ConfiguredMembers.GROUP);
         } catch (IOException closed) {
@@ -168,7 +168,7 @@ public final class RaftNode implements AutoCloseable {
     /** Returns the index of the last log entry flushed to disk, or {@link RaftLog#INVALID_LOG_INDEX} if unknown. */
     private long lastFlushedIndex() {
         try {
-            return division().getRaftLog().getFlushIndex();
+            return ratisDivision().getRaftLog().getFlushIndex();
         } catch (UncheckedIOException noPart) {
             return RaftLog.INVALID_LOG_INDEX;
         }
@@ -185,7 +185,7 @@ public final class RaftNode implements AutoCloseable {
         if (!reply.isSuccess()) {
             throw new IOException("cannot make this node's part of the group: " + reply.getException());
         }
-        info = division().getInfo();
+        info = ratisDivision().getInfo();
     }
 
     /** Returns whether this node's server runs the raft group, as a voter or not. */
@@ -199,7 +199,7 @@ public final class RaftNode implements AutoCloseable {
         if (divisionInfo == null || divisionInfo.getLifeCycleState() != LifeCycle.State.RUNNING) {
             return false;
         }
-        RaftConfiguration membership = division().getRaftConf();
+        RaftConfiguration membership = ratisDivision().getRaftConf();
         return membership.getPreviousPeers().isEmpty() && membership.getPeer(members.peerId()) != null;
     }
 
@@ -207,7 +207,7 @@ public final class RaftNode implements AutoCloseable {
     public Set<InstanceKey> members() {
         return !hasGroup()
                 ? Set.of()
-                : division().getRaftConf().getAllPeers().stream()
+                : ratisDivision().getRaftConf().getAllPeers().stream()
                         .map(peer -> InstanceKey.parse(peer.getAddress(), ConfiguredMembers.DEFAULT_PORT))
                         .collect(Collectors.toCollection(TreeSet::new));
     }

@@ -1,9 +1,9 @@
 package dev.freno.server.group.raft.ratis;
 
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.group.GroupReport;
 import dev.freno.server.group.PeerInfo;
-import dev.freno.server.group.PeerState;
+import dev.freno.server.group.RaftGroupReport;
+import dev.freno.server.group.RaftPeerState;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -118,7 +118,7 @@ public final class RaftPeerClient {
     private RaftPeerClient(ConfiguredMembers configured, Parameters security, Duration queryTimeout) {
         this.configured = configured;
         this.security = security;
-        RaftRpc.installFactory(security);
+        RaftRpc.installGrpcFactory(security);
         this.queryTimeout = queryTimeout;
     }
 
@@ -128,11 +128,11 @@ public final class RaftPeerClient {
     }
 
     /** Queries the raft state of the given nodes, and then of any further members and leaders that they report. */
-    public GroupReport queryNodeStates(Collection<InstanceKey> first) {
-        Map<InstanceKey, PeerState> nodes = queryInParallel(first, this::queryLocalState);
+    public RaftGroupReport queryNodeStates(Collection<InstanceKey> first) {
+        Map<InstanceKey, RaftPeerState> nodes = queryInParallel(first, this::queryLocalState);
         Set<InstanceKey> named = new TreeSet<>();
-        for (PeerState state : nodes.values()) {
-            if (state instanceof PeerState.Member member) {
+        for (RaftPeerState state : nodes.values()) {
+            if (state instanceof RaftPeerState.Member member) {
                 named.addAll(member.members());
                 if (member.leader() != null) {
                     named.add(member.leader());
@@ -141,7 +141,7 @@ public final class RaftPeerClient {
         }
         named.removeAll(nodes.keySet());
         nodes.putAll(queryInParallel(named, this::queryLocalState));
-        return new GroupReport(List.copyOf(first), nodes, null);
+        return new RaftGroupReport(List.copyOf(first), nodes, null);
     }
 
     /** Queries all nodes in parallel. Takes at most the query timeout, plus half a second for connecting. */
@@ -162,14 +162,14 @@ public final class RaftPeerClient {
      * this node's log ends before that index, its data is an outdated backup. Members lose this information when they
      * restart.
      */
-    public long highestRememberedCommit(Collection<InstanceKey> others) {
-        return queryInParallel(others, this::queryRememberedCommit).values().stream()
+    public long highestCommitIndexSeenByPeers(Collection<InstanceKey> others) {
+        return queryInParallel(others, this::queryCommitIndexSeenByPeer).values().stream()
                 .mapToLong(Long::longValue)
                 .max()
                 .orElse(-1);
     }
 
-    private long queryRememberedCommit(InstanceKey other) {
+    private long queryCommitIndexSeenByPeer(InstanceKey other) {
         try {
             testConnection(other);
             ByteString self = configured.peerId().toByteString();
@@ -193,14 +193,14 @@ public final class RaftPeerClient {
         }
     }
 
-    public PeerState queryLocalState(InstanceKey address) {
+    public RaftPeerState queryLocalState(InstanceKey address) {
         Duration deadline = CONNECT_TIMEOUT;
         try {
             testConnection(address);
             deadline = queryTimeout;
             return callWithNewClient(address, queryTimeout, client -> readPeerState(client, address));
         } catch (IOException | RuntimeException e) { // Failed gRPC calls throw unchecked exceptions.
-            return new PeerState.Unreachable(describeFailure(e, deadline));
+            return new RaftPeerState.Unreachable(describeFailure(e, deadline));
         }
     }
 
@@ -241,20 +241,20 @@ public final class RaftPeerClient {
                 : message.lines().findFirst().orElse("");
     }
 
-    private static PeerState readPeerState(RaftClient client, InstanceKey address) throws IOException {
+    private static RaftPeerState readPeerState(RaftClient client, InstanceKey address) throws IOException {
         var groups = client.getGroupManagementApi(ConfiguredMembers.peerId(address));
         List<?> ids = groups.list().getGroupIds();
         if (ids.isEmpty()) {
-            return new PeerState.Empty(false);
+            return new RaftPeerState.WithoutRaftData(false);
         }
         if (!ids.contains(ConfiguredMembers.GROUP)) {
-            return new PeerState.Unreachable("it belongs to another raft group");
+            return new RaftPeerState.Unreachable("it belongs to another raft group");
         }
         GroupInfoReply info = groups.info(ConfiguredMembers.GROUP);
         LogInfoProto log = info.getLogInfoProto();
         RaftConfigurationProto conf = info.getConf().orElse(RaftConfigurationProto.getDefaultInstance());
         if (!log.hasLastEntry() && !log.hasLastSnapshot()) {
-            return new PeerState.Empty(conf.getPeersCount() == 0);
+            return new RaftPeerState.WithoutRaftData(conf.getPeersCount() == 0);
         }
         RoleInfoProto role = info.getRoleInfoProto();
         long logged =
@@ -262,7 +262,7 @@ public final class RaftPeerClient {
         RaftPeerProto leader = role.getRole() == RaftPeerRole.LEADER
                 ? role.getSelf()
                 : role.getFollowerInfo().getLeaderInfo().getId();
-        return new PeerState.Member(
+        return new RaftPeerState.Member(
                 role.getRole().name().toLowerCase(Locale.ROOT),
                 Math.max(logged, role.getLeaderInfo().getTerm()),
                 log.getCommitted().getIndex(),
@@ -293,7 +293,9 @@ public final class RaftPeerClient {
                         to.stream().map(ConfiguredMembers::toRaftPeer).toList())
                 .build();
         var _ = callWithNewClient(
-                leader, CHANGE_TIMEOUT, client -> requireContent(client.admin().setConfiguration(change)));
+                leader,
+                CHANGE_TIMEOUT,
+                client -> requireReplyContent(client.admin().setConfiguration(change)));
     }
 
     /** Sends log entries to the leader one at a time. After a failure, some of the entries may have been applied. */
@@ -301,7 +303,7 @@ public final class RaftPeerClient {
         callWithNewClient(leader, CHANGE_TIMEOUT, client -> {
             for (byte[] entry : entries) {
                 Message message = Message.valueOf(ByteString.copyFrom(entry));
-                String refusal = requireContent(client.io().send(message)).toStringUtf8();
+                String refusal = requireReplyContent(client.io().send(message)).toStringUtf8();
                 if (!refusal.isEmpty()) {
                     throw new IOException(refusal);
                 }
@@ -316,7 +318,7 @@ public final class RaftPeerClient {
         return callWithNewClient(
                 node,
                 LINEARIZABLE_TIMEOUT,
-                client -> requireContent(client.io().sendReadOnly(question, ConfiguredMembers.peerId(node))));
+                client -> requireReplyContent(client.io().sendReadOnly(question, ConfiguredMembers.peerId(node))));
     }
 
     /** Queries a node's local state, without involving the leader or a majority. */
@@ -326,8 +328,8 @@ public final class RaftPeerClient {
         return callWithNewClient(
                         node,
                         STATE_TIMEOUT,
-                        client ->
-                                requireContent(client.io().sendStaleRead(question, 0, ConfiguredMembers.peerId(node))))
+                        client -> requireReplyContent(
+                                client.io().sendStaleRead(question, 0, ConfiguredMembers.peerId(node))))
                 .toStringUtf8();
     }
 
@@ -355,7 +357,7 @@ public final class RaftPeerClient {
         }
     }
 
-    private static ByteString requireContent(RaftClientReply reply) throws IOException {
+    private static ByteString requireReplyContent(RaftClientReply reply) throws IOException {
         if (!reply.isSuccess()) {
             throw new IOException(String.valueOf(reply.getException()));
         }

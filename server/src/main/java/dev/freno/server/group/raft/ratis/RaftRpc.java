@@ -25,7 +25,7 @@ final class RaftRpc implements RpcType {
     RaftRpc() {}
 
     /** Adds a shared gRPC factory for clients to the Ratis parameters, unless they already have one. */
-    static void installFactory(Parameters parameters) {
+    static void installGrpcFactory(Parameters parameters) {
         if (parameters.get(FACTORY, GrpcFactory.class) == null) {
             parameters.put(FACTORY, new GrpcFactory(parameters), GrpcFactory.class);
         }
@@ -35,7 +35,7 @@ final class RaftRpc implements RpcType {
      * Adds the gRPC factory for this node's raft server to the Ratis parameters. The factory reports the followers'
      * replies for the leader lease. Set all other parameters first.
      */
-    static void installFactory(Parameters parameters, QuorumTracker quorum, TimeSource moments) {
+    static void installGrpcFactory(Parameters parameters, QuorumTracker quorum, TimeSource moments) {
         parameters.put(FACTORY, new ServerFactory(parameters, quorum, moments), GrpcFactory.class);
     }
 
@@ -83,8 +83,8 @@ final class RaftRpc implements RpcType {
                 if (method.getName().equals("onAppendEntriesReply")) {
                     LogAppender appender = (LogAppender) arguments[0];
                     AppendEntriesReplyProto answer = (AppendEntriesReplyProto) arguments[1];
-                    quorum.onReply(appender, answer);
-                    lost.onReply(appender, answer);
+                    quorum.onAppendEntriesReply(appender, answer);
+                    lost.onAppendEntriesReply(appender, answer);
                 }
                 return result;
             });

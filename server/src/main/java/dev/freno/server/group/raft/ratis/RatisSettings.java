@@ -94,7 +94,7 @@ public final class RatisSettings {
      */
     static boolean mustListenOnAllAddresses(ConfiguredMembers members, Predicate<InstanceKey> isLoopback) {
         return isLoopback.test(members.listen())
-                && !GroupSettings.isLoopback(members.listen().host())
+                && !GroupSettings.isLoopbackAddress(members.listen().host())
                 && (members.isSingleNode() || !members.otherNodes().stream().allMatch(isLoopback));
     }
 

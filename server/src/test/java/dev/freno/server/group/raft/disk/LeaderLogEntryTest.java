@@ -13,9 +13,9 @@ import org.junit.jupiter.api.Test;
 
 final class LeaderLogEntryTest {
     private static final Map<String, LeaderLogEntry> GOLDEN = Map.of(
-            "announced", new LeaderLogEntry.Announced("n2.example:10008", new InstanceKey("n2.example", 9777)),
-            "announced-without-http", new LeaderLogEntry.Announced("n2.example:10008", null),
-            "released", new LeaderLogEntry.Released("n2.example:10008"));
+            "announced", new LeaderLogEntry.LeaderAnnouncement("n2.example:10008", new InstanceKey("n2.example", 9777)),
+            "announced-without-http", new LeaderLogEntry.LeaderAnnouncement("n2.example:10008", null),
+            "released", new LeaderLogEntry.LeaseRelease("n2.example:10008"));
 
     @Test
     void encode_whenEachKind_givesTheBytesOfVersionTwo() {

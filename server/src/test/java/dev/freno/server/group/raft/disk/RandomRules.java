@@ -41,7 +41,7 @@ final class RandomRules {
     static Rules rules(Random random, int commands) {
         Rules rules = Rules.NONE;
         for (int i = 0; i < commands; i++) {
-            rules = rules.apply(command(random)).rules();
+            rules = rules.applyCommand(command(random)).rules();
         }
         return rules;
     }

@@ -110,10 +110,10 @@ final class RuleCommandCodecTest {
                 .mapToObj(app -> new Throttle("app" + app, "main1", 1, Expiry.NEVER, RuleOrigin.UNKNOWN))
                 .toList());
 
-        assertThat(RuleCommandCodec.apply(full, GoldenBytes.read("raft/command-v1-throttle-all-parts"))
+        assertThat(RuleCommandCodec.decodeAndApply(full, GoldenBytes.read("raft/command-v1-throttle-all-parts"))
                         .refusal())
                 .isNull();
-        assertThat(RuleCommandCodec.apply(full, GoldenBytes.read("raft/command-v2-throttle-all-parts"))
+        assertThat(RuleCommandCodec.decodeAndApply(full, GoldenBytes.read("raft/command-v2-throttle-all-parts"))
                         .refusal())
                 .contains("places are for those that stop an app wholly");
     }

@@ -32,7 +32,7 @@ public final class RulesSnapshotTest {
                     new Throttle("größe", null, 0, new Expiry(1_700_000_000_000L), ORIGIN),
                     new SkippedHost("10.0.0.7:3306", new Expiry(1_700_000_060_000L), ORIGIN),
                     new SkippedHost("db-7.example", Expiry.NEVER, RuleOrigin.ofTime(0)))),
-            new LeaderLogEntry.Announced("n2.example:10008", new InstanceKey("n2.example", 9777)));
+            new LeaderLogEntry.LeaderAnnouncement("n2.example:10008", new InstanceKey("n2.example", 9777)));
 
     @Test
     void encode_givesTheBytesOfVersionThree() {

@@ -34,7 +34,7 @@ final class LostAckResenderTest {
 
     private void answersFor(long nanos, AppendResult result) {
         for (long end = now + nanos; now <= end; now += nanos / 10) {
-            lost.onReply(appender, ScriptedFollowers.appendEntriesReply(0, result, 1));
+            lost.onAppendEntriesReply(appender, ScriptedFollowers.appendEntriesReply(0, result, 1));
         }
     }
 

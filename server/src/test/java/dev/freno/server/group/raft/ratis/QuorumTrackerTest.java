@@ -19,12 +19,12 @@ final class QuorumTrackerTest {
     private final List<String> heard = new ArrayList<>();
     private final QuorumTracker quorum = new QuorumTracker(new QuorumTracker.Listener() {
         @Override
-        public void followerJoined() {
+        public void onFollowerJoined() {
             heard.add("joined");
         }
 
         @Override
-        public void majorityConfirmed(long sinceNanos) {
+        public void onMajorityConfirmed(long sinceNanos) {
             heard.add("since " + sinceNanos);
         }
     });
@@ -38,7 +38,7 @@ final class QuorumTrackerTest {
     }
 
     private void answer(LogAppender sender, long number) {
-        quorum.onReply(sender, ScriptedFollowers.appendEntriesReply(number, AppendResult.SUCCESS, TERM));
+        quorum.onAppendEntriesReply(sender, ScriptedFollowers.appendEntriesReply(number, AppendResult.SUCCESS, TERM));
     }
 
     @Test
@@ -91,9 +91,9 @@ final class QuorumTrackerTest {
         quorum.requestLeaseRenewal(100);
         long number = followers.send(a);
 
-        quorum.onReply(a, ScriptedFollowers.appendEntriesReply(number, AppendResult.NOT_LEADER, TERM));
-        quorum.onReply(a, ScriptedFollowers.appendEntriesReply(number, AppendResult.INCONSISTENCY, TERM));
-        quorum.onReply(a, ScriptedFollowers.appendEntriesReply(number, AppendResult.SUCCESS, TERM + 1));
+        quorum.onAppendEntriesReply(a, ScriptedFollowers.appendEntriesReply(number, AppendResult.NOT_LEADER, TERM));
+        quorum.onAppendEntriesReply(a, ScriptedFollowers.appendEntriesReply(number, AppendResult.INCONSISTENCY, TERM));
+        quorum.onAppendEntriesReply(a, ScriptedFollowers.appendEntriesReply(number, AppendResult.SUCCESS, TERM + 1));
 
         assertThat(heard).isEmpty();
     }

@@ -1,0 +1,85 @@
+package dev.freno.cli.change;
+
+import dev.freno.client.change.ChangeJob;
+import dev.freno.client.change.MatchingRowCounter;
+import java.sql.SQLException;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts the rows that match a job's condition on a second connection, while the job runs. The count is repeated after
+ * 10, 20, 40 … minutes, since the application may add rows. If a count fails, the job continues, and its progress is
+ * estimated from the rows read.
+ *
+ * <p>Not thread-safe: only the job's thread may call this class.
+ */
+final class BackgroundRowCounter implements AutoCloseable {
+    /** How long a job pauses after its first chunk for the row count, so that the user sees the number early. */
+    private static final Duration COUNT_WAIT = Duration.ofMillis(500);
+
+    private static final Duration FIRST_INTERVAL = Duration.ofMinutes(10);
+
+    private final ChangeJob job;
+    private final ProgressPrinter view;
+    private final StatementCanceller canceller;
+    private Duration interval = FIRST_INTERVAL;
+    private long startedNanos;
+    private @Nullable Thread thread;
+    private volatile boolean isClosed;
+
+    BackgroundRowCounter(ChangeJob job, ProgressPrinter view, StatementCanceller canceller) {
+        this.job = job;
+        this.view = view;
+        this.canceller = canceller;
+    }
+
+    /** Starts counting the matching rows in the background. Call it only between two chunks of the job. */
+    void start() {
+        startedNanos = System.nanoTime();
+        long changedBefore = view.changedRows();
+        try {
+            MatchingRowCounter count = job.startRowCount();
+            if (count != null) {
+                thread =
+                        Thread.ofPlatform().daemon().name("freno-count").start(() -> reportCount(count, changedBefore));
+            }
+        } catch (SQLException uncounted) {
+            thread = null;
+        }
+    }
+
+    private void reportCount(MatchingRowCounter count, long changedBefore) {
+        try {
+            long rows = count.countRows();
+            if (!isClosed) {
+                view.onRowsCounted(rows, changedBefore, "");
+            }
+        } catch (SQLException uncounted) {
+            // A failed count is not an error: progress is then estimated from the rows read.
+        }
+    }
+
+    /**
+     * Blocks until the number of matching rows is printed, but no longer than {@link #COUNT_WAIT} after counting began.
+     */
+    void awaitCountBriefly() throws InterruptedException {
+        if (thread != null) {
+            thread.join(COUNT_WAIT.minusNanos(System.nanoTime() - startedNanos));
+        }
+    }
+
+    /** Counts the matching rows again if the interval has passed. Call it only between two chunks of the job. */
+    void recountIfDue() {
+        if (thread != null && !thread.isAlive() && System.nanoTime() - startedNanos > interval.toNanos()) {
+            interval = interval.multipliedBy(2);
+            start();
+        }
+    }
+
+    /** Cancels the row count on the database server if that query is still running. */
+    @Override
+    public void close() {
+        isClosed = true;
+        canceller.cancelCountQueries();
+    }
+}

@@ -1,0 +1,75 @@
+package dev.freno.cli.node;
+
+import dev.freno.core.reading.HostReading;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.MetricReading.Failure;
+import dev.freno.server.EmbeddedNode;
+import dev.freno.server.config.StoreConfig;
+import dev.freno.server.http.check.RefusalAdvice;
+import dev.freno.server.stores.report.StoreReport;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** {@code freno config check --connect}: tests the login to all database servers with a temporary in-process node. */
+final class DatabaseConnectionCheck {
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+    private DatabaseConnectionCheck() {}
+
+    /** Prints each server whose probe fails, with the reason and a remedy. Returns true if all probes succeed. */
+    static boolean run(List<StoreConfig> stores, PrintWriter out) throws InterruptedException {
+        try (EmbeddedNode node = EmbeddedNode.start(stores, event -> {})) {
+            long endNanos = System.nanoTime() + TIMEOUT.toNanos();
+            while (System.nanoTime() < endNanos
+                    && !stores.stream()
+                            .allMatch(store -> haveAllHostsReported(
+                                    node.storeReport(store.spec().key())))) {
+                Thread.sleep(POLL_INTERVAL.toMillis());
+            }
+            boolean isFine = true;
+            for (StoreConfig store : stores) {
+                isFine &= printProbeResults(node.storeReport(store.spec().key()), out);
+            }
+            return isFine;
+        }
+    }
+
+    /** Whether all servers of the store have returned a metric value. A server without one may only be slow. */
+    private static boolean haveAllHostsReported(StoreReport store) {
+        return store.inventory().hosts() > 0
+                && store.hosts().stream()
+                        .flatMap(List::stream)
+                        .allMatch(host -> host.reading() instanceof MetricReading.Value);
+    }
+
+    private static boolean printProbeResults(StoreReport store, PrintWriter out) {
+        String name = store.state().spec().key().toString();
+        Map<String, String> failures = new TreeMap<>();
+        for (HostReading host : store.hosts().stream().flatMap(List::stream).toList()) {
+            if (host.reading() instanceof Failure failure) {
+                RefusalAdvice advice =
+                        failure.cause() == null ? RefusalAdvice.of(failure.kind()) : RefusalAdvice.of(failure.cause());
+                failures.putIfAbsent(
+                        host.host().toString(),
+                        failure.kind().description() + " (" + failure.detail() + "). " + advice.remedyAsPlainText());
+            }
+        }
+        int hosts = store.inventory().hosts();
+        if (hosts == 0) {
+            out.println("error: " + name + " has no servers"
+                    + (store.inventory().isFailing() ? ": " + store.inventory().failure() : ""));
+        }
+        failures.forEach((host, why) -> out.println("error: " + name + ": " + host + ": " + why));
+        if (hosts > 0 && failures.isEmpty()) {
+            out.println(name + ": " + hosts + (hosts == 1 ? " server answers" : " servers answer"));
+        }
+        if (store.unlistedStandbysWarning() != null) {
+            out.println("warning: " + name + ": " + store.unlistedStandbysWarning());
+        }
+        return hosts > 0 && failures.isEmpty();
+    }
+}

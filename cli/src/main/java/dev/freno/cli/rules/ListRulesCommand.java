@@ -1,0 +1,69 @@
+package dev.freno.cli.rules;
+
+import dev.freno.cli.request.NodeCommand.SingleRequestCommand;
+import dev.freno.cli.request.NodeRequest;
+import dev.freno.cli.terminal.DisplayFormat;
+import dev.freno.cli.terminal.Table;
+import dev.freno.server.net.JsonFields;
+import dev.freno.server.responses.RulesResponse;
+import dev.freno.server.responses.RulesResponse.RuleEntry;
+import java.io.PrintWriter;
+import picocli.CommandLine.Command;
+
+/** {@code freno throttled}: lists the throttles, skipped hosts and exemptions that are in force. */
+@Command(description = {"List throttled apps, exempt apps and skipped hosts.", "It shows who set each rule, and why."})
+public final class ListRulesCommand extends SingleRequestCommand {
+    @Override
+    protected NodeRequest buildRequest() {
+        return new NodeRequest("/rules");
+    }
+
+    @Override
+    protected void printAnswer(JsonFields answer, PrintWriter out) {
+        RulesResponse rules = RulesResponse.fromJson(answer);
+        Table apps = new Table("APP", "STORE", "REFUSED", "UNTIL", "BY", "REASON");
+        for (RuleEntry rule : rules.throttles()) {
+            Double ratio = rule.ratio();
+            String refused = ratio == null ? "" : DisplayFormat.formatPercent(ratio);
+            apps.addRow(
+                    rule.name(),
+                    storeOf(rule),
+                    refused,
+                    formatExpiry(rule),
+                    authorOf(rule),
+                    DisplayFormat.nullToEmpty(rule.reason()));
+        }
+        apps.print(out, "No app is throttled.");
+        out.println();
+        Table hosts = new Table("SKIPPED HOST", "UNTIL", "BY", "REASON");
+        rules.skippedHosts()
+                .forEach(rule -> hosts.addRow(
+                        rule.name(), formatExpiry(rule), authorOf(rule), DisplayFormat.nullToEmpty(rule.reason())));
+        hosts.print(out, "No host is skipped.");
+        out.println();
+        Table exempt = new Table("EXEMPT APP", "STORE", "UNTIL", "BY", "REASON");
+        rules.exemptions()
+                .forEach(rule -> exempt.addRow(
+                        rule.name(),
+                        storeOf(rule),
+                        formatExpiry(rule),
+                        authorOf(rule),
+                        DisplayFormat.nullToEmpty(rule.reason())));
+        exempt.print(out, "No app is exempt.");
+    }
+
+    private static String formatExpiry(RuleEntry rule) {
+        String end = rule.expireAt();
+        return end.isEmpty() || end.equals(RulesResponse.NEVER_EXPIRES)
+                ? "no end"
+                : DisplayFormat.localTime(DisplayFormat.parseEpochMillis(end));
+    }
+
+    private static String authorOf(RuleEntry rule) {
+        return rule.by() == null ? DisplayFormat.nullToEmpty(rule.from()) : rule.by();
+    }
+
+    private static String storeOf(RuleEntry rule) {
+        return rule.store() == null ? "all" : rule.store();
+    }
+}

@@ -1,0 +1,29 @@
+package dev.freno.cli.watch;
+
+import dev.freno.core.store.InstanceKey;
+import java.time.Duration;
+import java.util.List;
+
+/** The flags that choose which replicas of a database are watched, and how much lag they may have. */
+public interface ReplicaWatchOptions {
+    /** The highest replication lag at which writes are still allowed. */
+    Duration maxLag();
+
+    /** The replicas that {@code --replica} names. If there are none, freno finds the replicas itself. */
+    List<InstanceKey> replicas();
+
+    /** Whether {@code --ignore-replicas} is set, so that no replica is watched. */
+    boolean ignoresReplicas();
+
+    /** The names of the replicas and replication slots for which jobs do not wait, such as {@code slot.cdc}. */
+    List<String> ignored();
+
+    default double maxLagSeconds() {
+        return maxLag().toMillis() / 1e3;
+    }
+
+    /** Whether {@code --ignore} names this server, with or without its port. */
+    default boolean ignoresServer(InstanceKey server) {
+        return Replicas.isServerInList(server, ignored());
+    }
+}

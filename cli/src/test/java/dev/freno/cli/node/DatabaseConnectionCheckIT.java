@@ -1,0 +1,41 @@
+package dev.freno.cli.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.SharedTestCluster;
+import dev.freno.server.Features;
+import dev.freno.server.config.ConfigLoader;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** A configuration with a wrong password was "fine", and nobody knew before jobs waited. */
+class DatabaseConnectionCheckIT {
+    private static String store(MariaDbCluster lab, String name, String password, String host) {
+        return """
+                "%s": {"User": "%s", "Password": "%s", "StaticHostsSettings": {"Hosts": ["%s"]}}""".formatted(name, lab.probeUser().name(), password, host);
+    }
+
+    @Test
+    void run_namesEachServerThatDoesNotAnswer_andWhatToDo() throws InterruptedException {
+        MariaDbCluster lab = SharedTestCluster.reset();
+        String replica = lab.replica(0).address();
+        String stores = "{\"MySQL\": {\"ThrottleThreshold\": 60, \"Clusters\": {"
+                + store(lab, "fine", lab.probeUser().password(), replica) + ","
+                + store(lab, "closed", "another", replica) + ","
+                + store(lab, "misspelt", "", "no-such-name.invalid") + "}}}";
+        StringWriter out = new StringWriter();
+        boolean isFine = DatabaseConnectionCheck.run(
+                ConfigLoader.parseStores(stores, Map.of(), Features.PLUGINS), new PrintWriter(out, true));
+        assertThat(isFine).isFalse();
+        assertThat(out.toString().lines())
+                .hasSize(3)
+                .anyMatch("mysql/fine: 1 server answers"::equals)
+                .anyMatch(line -> line.startsWith("error: mysql/closed: " + replica + ": access denied")
+                        && line.contains("Correct 'User' and 'Password'"))
+                .anyMatch(line -> line.startsWith("error: mysql/misspelt: no-such-name.invalid:3306")
+                        && line.contains("unknown name"));
+    }
+}

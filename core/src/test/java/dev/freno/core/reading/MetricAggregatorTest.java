@@ -1,0 +1,346 @@
+package dev.freno.core.reading;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.core.reading.MetricReading.Failure;
+import dev.freno.core.reading.MetricReading.Value;
+import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.InstanceKey;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Every sentence of the contract's "Aggregate of a cluster". */
+class MetricAggregatorTest {
+    private static final long FRESHNESS = 1_000;
+    private static final long NOW = 10_000;
+
+    private static HostReading host(String name, @Nullable MetricReading reading) {
+        return new HostReading(key(name), HostStatus.COUNTED, NOW - 5_000, reading);
+    }
+
+    private static InstanceKey key(String name) {
+        return new InstanceKey(name, 3306);
+    }
+
+    private static HostReading value(String name, double value) {
+        return host(name, new Value(value, NOW));
+    }
+
+    private static HostReading failed(String name, ProbeFailureKind kind) {
+        return host(name, new Failure(kind, "detail", NOW - 3));
+    }
+
+    private static HostReading joined(String name, long age) {
+        return new HostReading(key(name), HostStatus.COUNTED, NOW - age, null);
+    }
+
+    private static MetricAggregate aggregate(IgnoreRules ignore, HostReading... hosts) {
+        return MetricAggregator.aggregate(List.of(hosts), ignore, FRESHNESS, NOW)
+                .aggregate();
+    }
+
+    private static IgnoreRules ignoring(int hosts) {
+        return new IgnoreRules(hosts, 0, false);
+    }
+
+    private static void assertCollected(MetricAggregate aggregate, double value, String host) {
+        assertThat(aggregate).isInstanceOfSatisfying(MetricAggregate.HighestValue.class, collected -> {
+            assertThat(collected.value()).isEqualTo(value);
+            assertThat(collected.host()).isEqualTo(key(host));
+        });
+    }
+
+    private static void assertFailed(MetricAggregate aggregate, String host, ProbeFailureKind kind) {
+        assertThat(aggregate).isInstanceOfSatisfying(MetricAggregate.Failed.class, failed -> {
+            assertThat(failed.host()).isEqualTo(key(host));
+            assertThat(failed.failure().kind()).isEqualTo(kind);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0, 0, 1.7", "1, 0, 1.2", "2, 0, 1.1", "3, 0, 0.6", "4, 0, 0.3", "5, 0, 0.3",
+        "0, 1, 1.7", "1, 1, 1.2", "2, 1, 1.1", "3, 1, 0.6", "4, 1, 0.6", "5, 1, 0.6"
+    })
+    void aggregate_ofTheContractsVectors(int ignored, double threshold, double expected) {
+        List<HostReading> hosts = new ArrayList<>();
+        for (double value : new double[] {1.2, 1.7, .3, .6, 1.1}) {
+            hosts.add(value("h" + hosts.size(), value));
+        }
+        IgnoreRules ignore = new IgnoreRules(ignored, threshold, false);
+        assertThat(MetricAggregator.aggregate(hosts, ignore, FRESHNESS, NOW).aggregate())
+                .isInstanceOfSatisfying(
+                        MetricAggregate.HighestValue.class,
+                        collected -> assertThat(collected.value()).isEqualTo(expected));
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "COUNTED")
+    void aggregate_whenAHostDoesNotCount_itIsLeftOut(HostStatus status) {
+        HostReading out = value("a", 9).withStatus(status);
+        HostReading failed = failed("c", ProbeFailureKind.QUERY).withStatus(status);
+        assertCollected(aggregate(IgnoreRules.NONE, out, value("b", 1), failed), 1, "b");
+        assertThat(aggregate(IgnoreRules.NONE, out, failed))
+                .isEqualTo(status == HostStatus.JOINING ? MetricAggregate.NOT_COLLECTED : MetricAggregate.NO_HOSTS);
+    }
+
+    @Test
+    void aggregate_whenThereIsNoHost_isNoHosts() {
+        assertThat(aggregate(IgnoreRules.NONE)).isEqualTo(MetricAggregate.NO_HOSTS);
+    }
+
+    /** D29: a host that joins does not turn the store away. */
+    @Test
+    void aggregate_whenAHostHasJustJoined_itIsLeftOutWhileAnotherHasAReading() {
+        assertCollected(aggregate(IgnoreRules.NONE, joined("a", FRESHNESS), value("b", 1)), 1, "b");
+    }
+
+    @Test
+    void aggregate_whenAHostHasJustJoined_itCostsNoToken() {
+        assertCollected(aggregate(ignoring(1), joined("a", 1), value("b", 2), value("c", 1)), 1, "c");
+    }
+
+    @Test
+    void aggregate_whenAllHostsHaveJustJoined_isNotCollected() {
+        assertThat(aggregate(IgnoreRules.NONE, joined("a", 0), joined("b", FRESHNESS)))
+                .isEqualTo(MetricAggregate.NOT_COLLECTED);
+    }
+
+    private static HostReading inGrace(String name, long untilNanos, @Nullable MetricReading reading) {
+        return new HostReading(key(name), HostStatus.COUNTED, NOW - 5_000, reading, untilNanos, null);
+    }
+
+    /** D29: within its grace a host disturbs nothing, whatever it reads. */
+    @ParameterizedTest
+    @MethodSource("disturbances")
+    void aggregate_whenAHostIsWithinItsGrace_itIsLeftOut(@Nullable MetricReading reading) {
+        HostReading host = inGrace("a", NOW, reading);
+        assertCollected(aggregate(IgnoreRules.NONE, host, value("b", 1)), 1, "b");
+        assertCollected(aggregate(ignoring(1), host, value("b", 2), value("c", 1)), 1, "c");
+        assertThat(aggregate(IgnoreRules.NONE, host)).isEqualTo(MetricAggregate.NOT_COLLECTED);
+        assertFailed(
+                aggregate(IgnoreRules.NONE, host, failed("b", ProbeFailureKind.QUERY), value("c", 1)),
+                "b",
+                ProbeFailureKind.QUERY);
+    }
+
+    static Stream<@Nullable MetricReading> disturbances() {
+        return Stream.of(
+                null,
+                new Value(600, NOW),
+                new Value(0, NOW - FRESHNESS - 1),
+                new Failure(ProbeFailureKind.REPLICATION_BROKEN, "", NOW));
+    }
+
+    @Test
+    void aggregate_whenTheGraceOfAHostIsOver_itCounts() {
+        assertCollected(
+                aggregate(IgnoreRules.NONE, inGrace("a", NOW - 1, new Value(600, NOW)), value("b", 1)), 600, "a");
+        Failure failure = new Failure(ProbeFailureKind.QUERY, "", NOW);
+        assertFailed(
+                aggregate(IgnoreRules.NONE, inGrace("a", NOW - 1, failure), value("b", 1)),
+                "a",
+                ProbeFailureKind.QUERY);
+    }
+
+    @Test
+    void aggregate_whenAHostIsWithinItsGrace_isReviewedAtItsEnd() {
+        List<HostReading> hosts = List.of(inGrace("a", NOW + 300, new Value(600, NOW)), value("b", 2));
+        assertThat(MetricAggregator.aggregate(hosts, IgnoreRules.NONE, FRESHNESS, NOW)
+                        .recomputeAtNanos())
+                .isEqualTo(NOW + 301);
+    }
+
+    /** All hosts were exchanged at once, and none of the new ones has proved anything yet. */
+    @Test
+    void aggregate_whenOnlyJoiningHostsAreLeft_isNotCollected() {
+        HostReading unchecked = value("a", 1).withStatus(HostStatus.JOINING);
+        HostReading out = value("b", 1).withStatus(HostStatus.HTTP_CHECK_404);
+        assertThat(aggregate(IgnoreRules.NONE, unchecked, out, inGrace("c", NOW, new Value(600, NOW)), joined("d", 1)))
+                .isEqualTo(MetricAggregate.NOT_COLLECTED);
+    }
+
+    /** A node that stood still while the time of a new host ended went on without it, and allowed writes. */
+    @Test
+    void aggregate_withoutANewHost_provesNothingOnceThatHostIsOverdue() {
+        long second = 1_000_000_000;
+        AggregationResult aggregation = MetricAggregator.aggregate(
+                List.of(joined("a", 4 * second), value("b", 1)), IgnoreRules.NONE, 5 * second, NOW);
+        assertThat(aggregation.aggregate())
+                .isInstanceOfSatisfying(
+                        MetricAggregate.HighestValue.class,
+                        collected -> assertThat(collected.staleAfterNanos())
+                                .isBetween(aggregation.recomputeAtNanos(), NOW + 2 * second));
+    }
+
+    /** D28: a host that never answers is an error, and can be excused like one. */
+    @Test
+    void aggregate_whenAHostGaveNothingWithinItsFirstDeadline_isItsError() {
+        HostReading silent = joined("a", FRESHNESS + 1);
+        assertFailed(aggregate(IgnoreRules.NONE, silent, value("b", 1)), "a", ProbeFailureKind.TIMEOUT);
+        assertCollected(aggregate(ignoring(1), silent, value("b", 1)), 1, "b");
+        assertFailed(aggregate(new IgnoreRules(0, 0, true), silent, value("b", 1)), "a", ProbeFailureKind.TIMEOUT);
+    }
+
+    /** D1: the last good value of a host that hangs stops counting. */
+    @Test
+    void aggregate_whenAValueIsPastItsDeadline_isStale() {
+        HostReading last = host("a", new Value(1, NOW - FRESHNESS));
+        HostReading old = host("a", new Value(1, NOW - FRESHNESS - 1));
+        assertCollected(aggregate(IgnoreRules.NONE, last), 1, "a");
+        assertFailed(aggregate(IgnoreRules.NONE, old, value("b", 1)), "a", ProbeFailureKind.STALE);
+        assertThat(aggregate(IgnoreRules.NONE, old))
+                .isEqualTo(new MetricAggregate.Failed(
+                        key("a"), new Failure(ProbeFailureKind.STALE, "last value is too old", NOW - FRESHNESS - 1)));
+        assertCollected(aggregate(ignoring(1), old, value("b", 1)), 1, "b");
+    }
+
+    @ParameterizedTest
+    @EnumSource(ProbeFailureKind.class)
+    void aggregate_whenConnectFailuresAreIgnored_onlyTheyAreFree(ProbeFailureKind kind) {
+        MetricAggregate aggregate = aggregate(new IgnoreRules(0, 0, true), failed("a", kind), value("b", 1));
+        if (kind == ProbeFailureKind.CONNECT) {
+            assertCollected(aggregate, 1, "b");
+        } else {
+            assertFailed(aggregate, "a", kind);
+        }
+    }
+
+    @Test
+    void aggregate_whenAnIgnoredConnectFailureIsFree_theTokenRemains() {
+        IgnoreRules ignore = new IgnoreRules(1, 0, true);
+        assertCollected(aggregate(ignore, failed("a", ProbeFailureKind.CONNECT), value("b", 9), value("c", 1)), 1, "c");
+        assertThat(aggregate(ignore, failed("a", ProbeFailureKind.CONNECT))).isEqualTo(MetricAggregate.NO_HOSTS);
+    }
+
+    @Test
+    void aggregate_whenErrorsExceedTheTokens_isTheErrorOfTheLowestHost() {
+        HostReading b = failed("b", ProbeFailureKind.AUTH);
+        HostReading a = failed("a", ProbeFailureKind.QUERY);
+        assertFailed(aggregate(IgnoreRules.NONE, b, a, value("c", 1)), "a", ProbeFailureKind.QUERY);
+        assertFailed(aggregate(ignoring(1), b, a, value("c", 1)), "a", ProbeFailureKind.QUERY);
+        assertCollected(aggregate(ignoring(2), b, a, value("c", 1)), 1, "c");
+    }
+
+    @Test
+    void aggregate_whenAnErrorIsExcused_itUsesUpAToken() {
+        HostReading error = failed("a", ProbeFailureKind.TIMEOUT);
+        assertCollected(aggregate(ignoring(1), error, value("b", 9), value("c", 1)), 9, "b");
+        assertCollected(aggregate(ignoring(2), error, value("b", 9), value("c", 1)), 1, "c");
+    }
+
+    /** The ignore threshold is for values; errors are excused without it. */
+    @Test
+    void aggregate_whenThereIsAnIgnoreThreshold_errorsAreExcusedAllTheSame() {
+        IgnoreRules ignore = new IgnoreRules(1, 100, false);
+        assertCollected(aggregate(ignore, failed("a", ProbeFailureKind.PARSE), value("b", 5)), 5, "b");
+    }
+
+    @Test
+    void aggregate_whenEveryHostFailsAndIsExcused_isNoHosts() {
+        assertThat(aggregate(ignoring(2), failed("a", ProbeFailureKind.AUTH), failed("b", ProbeFailureKind.AUTH)))
+                .isEqualTo(MetricAggregate.NO_HOSTS);
+    }
+
+    @Test
+    void ignored_always_areThoseWithoutWhichTheOutcomeIsMade() {
+        HostReading error = failed("a", ProbeFailureKind.AUTH);
+        HostReading down = failed("b", ProbeFailureKind.CONNECT);
+        HostReading worst = value("c", 9);
+        HostReading best = value("d", 1);
+        assertThat(ignored(IgnoreRules.NONE, error, down, worst, best)).isEmpty();
+        assertThat(ignored(ignoring(1), worst, best)).containsExactly(key("c"));
+        assertThat(ignored(ignoring(1), value("e", 2), best)).as("all are fine").isEmpty();
+        assertThat(ignored(ignoring(1), down, worst, best)).containsExactly(key("b"));
+        assertThat(ignored(ignoring(1), error, down, worst, best))
+                .as("too many fail")
+                .isEmpty();
+        assertThat(ignored(new IgnoreRules(0, 0, true), error, down, best)).containsExactly(key("b"));
+        assertThat(ignored(new IgnoreRules(1, 20, true), down, worst, best)).containsExactly(key("b"));
+    }
+
+    private static Set<InstanceKey> ignored(IgnoreRules ignore, HostReading... hosts) {
+        return MetricAggregator.findIgnoredHosts(List.of(hosts), ignore, 5, FRESHNESS, NOW);
+    }
+
+    @Test
+    void aggregate_whenOneValueIsLeft_itIsNotIgnored() {
+        assertCollected(aggregate(ignoring(5), value("a", 7)), 7, "a");
+    }
+
+    @Test
+    void aggregate_whenTheHighestEqualsTheIgnoreThreshold_itCounts() {
+        assertCollected(aggregate(new IgnoreRules(1, 2, false), value("a", 2), value("b", 1)), 2, "a");
+        assertCollected(aggregate(new IgnoreRules(1, -1, false), value("a", 2), value("b", 1)), 1, "b");
+    }
+
+    @Test
+    void aggregate_whenHostsAreEquallyBad_namesTheLowest() {
+        assertCollected(aggregate(IgnoreRules.NONE, value("b", 1), value("a", 1), value("c", 1)), 1, "a");
+        assertCollected(aggregate(ignoring(1), value("b", 1), value("a", 1), value("c", 1)), 1, "b");
+    }
+
+    @Test
+    void aggregate_whenCollected_isStaleWithItsOldestReadingAndReviewedThen() {
+        HostReading oldest = host("a", new Value(1, NOW - 400));
+        AggregationResult aggregation =
+                MetricAggregator.aggregate(List.of(oldest, value("b", 2)), IgnoreRules.NONE, FRESHNESS, NOW);
+        assertThat(aggregation.aggregate()).isEqualTo(new MetricAggregate.HighestValue(2, key("b"), NOW, NOW + 600));
+        assertThat(aggregation.recomputeAtNanos()).isEqualTo(NOW + 601);
+    }
+
+    @Test
+    void aggregate_whenTimeChangesNothing_isNeverReviewed() {
+        assertThat(MetricAggregator.aggregate(
+                                List.of(failed("a", ProbeFailureKind.AUTH)), IgnoreRules.NONE, FRESHNESS, NOW)
+                        .recomputeAtNanos())
+                .isEqualTo(Long.MAX_VALUE);
+    }
+
+    /** Hosts far below their threshold are asked twice a second: after each answer all of them were looked at. */
+    @Test
+    void advance_ofReadingsThatAreHalfASecondOld_seldomTakesALookAtAllHosts() {
+        long freshness = 1_700;
+        List<HostReading> hosts = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            hosts.add(host("h" + i, new Value(1, NOW + 5L * i)));
+        }
+        long now = NOW + 500;
+        AggregationResult present = MetricAggregator.aggregate(hosts, IgnoreRules.NONE, freshness, now);
+        int looks = 0;
+        for (int i = 0; i < 1_000; i++, now += 5) {
+            HostReading before = hosts.get(i % 100);
+            HostReading after = host("h" + i % 100, new Value(1, now));
+            hosts.set(i % 100, after);
+            AggregationResult advanced = MetricAggregator.updateIncrementally(
+                    present, before, after, IgnoreRules.NONE, freshness, Long.MIN_VALUE, now);
+            looks += advanced == null ? 1 : 0;
+            present = advanced == null ? MetricAggregator.aggregate(hosts, IgnoreRules.NONE, freshness, now) : advanced;
+        }
+        assertThat(looks).isBetween(1, 50);
+    }
+
+    /** While one of thousands of readings was late, each of the others took a look at all hosts. */
+    @Test
+    void advance_whileTheOldestReadingIsAlmostStale_leavesALookAtAllHostsForLater() {
+        HostReading late = host("late", new Value(2, NOW - FRESHNESS + 100));
+        HostReading before = value("b", 1);
+        AggregationResult present = MetricAggregator.aggregate(List.of(late, before), IgnoreRules.NONE, FRESHNESS, NOW);
+        HostReading after = host("b", new Value(1, NOW + 1));
+        assertThat(MetricAggregator.updateIncrementally(
+                        present, before, after, IgnoreRules.NONE, FRESHNESS, NOW + 50, NOW + 1))
+                .isEqualTo(new AggregationResult(present.aggregate(), NOW + 50));
+        assertThat(MetricAggregator.updateIncrementally(
+                        present, before, after, IgnoreRules.NONE, FRESHNESS, NOW, NOW + 1))
+                .as("it is time for one")
+                .isNull();
+    }
+}

@@ -1,0 +1,397 @@
+package dev.freno.bench.simulation;
+
+import dev.freno.core.check.CheckRequest;
+import dev.freno.core.check.CheckVerdict;
+import dev.freno.core.check.StoreState;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.rules.Expiry;
+import dev.freno.core.rules.RuleCommand;
+import dev.freno.core.rules.RuleOrigin;
+import dev.freno.core.rules.Rules;
+import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.core.store.MetricSpec;
+import dev.freno.core.store.MetricSpec.ProbeTarget;
+import dev.freno.core.store.MetricUnitKind;
+import dev.freno.core.store.StoreKey;
+import dev.freno.core.store.StoreSpec;
+import dev.freno.core.time.Moment;
+import dev.freno.core.time.TimeSource;
+import dev.freno.server.config.HostDiscoverySettings;
+import dev.freno.server.config.StoreConfig;
+import dev.freno.server.config.StoreConfig.ProbeSettings;
+import dev.freno.server.events.Event;
+import dev.freno.server.group.CommandResult;
+import dev.freno.server.group.Group;
+import dev.freno.server.group.GroupStatus;
+import dev.freno.server.group.MemberStatus;
+import dev.freno.server.net.BackgroundWorker;
+import dev.freno.server.net.HttpFetcher;
+import dev.freno.server.sources.HostInventory;
+import dev.freno.server.stores.GroupChangeDispatcher;
+import dev.freno.server.stores.RunningStore;
+import dev.freno.server.stores.RunningStores;
+import dev.freno.server.stores.check.Checker;
+import dev.freno.server.stores.check.DormancySettings;
+import dev.freno.server.stores.check.LiveStore;
+import dev.freno.server.stores.check.StoreRegistry;
+import dev.freno.server.stores.probe.HostCheckObserver;
+import dev.freno.server.stores.probe.ProbeObserver;
+import dev.freno.server.stores.probe.ServerSettings.LagMethod;
+import dev.freno.server.stores.probe.SteppedProbeThreads;
+import dev.freno.server.stores.report.StoreListener;
+import dev.freno.server.stores.report.StoreReport;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A freno node with one store, for the simulation. It runs the real code, except for its threads, its clock and its
+ * network.
+ */
+final class SimulatedFrenoNode implements AutoCloseable {
+    private static final String NAME = "main";
+
+    private final SimulatedCluster world;
+    private final SimulatedHostDiscovery discovery;
+    private final StoreSettings settings;
+    private final RandomGenerator random;
+    private final HttpFetcher fetcher;
+    private final TimeSource moments;
+    private final StoreKey key;
+    private final CheckRequest request;
+    private final long freshnessNanos;
+    private final Set<InstanceKey> skipped = new LinkedHashSet<>();
+    private double configuredThreshold;
+    private boolean isLeading = true;
+    private Rules rules = Rules.NONE;
+    private NodeProcess process;
+
+    /** Whether the simulated jobs currently send checks to this freno node. */
+    boolean receivesChecks = true;
+
+    /** The randomly chosen configuration of the simulated store. */
+    record StoreSettings(double threshold, LagMethod lag, ProbeSettings probe, DormancySettings dormancy) {
+        static final double SMALLEST_THRESHOLD = 0.2;
+
+        static StoreSettings random(SimulatedCluster world) {
+            boolean sleeps = world.randomInt(3) == 0;
+            return new StoreSettings(
+                    randomThreshold(world),
+                    world.randomInt(2) == 0 ? LagMethod.BY_POSITION : LagMethod.BY_POSITION_IF_POSSIBLE,
+                    new ProbeSettings(
+                            Duration.ofMillis(20 + world.randomInt(80)),
+                            Duration.ofMillis(500),
+                            Duration.ZERO,
+                            Duration.ofSeconds(1),
+                            Duration.ofSeconds(sleeps ? 3 : 0)),
+                    new DormancySettings(Duration.ofSeconds(2), DormancySettings.WAKE_LIMIT, false));
+        }
+
+        static double randomThreshold(SimulatedCluster world) {
+            return (1_000 * SMALLEST_THRESHOLD + world.randomInt(2_000)) / 1_000;
+        }
+    }
+
+    /** The in-memory state of the freno node, which a simulated restart discards. */
+    private final class NodeProcess {
+        final StoreRegistry stores = new StoreRegistry(Set.of(key.type()), List.of());
+        final GroupChangeDispatcher group = new GroupChangeDispatcher(SimulatedFrenoNode.this::logEvent, moments);
+        final Checker checker = new Checker(stores, new SingleNodeGroup(), moments, random);
+        final HostInventory inventory;
+        final RunningStores running;
+
+        /** Completes when the probe results arrive that a pending check is waiting for; null if no check is pending. */
+        @Nullable CompletableFuture<Void> awaitedReadings;
+
+        /**
+         * The store's state at the simulation's last refused check, kept to avoid repeating the check while the state
+         * is unchanged; null if the last check was not refused.
+         */
+        @Nullable StoreState refusedState;
+
+        boolean wasLeading;
+
+        NodeProcess() {
+            SimulatedExecutor storeThread = new SimulatedExecutor(world.scheduler, false);
+            inventory = new HostInventory(
+                    SimulatedFrenoNode.this::logEvent,
+                    moments,
+                    random,
+                    new BackgroundWorker("inventory", moments, new SimulatedExecutor(world.scheduler, false)),
+                    new SimulatedExecutor(world.scheduler, true));
+            running = new RunningStores(new RunningStores.Services(
+                    stores,
+                    settings.dormancy(),
+                    inventory,
+                    source -> discovery,
+                    group,
+                    new RunningStore.Services(
+                            new SimulatedProbeThreads(moments),
+                            ProbeObserver.NONE,
+                            new NoOpHostCheckObserver(),
+                            fetcher,
+                            storeThread,
+                            moments,
+                            random,
+                            Duration.ofSeconds(1),
+                            store -> StoreListener.combine(List.of()),
+                            SimulatedFrenoNode.this::logEvent),
+                    storeThread,
+                    () -> {}));
+            group.setCallbacks(() -> {}, inventory::refreshHostsNow, () -> rules);
+            group.rulesChanged(rules);
+            group.leadershipChanged(isLeading);
+            running.start(List.of(storeConfig()));
+            inventory.start();
+        }
+    }
+
+    /**
+     * @param random the generator for all randomness that depends on freno's code. It is separate from the generator of
+     *     the incidents, so that a seed produces the same incidents after the code has changed
+     */
+    SimulatedFrenoNode(
+            SimulatedCluster world,
+            SimulatedHostDiscovery discovery,
+            StoreSettings settings,
+            RandomGenerator random,
+            HttpFetcher fetcher) {
+        this.world = world;
+        this.discovery = discovery;
+        this.settings = settings;
+        this.random = random;
+        this.fetcher = fetcher;
+        this.moments =
+                () -> new Moment(world.scheduler.nowNanos(), world.scheduler.nowNanos() / SimulatedCluster.MILLI);
+        this.key = new StoreKey(world.dialect.storeType(), NAME);
+        this.request = CheckRequest.writeCheck("job", key.type(), NAME);
+        this.freshnessNanos = settings.probe().defaultFreshness(true).toNanos();
+        this.configuredThreshold = settings.threshold();
+        this.process = new NodeProcess();
+    }
+
+    private StoreConfig storeConfig() {
+        MetricSpec lag = new MetricSpec(
+                "lag", configuredThreshold, freshnessNanos, MetricUnitKind.AGE, false, ProbeTarget.REPLICAS);
+        return new StoreConfig(
+                new StoreSpec(key, List.of(lag), IgnoreRules.NONE),
+                new SimulatedNetwork(
+                        world, random, settings.lag(), settings.probe().deadline()),
+                settings.probe(),
+                new HostDiscoverySettings.StaticList(List.of()),
+                List.of(),
+                null);
+    }
+
+    private void logEvent(Event event) {
+        world.events.addNodeEvent(world.scheduler.nowNanos(), event::text);
+    }
+
+    /**
+     * Returns for how long a reading stays valid, which is also how long freno waits for the first reading of a new
+     * host.
+     */
+    long maxReadingAgeNanos() {
+        return freshnessNanos;
+    }
+
+    void reload(double threshold) {
+        configuredThreshold = threshold;
+        var _ = process.running.reloadStores(List.of(storeConfig()));
+    }
+
+    void restart() {
+        close();
+        discovery.onNodeRestart();
+        process = new NodeProcess();
+    }
+
+    boolean isLeader() {
+        return isLeading;
+    }
+
+    /**
+     * Makes the freno node the leader or a follower. As in a real node, checks see the change at once, and the stores
+     * are notified a moment later.
+     */
+    void setLeader(boolean leads) {
+        isLeading = leads;
+        world.scheduler.scheduleNodeTask(
+                random.nextInt(50) * SimulatedCluster.MILLI, false, () -> process.group.leadershipChanged(isLeading));
+    }
+
+    void skipHost(InstanceKey host) {
+        skipped.add(host);
+        applyRuleCommand(new RuleCommand.SkipHost(host.toString(), Expiry.NEVER, ruleOrigin()));
+    }
+
+    void recoverHost(InstanceKey host) {
+        skipped.remove(host);
+        applyRuleCommand(new RuleCommand.RecoverHost(host.toString(), ruleOrigin()));
+    }
+
+    void recoverAllHosts() {
+        List.copyOf(skipped).forEach(this::recoverHost);
+    }
+
+    private RuleOrigin ruleOrigin() {
+        return RuleOrigin.ofTime(moments.now().epochMillis());
+    }
+
+    private void applyRuleCommand(RuleCommand command) {
+        rules = rules.applyCommand(command).rules();
+        process.group.rulesChanged(rules);
+    }
+
+    boolean hasSkippedHosts() {
+        return !skipped.isEmpty();
+    }
+
+    boolean isHostSkipped(InstanceKey host) {
+        return skipped.contains(host);
+    }
+
+    /**
+     * Returns the lag threshold that checks use now. After a reload, that is the old threshold until the new store is
+     * ready.
+     */
+    double currentThreshold() {
+        LiveStore served = process.stores.findStore(key);
+        return served == null
+                ? configuredThreshold
+                : served.state().spec().metrics().getFirst().threshold();
+    }
+
+    /**
+     * Sends a check like {@link #check}. To save time, returns null instead if the previous check was refused and the
+     * store's state is unchanged, because that check would be refused again.
+     */
+    @Nullable CheckVerdict checkUnlessStillRefused() {
+        LiveStore served = process.stores.findStore(key);
+        StoreState state = served == null ? null : served.state();
+        if (state != null && state.equals(process.refusedState) && isLeading == process.wasLeading) {
+            return null;
+        }
+        CheckVerdict verdict = check();
+        process.refusedState = verdict == null || verdict.isAllowed() ? null : state;
+        process.wasLeading = isLeading;
+        return verdict;
+    }
+
+    /** Returns freno's answer to a check at this instant; null while the check waits for newer readings. */
+    @Nullable CheckVerdict check() {
+        if (process.awaitedReadings == null && process.checker.needsNewReadings(request)) {
+            process.awaitedReadings = process.checker.awaitNewReadings(request).toCompletableFuture();
+        }
+        if (process.awaitedReadings != null && !process.awaitedReadings.isDone()) {
+            return null;
+        }
+        process.awaitedReadings = null;
+        return process.checker.check(request);
+    }
+
+    /** Returns whether freno has fallen back to {@code Seconds_Behind_Source}, because it cannot probe the primary. */
+    boolean usesLagReportedByReplicas() {
+        StoreReport report = process.running.report(key);
+        return report != null
+                && report.hosts().getFirst().stream()
+                        .anyMatch(host -> host.reading() instanceof MetricReading.Value value && value.mayJump());
+    }
+
+    /** Returns the status and the latest reading of each host, to be printed after a wrong answer. */
+    List<String> describeHosts() {
+        StoreReport report = process.running.report(key);
+        return report == null
+                ? List.of()
+                : report.hosts().getFirst().stream()
+                        .map(host -> host.host() + " " + host.status() + " " + host.reading())
+                        .toList();
+    }
+
+    @Override
+    public void close() {
+        process.running.close();
+        process.inventory.close();
+    }
+
+    /** Runs the probe loops in simulated time. */
+    private final class SimulatedProbeThreads extends SteppedProbeThreads {
+        SimulatedProbeThreads(TimeSource moments) {
+            super(moments);
+        }
+
+        @Override
+        protected void registerLoop(SteppedLoop loop) {
+            world.scheduler.addRepeatingTask(new SimulationScheduler.RepeatingTask() {
+                @Override
+                public long dueNanos() {
+                    return loop.dueNanos();
+                }
+
+                @Override
+                public boolean runStep() {
+                    return loop.runStep();
+                }
+            });
+        }
+
+        @Override
+        protected List<InetAddress> lookUpAddresses(String name) {
+            SimulatedServer server = world.addresses.get(new InstanceKey(name, SimulatedServer.PORT));
+            return server == null ? List.of() : List.of(server.machine);
+        }
+    }
+
+    /** A group of one freno node, in which the simulation decides whether that node is the leader. */
+    private final class SingleNodeGroup implements Group {
+        @Override
+        public boolean isLeader() {
+            return isLeading;
+        }
+
+        @Override
+        public Rules rules() {
+            return rules;
+        }
+
+        @Override
+        public CompletionStage<CommandResult> submit(RuleCommand command) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public GroupStatus status() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public List<MemberStatus> members() {
+            return List.of();
+        }
+
+        @Override
+        public void handOverLeadership() {}
+
+        @Override
+        public void close() {}
+    }
+
+    /** An observer that counts nothing, because the simulated store has no HTTP checks of hosts. */
+    private static final class NoOpHostCheckObserver implements HostCheckObserver {
+        @Override
+        public void countAnswered(int status) {}
+
+        @Override
+        public void countFailed() {}
+
+        @Override
+        public void countSkipped(int hosts) {}
+    }
+}

@@ -1,0 +1,355 @@
+package dev.freno.server.stores.lag;
+
+import dev.freno.core.position.CatchUpEstimator;
+import dev.freno.core.position.PositionHistory;
+import dev.freno.core.position.ReplicationPosition;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.MetricReading.Failure;
+import dev.freno.core.reading.MetricReading.Value;
+import dev.freno.core.reading.ProbeFailureKind;
+import dev.freno.core.reading.ReadingExplanation;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.server.events.EventText;
+import dev.freno.server.stores.topology.ReplicationRoles;
+import dev.freno.server.stores.topology.ServerStatus;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Computes the lag of replicas from timestamped positions of their primaries. If a replica has applied a position that
+ * its primary reported, its lag is at most the age of that probe: see {@link PositionHistory}.
+ *
+ * <p>Guarded by the store's lock.
+ */
+public final class ReplicaLagCalculator {
+    /** A primary whose position probe is overdue by this long is reported as not answering. */
+    static final long POSITION_OVERDUE_NANOS = Duration.ofSeconds(1).toNanos();
+
+    private static final double NANOS_PER_SECOND = 1e9;
+
+    private final Map<InstanceKey, PositionHistory> clocks = new HashMap<>();
+    private final Map<InstanceKey, CatchUpEstimator> backlogs = new HashMap<>();
+    /** The state of the binlog reset detection for each pair of replica and primary. */
+    private final Map<List<InstanceKey>, BinlogResetCheck> resetChecks = new HashMap<>();
+    /** For each pair of replica and primary, since when the replica has appeared to be ahead of the primary. */
+    private final Map<List<InstanceKey>, PositionAheadOfPrimary> aheadOfSource = new HashMap<>();
+
+    /**
+     * A position of a replica that may contain transactions which its primary had not reported yet. That is normal for
+     * a moment, because the primary's last sample is older than the replica's position.
+     *
+     * @param wasEverCovered whether the primary has ever reported all that the replica had from it. Until then, the
+     *     replica's position may date from before a reset of the primary's binary log
+     */
+    private record PositionAheadOfPrimary(ReplicationPosition applied, long sinceNanos, boolean wasEverCovered) {}
+
+    /**
+     * Detects a primary whose transaction numbers have restarted, after a binlog reset or a restore from backup. The
+     * symptom is that the primary keeps writing, but an earlier position of the replica already contains all new
+     * transactions.
+     *
+     * @param applied the replica's position when the observation began
+     * @param sinceNanos when the replica had that position
+     * @param written the primary's latest position, without transactions that it replicated from other primaries
+     * @param primaryAdvances how often the primary's position has advanced since
+     */
+    private record BinlogResetCheck(
+            ReplicationPosition applied, long sinceNanos, ReplicationPosition written, int primaryAdvances) {
+        /**
+         * How often the primary's position may advance while the replica is already ahead of it, before a binlog reset
+         * is suspected. A semi-synchronous replica can have a transaction before its primary reports that transaction.
+         */
+        private static final int TOLERATED_ADVANCES = 2;
+
+        private static final long TOLERANCE_NANOS = Duration.ofSeconds(1).toNanos();
+
+        static BinlogResetCheck update(
+                @Nullable BinlogResetCheck before,
+                ReplicationPosition applied,
+                ReplicationPosition written,
+                long nowNanos) {
+            if (before == null || !before.applied.contains(written) || !applied.contains(before.applied)) {
+                return new BinlogResetCheck(applied, nowNanos, written, 0);
+            }
+            return new BinlogResetCheck(
+                    before.applied,
+                    before.sinceNanos,
+                    written,
+                    before.primaryAdvances + (applied.needsChangesBetween(before.written, written) ? 1 : 0));
+        }
+
+        boolean showsBinlogReset(PositionHistory primary) {
+            // A newly promoted primary may only be applying transactions that its replica already has. That is no
+            // binlog reset, because the primary then reaches the replica's position.
+            return primaryAdvances > TOLERATED_ADVANCES
+                    && primary.newestNanos() - sinceNanos > TOLERANCE_NANOS
+                    && !primary.newestPosition().contains(applied);
+        }
+    }
+
+    /**
+     * A replica whose lag is to be computed.
+     *
+     * @param state the replication status from the probe that began at {@code askedNanos}
+     * @param primaries the primaries that the replica is compared with
+     * @param estimatesReplayTime whether to estimate the time to replay the backlog, instead of the present lag
+     */
+    public record MeasuredReplica(
+            InstanceKey server,
+            ServerStatus state,
+            ReplicationRoles roles,
+            Set<InstanceKey> primaries,
+            long askedNanos,
+            boolean estimatesReplayTime) {
+        Failure failure(ProbeFailureKind kind, String detail) {
+            return new Failure(kind, detail, askedNanos);
+        }
+    }
+
+    /**
+     * The instant and the probe settings for which a lag is computed.
+     *
+     * @param threshold the metric's threshold in seconds; a lag below it need not be exact
+     * @param sampleNanos the present interval of the primaries' position probes
+     * @param lastProbeAllNanos when all servers were last scheduled for an immediate probe
+     */
+    public record MeasurementContext(long nowNanos, double threshold, long sampleNanos, long lastProbeAllNanos) {}
+
+    /** Records a primary's write position with the time of the probe. */
+    public void recordPrimaryPosition(
+            InstanceKey primary, ReplicationPosition position, long askedNanos, long completeNanos) {
+        clocks.computeIfAbsent(primary, first -> new PositionHistory())
+                .recordPosition(position, askedNanos, completeNanos);
+    }
+
+    /** Returns the last position that a primary reported; null if it has reported none. */
+    public @Nullable ReplicationPosition latestPrimaryPosition(InstanceKey primary) {
+        PositionHistory clock = clocks.get(primary);
+        return clock == null ? null : clock.newestPosition();
+    }
+
+    /**
+     * Returns whether a primary has yet to report its GTID set or LSN since freno last requested an immediate probe of
+     * all servers.
+     */
+    public boolean isPrimaryPositionPending(InstanceKey primary, long lastProbeAllNanos) {
+        PositionHistory clock = clocks.get(primary);
+        return clock == null || clock.newestNanos() < lastProbeAllNanos;
+    }
+
+    /**
+     * Copies the state of the binlog reset detection from before a configuration reload, so that a primary's
+     * {@code RESET MASTER} is not forgotten.
+     */
+    public void inheritFrom(ReplicaLagCalculator before) {
+        resetChecks.putAll(before.resetChecks);
+    }
+
+    public void forgetServer(InstanceKey server) {
+        clocks.remove(server);
+        backlogs.remove(server);
+        resetChecks.keySet().removeIf(pair -> pair.contains(server));
+        aheadOfSource.keySet().removeIf(pair -> pair.contains(server));
+    }
+
+    public void forgetPrimaries(Predicate<InstanceKey> filter) {
+        clocks.keySet().removeIf(filter);
+    }
+
+    /**
+     * Returns a replica's greatest lag behind any of its primaries, or a failure; null if the lag is not known yet.
+     *
+     * @param explainMissingPosition returns why a primary has no recent position, or null while the primary's probe is pending
+     */
+    public @Nullable MetricReading measureLag(
+            MeasuredReplica replica,
+            MeasurementContext context,
+            Function<InstanceKey, @Nullable Failure> explainMissingPosition) {
+        Value worst = null;
+        for (InstanceKey primary : replica.primaries()) {
+            PositionHistory clock = clocks.get(primary);
+            if (clock == null) {
+                return explainMissingPosition.apply(primary);
+            }
+            ReplicationPosition applied = replica.state().applied();
+            if (applied != null && detectsBinlogReset(replica, primary, applied, clock, context.nowNanos())) {
+                return replica.failure(
+                        ProbeFailureKind.REPLICATION_BROKEN,
+                        "its primary " + primary + " counts anew, and the server does not get what it writes:"
+                                + " was that one reset, or restored from a backup?");
+            }
+            long aheadNanos =
+                    applied == null ? 0 : nanosAheadOfPrimary(replica, primary, applied, clock, context.nowNanos());
+            if (aheadNanos > 0) {
+                return aheadNanos < BinlogResetCheck.TOLERANCE_NANOS
+                        ? null
+                        : replica.failure(
+                                ProbeFailureKind.REPLICATION_BROKEN,
+                                "freno reaches a server at " + primary
+                                        + " that lacks what its replica has got from there:"
+                                        + " another one, or one that was restored from a backup");
+            }
+            if (applied == null || !applied.isComparableWith(clock.newestPosition())) {
+                return replica.failure(
+                        ProbeFailureKind.PRIMARY_UNKNOWN,
+                        "its position cannot be compared with that of its primary " + primary);
+            }
+            if (sharesGtidDomainWithOtherPrimary(primary, clock, replica.primaries())) {
+                return replica.failure(
+                        ProbeFailureKind.PRIMARY_UNKNOWN, "its primaries number their transactions alike");
+            }
+            if (isPrimaryPositionPending(primary, context.lastProbeAllNanos())
+                    && context.nowNanos() - context.lastProbeAllNanos() < POSITION_OVERDUE_NANOS) {
+                // Return no lag until the primary's pending position probe has finished. The primary's previous
+                // position is old, and would make the replica look behind.
+                return null;
+            }
+            Failure primaryFailure =
+                    context.nowNanos() - clock.newestNanos() > POSITION_OVERDUE_NANOS + context.sampleNanos()
+                            ? unresponsivePrimaryFailure(primary, replica, explainMissingPosition)
+                            : null;
+            MetricReading lag = replica.estimatesReplayTime()
+                    ? estimateReplayTime(primary, clock, applied, replica, primaryFailure)
+                    : computeLag(clock, applied, replica, context, primaryFailure);
+            if (!(lag instanceof Value value)) {
+                return lag;
+            }
+            worst = worst == null || value.value() > worst.value() ? value : worst;
+        }
+        return worst;
+    }
+
+    private boolean detectsBinlogReset(
+            MeasuredReplica replica,
+            InstanceKey primary,
+            ReplicationPosition applied,
+            PositionHistory clock,
+            long nowNanos) {
+        ReplicationRoles roles = replica.roles();
+        // If the store has one primary, use that primary's whole GTID set and not only the GTIDs with its server_uuid:
+        // Group Replication writes under the group's UUID.
+        ReplicationPosition written = Set.copyOf(roles.primaries().values()).size() == 1
+                ? clock.newestPosition()
+                : clock.newestPosition().transactionsWrittenBy(roles.primaries().getOrDefault(primary, ""));
+        return resetChecks
+                .compute(
+                        List.of(replica.server(), primary),
+                        (pair, before) -> BinlogResetCheck.update(before, applied, written, nowNanos))
+                .showsBinlogReset(clock);
+    }
+
+    /**
+     * Returns for how long a replica has had transactions from its primary that the primary itself lacks, as after the
+     * primary was restored from a backup; 0 if the replica has none.
+     */
+    private long nanosAheadOfPrimary(
+            MeasuredReplica replica,
+            InstanceKey primary,
+            ReplicationPosition applied,
+            PositionHistory clock,
+            long nowNanos) {
+        String id = replica.roles().primaries().getOrDefault(primary, "");
+        List<InstanceKey> pair = List.of(replica.server(), primary);
+        PositionAheadOfPrimary before = aheadOfSource.get(pair);
+        // If the replica is no longer ahead of its primary, discard its earlier position: the replica's GTIDs may have
+        // been reset, too.
+        if (!applied.isAheadOf(clock.newestPosition(), id)) {
+            aheadOfSource.put(pair, new PositionAheadOfPrimary(applied, nowNanos, true));
+            return 0;
+        }
+        PositionAheadOfPrimary ahead = before != null && before.applied.isAheadOf(clock.newestPosition(), id)
+                ? before
+                : new PositionAheadOfPrimary(applied, nowNanos, before != null);
+        aheadOfSource.put(pair, ahead);
+        return Math.max(ahead.wasEverCovered ? 0 : 1, clock.newestNanos() - ahead.sinceNanos);
+    }
+
+    private boolean sharesGtidDomainWithOtherPrimary(
+            InstanceKey primary, PositionHistory clock, Set<InstanceKey> primaries) {
+        return primaries.size() > 1
+                && primaries.stream()
+                        .filter(other -> !other.equals(primary))
+                        .map(clocks::get)
+                        .anyMatch(other ->
+                                other != null && clock.newestPosition().sharesSequenceWith(other.newestPosition()));
+    }
+
+    /** Returns the failure for a primary that has reported positions before, but not recently. */
+    private static Failure unresponsivePrimaryFailure(
+            InstanceKey primary,
+            MeasuredReplica replica,
+            Function<InstanceKey, @Nullable Failure> explainMissingPosition) {
+        Failure reported = explainMissingPosition.apply(primary);
+        return reported == null
+                ? replica.failure(
+                        ProbeFailureKind.TIMEOUT,
+                        "its primary " + primary + " does not answer"
+                                + (replica.primaries().size() > 1 ? ", which is one of several" : ""))
+                : reported;
+    }
+
+    private MetricReading estimateReplayTime(
+            InstanceKey primary,
+            PositionHistory clock,
+            ReplicationPosition applied,
+            MeasuredReplica replica,
+            @Nullable Failure primaryFailure) {
+        if (primaryFailure != null) {
+            return primaryFailure;
+        }
+        double bytes = applied.missingBytes(clock.newestPosition());
+        if (Double.isNaN(bytes)) {
+            String gap = applied.describeGap(clock.newestPosition());
+            return gap == null
+                    ? replica.failure(
+                            ProbeFailureKind.PRIMARY_UNKNOWN, "its primary " + primary + " does not count bytes")
+                    : new Failure(
+                            ProbeFailureKind.REPLICATION_BROKEN,
+                            new ReadingExplanation(gap, applied.gapCause()),
+                            replica.askedNanos());
+        }
+        double seconds = backlogs.computeIfAbsent(replica.server(), first -> new CatchUpEstimator())
+                .estimateCatchUpSeconds(applied, bytes, replica.askedNanos());
+        ReadingExplanation note = replica.state().note();
+        return new Value(
+                seconds,
+                replica.askedNanos(),
+                false,
+                note == null && seconds > 0
+                        ? ReadingExplanation.of("it has " + EventText.formatWithUnit(bytes, "B") + " to replay")
+                        : note);
+    }
+
+    private static @Nullable Value computeLag(
+            PositionHistory clock,
+            ReplicationPosition applied,
+            MeasuredReplica replica,
+            MeasurementContext context,
+            @Nullable Failure primaryFailure) {
+        long nowNanos = context.nowNanos();
+        OptionalLong completeUntil = clock.appliedUntilNanos(applied);
+        double seconds = (nowNanos - completeUntil.orElse(clock.oldestNanos())) / NANOS_PER_SECOND;
+        if (completeUntil.isEmpty() && seconds <= context.threshold()) {
+            // The replica has not reached the oldest position that freno has of its primary, and that position is
+            // younger than the threshold. The lag could be above or below the threshold, so return no reading yet.
+            return null;
+        }
+        ReadingExplanation note = primaryFailure == null ? replica.state().note() : primaryFailure.why();
+        String gap = note == null && seconds > context.threshold() ? clock.describeGap(applied) : null;
+        if (gap != null) {
+            note = new ReadingExplanation(gap, applied.gapCause());
+        }
+        if (completeUntil.isEmpty()) {
+            note = ReadingExplanation.join(
+                    ReadingExplanation.of("at least; freno has not known its primary for longer"), note);
+        }
+        return new Value(Math.max(0, seconds), replica.askedNanos(), false, note);
+    }
+}

@@ -1,0 +1,112 @@
+package dev.freno.server.stores.report;
+
+import dev.freno.core.check.CheckReason;
+import dev.freno.core.check.MetricCheckResult;
+import dev.freno.core.store.StoreSpec;
+import dev.freno.server.events.Event;
+import dev.freno.server.events.EventPublisher;
+import dev.freno.server.stores.check.RefusalPeriod;
+import java.time.Duration;
+
+/**
+ * Tracks since when a store has refused writes, and publishes an event at the start and at the end of each refusal. The
+ * start event is immediate, but a store that is waiting for its first probe results first gets
+ * {@link #FIRST_READINGS_GRACE}. The end event follows after the store has allowed writes for {@link #END_EVENT_DELAY},
+ * so a lag that hovers at the threshold causes one event, not twenty a second.
+ *
+ * <p>Survives changes of the configuration. Guarded by the store's lock.
+ */
+final class WriteRefusalTracker {
+    static final Duration END_EVENT_DELAY = Duration.ofSeconds(1);
+
+    /**
+     * A new store refuses writes until its first probes have finished. An event reports that refusal only if the probes
+     * take longer than this.
+     */
+    static final Duration FIRST_READINGS_GRACE = Duration.ofSeconds(10);
+
+    private static final long NEVER = RefusalPeriod.NEVER;
+
+    private final EventPublisher events;
+    private RefusalPeriod refusal = RefusalPeriod.NONE;
+    /** When the store began to allow writes again, after a "store refuses" event. */
+    private long allowedSinceNanos = NEVER;
+    /** The start of the refusal for which a "store refuses" event has been published, but no end event yet. */
+    private long publishedSinceNanos = NEVER;
+    /** When to publish a "store refuses" event if the store's first probe results have not arrived by then. */
+    private long firstReadingsDeadlineNanos = NEVER;
+
+    WriteRefusalTracker(EventPublisher events) {
+        this.events = events;
+    }
+
+    RefusalPeriod refusalPeriod() {
+        return refusal;
+    }
+
+    /**
+     * Records whether the store refuses writes now, and publishes an event if a refusal has begun or ended.
+     *
+     * @param decisive the finding that decides a check of the store now
+     * @param publishes whether this node publishes the start of a refusal, which only the leader does
+     */
+    void recordFinding(StoreSpec store, MetricCheckResult decisive, boolean publishes, long nowNanos) {
+        if (decisive.reason() != CheckReason.OK) {
+            recordRefusal(decisive.reason() == CheckReason.NOT_COLLECTED_YET, publishes, nowNanos);
+            if (publishes && publishedSinceNanos == NEVER && firstReadingsDeadlineNanos == NEVER) {
+                publishedSinceNanos = refusal.sinceNanos();
+                events.publish(new Event.StoreRefusesWrites(store.key(), decisive, store.unit(decisive.metric())));
+            }
+            return;
+        }
+        firstReadingsDeadlineNanos = NEVER;
+        if (publishedSinceNanos == NEVER) {
+            refusal = RefusalPeriod.NONE;
+            return;
+        }
+        allowedSinceNanos = Math.min(allowedSinceNanos, nowNanos);
+        refusal = new RefusalPeriod(refusal.sinceNanos(), NEVER);
+        if (nowNanos >= nextEventNanos()) {
+            Duration refusedFor = Duration.ofNanos(allowedSinceNanos - publishedSinceNanos);
+            events.publish(new Event.StoreAllowsWrites(store.key(), refusedFor));
+            refusal = RefusalPeriod.NONE;
+            publishedSinceNanos = NEVER;
+            allowedSinceNanos = NEVER;
+        }
+    }
+
+    private void recordRefusal(boolean isMissing, boolean publishes, long nowNanos) {
+        allowedSinceNanos = NEVER;
+        refusal = refusal.earliestOf(new RefusalPeriod(nowNanos, nowNanos));
+        long firstNanos = refusal.sinceNanos() + FIRST_READINGS_GRACE.toNanos();
+        boolean waits = isMissing && publishes && publishedSinceNanos == NEVER && nowNanos < firstNanos;
+        firstReadingsDeadlineNanos = waits ? firstNanos : NEVER;
+    }
+
+    /**
+     * Stops timing a store's refusal of writes when probing slows down because no client checks the store. If an event
+     * has reported the start of the refusal, the end event is still published once the store allows writes.
+     */
+    void resetForDormancy() {
+        refusal = RefusalPeriod.NONE;
+        allowedSinceNanos = NEVER;
+        firstReadingsDeadlineNanos = NEVER;
+    }
+
+    /**
+     * Causes the event for an ongoing refusal of writes to be published again, after a change of leader or a renaming
+     * of the store.
+     */
+    void republishRefusal() {
+        publishedSinceNanos = NEVER;
+        allowedSinceNanos = NEVER;
+    }
+
+    /**
+     * Returns when the next event about a store refusing or allowing writes is due if no probe result arrives, in
+     * monotonic nanoseconds; {@link Long#MAX_VALUE} for never.
+     */
+    long nextEventNanos() {
+        return allowedSinceNanos == NEVER ? firstReadingsDeadlineNanos : allowedSinceNanos + END_EVENT_DELAY.toNanos();
+    }
+}

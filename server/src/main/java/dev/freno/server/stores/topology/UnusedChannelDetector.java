@@ -1,0 +1,161 @@
+package dev.freno.server.stores.topology;
+
+import dev.freno.core.position.ReplicationPosition;
+import dev.freno.server.stores.topology.ServerStatus.SourceChannel;
+import java.util.List;
+
+/**
+ * Recognizes a primary that still has a replication channel which is no longer in use (an "abandoned" channel). That is
+ * normal in a master-master pair whose passive server is down, and after a switchover by a tool that runs {@code RESET
+ * REPLICA} without {@code ALL}.
+ *
+ * <p>A writable relay that has lost its primary looks much the same. So a channel counts as abandoned only if there is
+ * evidence of a promotion, and the channel's source cannot be receiving writes or has been skipped by an operator.
+ */
+record UnusedChannelDetector(ClusterServers store) {
+    /**
+     * The tolerance when the times of two steps of a switchover are compared. Each server's replication status is read
+     * only once a second, so freno can see the steps in the wrong order.
+     */
+    private static final long STATUS_DELAY_NANOS = 2_000_000_000L;
+
+    /**
+     * Returns whether a writable server counts as a primary although it has replication channels. Each channel must be
+     * unused: either left over from before the server's promotion, or leading to the stopped passive server of a
+     * master-master pair.
+     */
+    boolean areAllChannelsAbandoned(ObservedServer server) {
+        if (store.configuredPrimary() != null
+                || server.replicationChannels().isEmpty()
+                || !server.acceptsWrites()
+                || (server.hasConnectedChannel() && store.skipped().isEmpty())
+                || store.isSkipped(server)) {
+            return false;
+        }
+        List<ObservedServer> replicas = store.directReplicasOf(server);
+        return !replicas.isEmpty()
+                && server.replicationChannels().stream()
+                        .allMatch(channel -> isChannelAbandoned(channel, server, replicas));
+    }
+
+    /**
+     * Returns whether every replication source of a server is down or read-only, and is not itself a relay of another
+     * primary.
+     */
+    boolean hasNoActiveSource(ObservedServer server) {
+        return server.replicationChannels().stream().allMatch(channel -> {
+            ObservedServer source = store.findByAddress(channel.address());
+            return source != null
+                    && (source.isUnreachable() || source.isKnownReadOnly())
+                    && (hasNoUpstreamSource(source, server) || store.isDownstreamOf(source, server));
+        });
+    }
+
+    private boolean isChannelAbandoned(SourceChannel channel, ObservedServer server, List<ObservedServer> replicas) {
+        ObservedServer source = store.findByAddress(channel.address());
+        if (source == null || source.isUnprobed() || !hasNoUpstreamSource(source, server)) {
+            return false;
+        }
+        if (store.isSkipped(source)) {
+            return isChannelToSkippedSourceAbandoned(channel, server, source, replicas);
+        }
+        if (channel.isReceiving() || !(source.isUnreachable() || source.isKnownReadOnly())) {
+            return false;
+        }
+        if (source.isConnected()) {
+
+            return !channel.wasStarted()
+                    || wasSwitchoverObserved(channel, server, source, replicas)
+                    || (hasCaughtUp(server, source) && hasReplicatedLocalWrites(server, replicas));
+        }
+        if (wasSwitchoverObserved(channel, server, source, replicas)) {
+            return true;
+        }
+        // A timeout does not prove that the replication source is down: the source may still be taking writes in
+        // another data center.
+        boolean isDown = source.refusesConnections() || source.isKnownReadOnly() || !channel.wasStarted();
+        return isDown
+                && !mayHaveBeenActivePrimary(source, server)
+                && (!channel.wasStarted() || hasReplicatedLocalWrites(server, replicas));
+    }
+
+    private boolean isChannelToSkippedSourceAbandoned(
+            SourceChannel channel, ObservedServer server, ObservedServer source, List<ObservedServer> replicas) {
+        if (source.isConnected() && !source.isKnownReadOnly()) {
+            return !channel.isReceiving() && server.hasNonErrantLocalWrites();
+        }
+        if (channel.isReceiving()) {
+            // The replication channel to a source whose machine was switched off looks connected until
+            // replica_net_timeout has passed.
+            return source.isConnected()
+                    ? hasReplicatedLocalWrites(server, replicas)
+                    : store.hasChannelTo(source, server);
+        }
+        // An operator has excluded the replication source with skip-host. If freno has never reached that source, the
+        // source may be a mere relay, so more evidence is needed that this server is the primary.
+        return source.replicationStatus() != null
+                || !channel.wasStarted()
+                || server.logsWithoutGtids()
+                || hasReplicatedLocalWrites(server, replicas)
+                || wasSwitchoverObserved(channel, server, source, replicas);
+    }
+
+    /**
+     * Returns whether a replication source is at the top of its replication chain, as far as freno has seen. A channel
+     * back to its partner in a master-master pair is ignored.
+     */
+    private boolean hasNoUpstreamSource(ObservedServer source, ObservedServer partner) {
+        return !source.address().equals(partner.address())
+                && source.clusterView() == null
+                && source.replicationChannels().stream().allMatch(channel -> store.channelLeadsTo(channel, partner));
+    }
+
+    private static boolean hasCaughtUp(ObservedServer server, ObservedServer source) {
+        ReplicationPosition sourcePosition = source.writeHistory().position();
+        return sourcePosition != null && server.writeHistory().containsTransactions(sourcePosition);
+    }
+
+    /** Returns whether any replica of a server has applied transactions that originated on that server. */
+    private static boolean hasReplicatedLocalWrites(ObservedServer server, List<ObservedServer> replicas) {
+        return replicas.stream()
+                .map(replica -> replica.writeHistory().position())
+                .anyMatch(position -> position != null && position.hasTransactionsOf(server.serverId()));
+    }
+
+    /**
+     * Returns whether freno has observed a step of a switchover: an operator reset the server's replication channel, or
+     * pointed a replica at the server. The step counts only if it came after the channel had stopped and after the last
+     * write on the channel's source.
+     */
+    private static boolean wasSwitchoverObserved(
+            SourceChannel channel, ObservedServer server, ObservedServer source, List<ObservedServer> replicas) {
+        long sourceActiveNanos = Math.max(
+                server.channelHistory().receivingNanos(), source.writeHistory().lastWriteNanos());
+        long earliestNanos = source.isKnownReadOnly() && hasCaughtUp(server, source)
+                ? Math.max(ReplicationChannelHistory.NEVER, sourceActiveNanos - STATUS_DELAY_NANOS)
+                : sourceActiveNanos;
+        return (!channel.wasStarted() && server.channelHistory().changedNanos() > earliestNanos)
+                || replicas.stream()
+                        .anyMatch(replica -> replica.channelHistory().repointedNanos() > earliestNanos);
+    }
+
+    /**
+     * Returns whether a replication source that is now down or read-only may have been the active primary. Returns
+     * false for a source that freno has never reached, and for the passive server of a master-master pair.
+     */
+    private boolean mayHaveBeenActivePrimary(ObservedServer source, ObservedServer server) {
+        if (source.replicationStatus() == null) {
+            return false;
+        }
+        ReplicationPosition position = source.writeHistory().position();
+        boolean hasUnreplicatedWrites = position != null
+                && server.writeHistory().lacksTransactions(position.transactionsWrittenBy(source.serverId()));
+        if (source.isKnownReadOnly()) {
+            return hasUnreplicatedWrites && source.writeHistory().localWrites().mayHaveWrittenAsPrimary();
+        }
+        boolean isPassive = store.hasChannelTo(source, server)
+                && server.writeHistory().localWrites().mayHaveWrittenAsPrimary()
+                && !source.writeHistory().localWrites().mayHaveWrittenAsPrimary();
+        return hasUnreplicatedWrites || !isPassive;
+    }
+}

@@ -1,0 +1,95 @@
+package dev.freno.server.features.history;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.core.check.CheckReason;
+import dev.freno.core.check.MetricCheckResult;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.ProbeFailureKind;
+import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.MetricSpec;
+import dev.freno.core.store.StoreSpec;
+import dev.freno.server.features.history.StoreTimeSeries.HostMetric;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class StoreMetricSamplerTest {
+    private static final HostMetric R1_LAG = new HostMetric(SimulatedHistoryNode.R1, "lag");
+
+    private final StoreMetricSampler trace = new StoreMetricSampler(
+            new StoreSpec(SimulatedHistoryNode.MAIN1, List.of(new MetricSpec("lag", 1, 1)), IgnoreRules.NONE));
+
+    private static MetricCheckResult at(double value) {
+        CheckReason reason = value > 1 ? CheckReason.THRESHOLD_EXCEEDED : CheckReason.OK;
+        return new MetricCheckResult("lag", reason, value, 1, SimulatedHistoryNode.R1, 0, null);
+    }
+
+    private static List<MetricCheckResult> lag(double value) {
+        return List.of(at(value));
+    }
+
+    private @Nullable MetricCheckResult worstFinding(double present) {
+        trace.onFindings(lag(present));
+        return trace.takeSample().worstMetricState(0);
+    }
+
+    @Test
+    void take_afterAPeakOfAMoment_hasThePeak() {
+        trace.onFindings(lag(0.1));
+        trace.onFindings(lag(9));
+        trace.onFindings(lag(0.2));
+
+        assertThat(worstFinding(0.2)).isEqualTo(at(9));
+        assertThat(worstFinding(0.2)).isEqualTo(at(0.2));
+    }
+
+    @Test
+    void take_afterAMomentWithoutAValue_hasThat() {
+        MetricCheckResult noValue = new MetricCheckResult(
+                "lag", CheckReason.PROBE_FAILED, 0, 1, SimulatedHistoryNode.R1, 0, ProbeFailureKind.TIMEOUT);
+        trace.onFindings(List.of(noValue));
+        trace.onFindings(lag(9));
+
+        assertThat(worstFinding(9)).isEqualTo(noValue);
+    }
+
+    /** A node that begins knows nothing for a moment, which must not hide what follows. */
+    @Test
+    void take_whenTheFirstValueHasCome_hasThat() {
+        trace.onFindings(List.of(new MetricCheckResult(
+                "lag", CheckReason.NOT_COLLECTED_YET, 0, 1, null, MetricCheckResult.NO_AGE, null)));
+        trace.onFindings(lag(0.2));
+
+        assertThat(worstFinding(0.1)).isEqualTo(at(0.2));
+    }
+
+    @Test
+    void take_whenNothingHasChanged_isStillAPoint() {
+        worstFinding(3);
+
+        assertThat(worstFinding(3)).isEqualTo(at(3));
+    }
+
+    @Test
+    void hosts_haveTheirHighestValueThenTheNewest() {
+        trace.onReading(SimulatedHistoryNode.R1, 0, new MetricReading.Value(5, 1));
+        trace.onReading(SimulatedHistoryNode.R1, 0, new MetricReading.Value(2, 2));
+
+        assertThat(trace.takeSample().seriesByHost().get(R1_LAG)).containsExactly(5);
+        assertThat(trace.takeSample().seriesByHost().get(R1_LAG)).containsExactly(2);
+
+        trace.onReading(SimulatedHistoryNode.R1, 0, new MetricReading.Failure(ProbeFailureKind.TIMEOUT, "", 3));
+        trace.takeSample();
+        assertThat(trace.takeSample().seriesByHost()).isEmpty();
+    }
+
+    @Test
+    void hosts_thatHaveLeft_areThereForTheLastTime() {
+        trace.onReading(SimulatedHistoryNode.R1, 0, new MetricReading.Value(2, 4));
+        trace.hostsChanged(List.of(SimulatedHistoryNode.R3));
+
+        assertThat(trace.takeSample().seriesByHost()).containsOnlyKeys(R1_LAG);
+        assertThat(trace.takeSample().seriesByHost()).isEmpty();
+    }
+}

@@ -1,0 +1,151 @@
+package dev.freno.server.group.raft.members;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.core.store.InstanceKey;
+import dev.freno.server.group.RaftGroupReport;
+import dev.freno.server.group.RaftPeerState;
+import dev.freno.server.group.raft.members.RaftJoinPlanner.JoinStep;
+import dev.freno.server.group.raft.ratis.ConfiguredMembers;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+final class RaftJoinPlannerTest {
+    private static final InstanceKey A = new InstanceKey("a", 1);
+    private static final InstanceKey B = new InstanceKey("b", 1);
+    private static final InstanceKey C = new InstanceKey("c", 1);
+    private static final InstanceKey D = new InstanceKey("d", 1);
+    private static final RaftPeerState EMPTY = new RaftPeerState.WithoutRaftData(false);
+    private static final RaftPeerState SILENT = new RaftPeerState.Unreachable("refused");
+
+    private final RaftJoinPlanner admission = new RaftJoinPlanner(new ConfiguredMembers(A, List.of(A, B, C)));
+
+    private static RaftPeerState member(boolean leads, long term, InstanceKey... members) {
+        return new RaftPeerState.Member(leads ? "leader" : "follower", term, 5, 5, Set.of(members), true, null);
+    }
+
+    private static RaftGroupReport report(Map<InstanceKey, RaftPeerState> nodes) {
+        return new RaftGroupReport(List.of(), nodes, null);
+    }
+
+    private JoinStep next(RaftPeerState b, RaftPeerState c) {
+        return admission.nextStep(report(Map.of(B, b, C, c)));
+    }
+
+    /** Two that began at once had a leader before the third had seen them empty, so it was removed and added again. */
+    @Test
+    void next_whenAllOthersAreEmpty_letsThemSeeThatBeforeItBegins() {
+        for (int round = 1; round < RaftJoinPlanner.ROUNDS_TO_BE_SEEN; round++) {
+            assertThat(next(EMPTY, EMPTY)).isInstanceOf(JoinStep.PollAgain.class);
+        }
+        assertThat(next(EMPTY, EMPTY)).isInstanceOf(JoinStep.Bootstrap.class);
+    }
+
+    @Test
+    void next_whenTheOnlyOtherIsEmpty_beginsAtOnce() {
+        RaftJoinPlanner ofTwo = new RaftJoinPlanner(new ConfiguredMembers(A, List.of(A, B)));
+
+        assertThat(ofTwo.nextStep(report(Map.of(B, EMPTY)))).isInstanceOf(JoinStep.Bootstrap.class);
+    }
+
+    /** It has forgotten nothing, so it need not be replaced. */
+    @Test
+    void next_whenAllWereEmptyAtSomeTime_beginsThoughTheyHaveEntriesByNow() {
+        assertThat(next(EMPTY, SILENT)).isInstanceOf(JoinStep.PollAgain.class);
+
+        assertThat(next(member(true, 1, A, B, C), EMPTY)).isInstanceOf(JoinStep.Bootstrap.class);
+    }
+
+    /** Two that do not trust each other's certificates said of each other that they had not started. */
+    @Test
+    void next_whenOthersAreOutOfReach_saysWhy() {
+        assertThat(next(new RaftPeerState.Unreachable("the certificate is not trusted"), SILENT))
+                .isInstanceOfSatisfying(
+                        JoinStep.PollAgain.class,
+                        await -> assertThat(await.why())
+                                .startsWith("[b:1, c:1] to start")
+                                .contains("b:1: the certificate is not trusted"));
+    }
+
+    @Test
+    void next_whenAMajorityIsEmptyAndTheRestSilent_waitsBeforeItBegins() {
+        for (int round = 1; round < RaftJoinPlanner.ROUNDS_FOR_UNREACHABLE; round++) {
+            assertThat(next(EMPTY, SILENT)).isInstanceOf(JoinStep.PollAgain.class);
+        }
+        assertThat(next(EMPTY, SILENT)).isInstanceOf(JoinStep.Bootstrap.class);
+    }
+
+    @Test
+    void next_whenTheMajorityWasBrokenMeanwhile_waitsAnew() {
+        for (int round = 1; round < RaftJoinPlanner.ROUNDS_FOR_UNREACHABLE; round++) {
+            next(EMPTY, SILENT);
+        }
+        next(SILENT, SILENT);
+
+        assertThat(next(EMPTY, SILENT)).isInstanceOf(JoinStep.PollAgain.class);
+    }
+
+    @Test
+    void next_whenNobodyAnswers_neverBegins() {
+        for (int round = 0; round < 3 * RaftJoinPlanner.ROUNDS_FOR_UNREACHABLE; round++) {
+            assertThat(next(SILENT, SILENT)).isInstanceOf(JoinStep.PollAgain.class);
+        }
+    }
+
+    /** With the data of two of three lost, they waited for a leader that cannot be, and nobody was told what to do. */
+    @Test
+    void next_whenOneHasEntriesAndNobodyLeads_neverBeginsAndSaysHowToGoOn() {
+        for (int round = 1; round < RaftJoinPlanner.ROUNDS_FOR_UNREACHABLE; round++) {
+            assertThat(next(EMPTY, member(false, 3, A, B, C))).isInstanceOf(JoinStep.PollAgain.class);
+        }
+        assertThat(next(EMPTY, member(false, 3, A, B, C)))
+                .isInstanceOfSatisfying(
+                        JoinStep.NeedsOperator.class,
+                        stuck -> assertThat(stuck.why()).contains("cannot elect a leader"));
+    }
+
+    @Test
+    void next_whenTheGroupCountsThisNode_leavesFirst() {
+        assertThat(next(member(true, 3, A, B, C), member(false, 3, A, B, C)))
+                .isEqualTo(new JoinStep.RemoveSelf(
+                        new RaftGroupReport.Leader(B, (RaftPeerState.Member) member(true, 3, A, B, C))));
+    }
+
+    @Test
+    void next_whenTwoClaimToLead_believesTheNewerTerm() {
+        assertThat(next(member(true, 3, A, B, C), member(true, 4, B, C)))
+                .isEqualTo(
+                        new JoinStep.Join(new RaftGroupReport.Leader(C, (RaftPeerState.Member) member(true, 4, B, C))));
+    }
+
+    @Test
+    void next_whenTheGroupDoesNotCountThisNode_joins() {
+        assertThat(next(member(true, 3, B, C), SILENT)).isInstanceOf(JoinStep.Join.class);
+    }
+
+    /** Else the group would shrink by each disk that is lost. */
+    @Test
+    void next_whenAnotherIsMissingFromTheGroup_doesNotLeave() {
+        RaftJoinPlanner of4 = new RaftJoinPlanner(new ConfiguredMembers(A, List.of(A, B, C, D)));
+
+        JoinStep step =
+                of4.nextStep(report(Map.of(B, member(true, 3, A, B, C), C, member(false, 3, A, B, C), D, EMPTY)));
+
+        assertThat(step).isInstanceOf(JoinStep.NeedsOperator.class);
+        assertThat(((JoinStep.NeedsOperator) step).why()).contains("a:1, b:1, c:1, d:1");
+    }
+
+    @Test
+    void next_whenTheGroupHasTwoMembers_doesNotLeave() {
+        assertThat(next(member(true, 3, A, B), SILENT)).isInstanceOf(JoinStep.NeedsOperator.class);
+    }
+
+    @Test
+    void next_whileTheMembershipIsChanging_waits() {
+        RaftPeerState.Member changing = new RaftPeerState.Member("leader", 3, 5, 5, Set.of(B, C), false, null);
+
+        assertThat(next(changing, SILENT)).isInstanceOf(JoinStep.PollAgain.class);
+    }
+}

@@ -1,0 +1,63 @@
+package dev.freno.server.net;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class FailedStatementBackoffTest {
+    private static final long MILLI = 1_000_000;
+
+    private final FailedStatementBackoff refused = new FailedStatementBackoff();
+    private long now;
+
+    /** How often a statement is sent that is wanted every 50 ms, and always refused. */
+    private int sent(String sql, String state, Duration time) {
+        int sent = 0;
+        for (long end = now + time.toNanos(); now < end; now += 50 * MILLI) {
+            try {
+                refused.throwIfBackingOff(sql, now);
+                sent++;
+                refused.recordFailure(sql, new SQLException("no", state), now);
+            } catch (SQLException notYet) {
+                assertThat(notYet.getSQLState()).isEqualTo(state);
+            }
+        }
+        return sent;
+    }
+
+    /** The defect: a typing error in a metric wrote 20 errors a second into PostgreSQL's log, 1.4 GB a day. */
+    @ParameterizedTest
+    @CsvSource({"42P01, 1", "42501, 1", "0A000, 1", "22012, 12", "XX000, 12"})
+    void check_ofWhatIsAlwaysRefused_letsItThroughMoreAndMoreRarely(String state, int perMinute) {
+        assertThat(sent("a", state, Duration.ofMinutes(2))).isLessThan(12 + 2 * perMinute);
+        assertThat(sent("a", state, Duration.ofMinutes(60))).isBetween(58 * perMinute, 61 * perMinute);
+    }
+
+    @Test
+    void check_ofOtherStatements_letsThemThrough() throws SQLException {
+        refused.recordFailure("a", new SQLException("no", "42601"), now);
+        refused.throwIfBackingOff("b", now);
+        assertThatExceptionOfType(SQLException.class).isThrownBy(() -> refused.throwIfBackingOff("a", now));
+    }
+
+    @Test
+    void check_afterAnAnswer_beginsWithTheShortestWait() throws SQLException {
+        var _ = sent("a", "42601", Duration.ofMinutes(10));
+        refused.recordSuccess("a");
+        refused.recordFailure("a", new SQLException("no", "42601"), now);
+        refused.throwIfBackingOff("a", now + FailedStatementBackoff.FIRST_NANOS);
+    }
+
+    /** Somebody has corrected the mistake, and reloads the configuration. */
+    @Test
+    void forget_letsAllThrough() throws SQLException {
+        var _ = sent("a", "42601", Duration.ofMinutes(10));
+        refused.clear();
+        refused.throwIfBackingOff("a", now);
+    }
+}

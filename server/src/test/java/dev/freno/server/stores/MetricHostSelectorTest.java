@@ -1,0 +1,298 @@
+package dev.freno.server.stores;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.core.check.CheckReason;
+import dev.freno.core.check.CheckVerdict;
+import dev.freno.core.reading.HostStatus;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.rules.Expiry;
+import dev.freno.core.rules.RuleOrigin;
+import dev.freno.core.rules.Rules;
+import dev.freno.core.rules.SkippedHost;
+import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.core.store.MetricSpec;
+import dev.freno.core.store.MetricSpec.ProbeTarget;
+import dev.freno.core.store.MetricUnitKind;
+import dev.freno.core.store.StoreKey;
+import dev.freno.core.store.StoreSpec;
+import dev.freno.core.time.Moment;
+import dev.freno.core.time.TimeSource;
+import dev.freno.server.config.HostDiscoverySettings;
+import dev.freno.server.config.HttpMetricSettings;
+import dev.freno.server.config.Secret;
+import dev.freno.server.config.StoreConfig;
+import dev.freno.server.config.StoreConfig.HttpCheck;
+import dev.freno.server.config.StoreConfig.ProbeSettings;
+import dev.freno.server.stores.check.Checker;
+import dev.freno.server.stores.check.LiveStore;
+import dev.freno.server.stores.probe.DatabaseSession.ConsumerReading;
+import dev.freno.server.stores.probe.HostHttpChecks;
+import dev.freno.server.stores.probe.ServerSettings;
+import dev.freno.server.stores.topology.ReplicationRoles;
+import io.vertx.core.Future;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Which hosts decide a metric, with the HTTP checks, rules and roles that there can be. */
+class MetricHostSelectorTest {
+    private static final long SECOND = 1_000_000_000;
+    private static final InstanceKey PRIMARY = new InstanceKey("p", 3306);
+    private static final InstanceKey REPLICA = new InstanceKey("r", 3306);
+    private static final InstanceKey SERIES = new InstanceKey("r", 9104);
+
+    /** Asked by nobody here. */
+    private static final HttpMetricSettings SIGNAL =
+            new HttpMetricSettings(URI.create("http://127.0.0.1/"), new Secret(""), null, 1);
+
+    /** The first metric goes by the position of servers. */
+    private static final ServerSettings KIND = new ServerSettings() {
+        @Override
+        public DatabaseConnector newConnector(Duration deadline, TimeSource moments) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public LagMethod lagMethod(int metric) {
+            return metric == 0 ? LagMethod.BY_POSITION : LagMethod.OF_THE_SERVER;
+        }
+    };
+
+    private final Map<InstanceKey, Integer> httpAnswers = new HashMap<>(Map.of(PRIMARY, 200, REPLICA, 200));
+    private final Map<InstanceKey, Double> values = new HashMap<>(Map.of(PRIMARY, 0.0, REPLICA, 0.0));
+    private List<InstanceKey> listed = List.of(PRIMARY, REPLICA);
+    private List<String> ignored = List.of();
+    private List<String> skipped = List.of();
+    private IgnoreRules mayMisbehave = IgnoreRules.NONE;
+    private boolean hasHttpCheck = true;
+
+    private final class Store {
+        private final StoreConfig config;
+        private final LiveStore live;
+        private final HostHttpChecks checks;
+        private final MetricHostSelector hosts;
+        private final List<Runnable> answers = new ArrayList<>();
+        private ReplicationRoles roles = ReplicationRoles.NONE;
+        private Moment now = new Moment(SECOND, 1000);
+
+        Store(long graceNanos, MetricSpec... metrics) {
+            StoreSpec spec = new StoreSpec(new StoreKey("mysql", "main"), List.of(metrics), mayMisbehave, graceNanos);
+            config = new StoreConfig(
+                    spec,
+                    KIND,
+                    new ProbeSettings(Duration.ofMillis(50), Duration.ZERO, Duration.ofSeconds(1)),
+                    new HostDiscoverySettings.StaticList(List.of()),
+                    ignored,
+                    hasHttpCheck ? new HttpCheck(80, "health") : null,
+                    Stream.of(metrics)
+                            .filter(metric -> metric.probeTarget() == ProbeTarget.ELSEWHERE)
+                            .collect(Collectors.toMap(MetricSpec::name, metric -> SIGNAL)),
+                    List.of());
+            live = new LiveStore(spec);
+            checks = new HostHttpChecks(
+                    config,
+                    new HostHttpChecks.HostCheckDependencies(
+                            (host, port, target, deadline) ->
+                                    Future.succeededFuture(httpAnswers.get(new InstanceKey(host, 3306))),
+                            new RecordingObserver(),
+                            event -> {},
+                            new SplittableRandom(1)),
+                    this::ended);
+            hosts = new MetricHostSelector(
+                    config, checks, () -> roles, host -> roles.isPrimaryWithoutLag(host), event -> {});
+        }
+
+        private void ended(InstanceKey host, Integer status, Throwable failure) {
+            answers.add(() -> checks.recordResult(host, status, failure));
+        }
+
+        /** Does in each second what a running store does. */
+        Store pass(int seconds) {
+            hosts.setListedHosts(listed);
+            checks.setHosts(listed);
+            roles = new ReplicationRoles(
+                    listed.contains(REPLICA) ? Map.of(REPLICA, Set.of(PRIMARY)) : Map.of(),
+                    Map.of(PRIMARY, "id"),
+                    Set.of(PRIMARY),
+                    Set.of(),
+                    null,
+                    Map.of());
+            hosts.setRules(Rules.of(skipped.stream()
+                    .map(host -> new SkippedHost(host, Expiry.NEVER, RuleOrigin.ofTime(0)))
+                    .toList()));
+            for (int i = 0; i < seconds; i++) {
+                now = new Moment(now.nanos() + SECOND, 1000);
+                checks.startDueChecks(now.nanos());
+                answers.forEach(Runnable::run);
+                answers.clear();
+                live.updateHostStatuses((metric, host) -> hosts.hostStatus(metric, host, now), now);
+                live.setHosts(hosts::hostsOfMetric, null, now);
+                for (int metric = 0; metric < config.spec().metrics().size(); metric++) {
+                    for (InstanceKey host :
+                            hosts.hostsOfMetric(config.spec().metrics().get(metric))) {
+                        if (values.containsKey(host)) {
+                            live.recordReading(
+                                    host, metric, MetricReading.ofMeasurement(values.get(host), now.nanos()), now);
+                        }
+                    }
+                }
+                live.reaggregateIfReadingsExpired(now);
+            }
+            return this;
+        }
+
+        CheckVerdict.MetricsVerdict verdict() {
+            return Checker.evaluateStore(live.state(), now);
+        }
+
+        HostStatus status(int metric, InstanceKey host) {
+            return live.hostReadings(metric).stream()
+                    .filter(known -> known.host().equals(host))
+                    .findFirst()
+                    .orElseThrow()
+                    .status();
+        }
+    }
+
+    private Store load() {
+        return new Store(
+                3600 * SECOND,
+                new MetricSpec("lag", 1, 5 * SECOND, MetricUnitKind.AGE, false, ProbeTarget.REPLICAS),
+                new MetricSpec("load", 50, 5 * SECOND, MetricUnitKind.NUMBER, false, ProbeTarget.PRIMARY));
+    }
+
+    private Store lag(long graceNanos) {
+        return new Store(graceNanos, new MetricSpec("lag", 1, 5 * SECOND, MetricUnitKind.AGE, false, ProbeTarget.ALL));
+    }
+
+    private void assertLoadDecides() {
+        Store store = load();
+        values.put(PRIMARY, 3.0);
+        assertThat(store.pass(10).verdict().reason()).isEqualTo(CheckReason.OK);
+        values.put(PRIMARY, 51.0);
+        assertThat(store.pass(10).verdict().reason()).isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
+    }
+
+    /** A primary that is not listed has no HTTP check, and was waited for without end: 404. */
+    @Test
+    void status_ofAMetricOfAnUnlistedPrimary_whereHostsHaveHttpChecks_counts() {
+        listed = List.of(REPLICA);
+        assertLoadDecides();
+    }
+
+    /** What leaves the primary out as a host left its metric without any: 500. */
+    @Test
+    void status_ofAMetricOfThePrimary_whateverLeavesItOutAsAHost_counts() {
+        ignored = List.of("p:");
+        assertLoadDecides();
+        ignored = List.of();
+        skipped = List.of("p");
+        assertLoadDecides();
+        skipped = List.of();
+        httpAnswers.put(PRIMARY, 404);
+        assertLoadDecides();
+    }
+
+    /** A primary that took over had the grace of a replica, and one that hosts may do without was left out: its load did not count. */
+    @Test
+    void metricOfThePrimary_isNotExcusedAsAReplicaIs() {
+        mayMisbehave = new IgnoreRules(1, 0, true);
+        assertLoadDecides();
+    }
+
+    /** With its only standby taken out by its HTTP check, a store refused all writes; with skip-host it did not. */
+    @Test
+    void lag_whenTheOnlyStandbyIsTakenOut_isThatOfThePrimary() {
+        Store store = lag(0);
+        values.put(REPLICA, 7200.0);
+        assertThat(store.pass(2).verdict().reason()).isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
+        assertThat(store.status(0, PRIMARY)).isEqualTo(HostStatus.PRIMARY);
+        httpAnswers.put(REPLICA, 404);
+        assertThat(store.pass(10).verdict().reason()).isEqualTo(CheckReason.OK);
+        assertThat(store.status(0, PRIMARY)).isEqualTo(HostStatus.COUNTED);
+        httpAnswers.put(REPLICA, 200);
+        assertThat(store.pass(10).verdict().reason()).isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
+
+        skipped = List.of("r");
+        assertThat(store.pass(1).verdict().reason()).isEqualTo(CheckReason.OK);
+        skipped = List.of("r", "p");
+        assertThat(store.pass(1).verdict().reason()).isEqualTo(CheckReason.OK);
+    }
+
+    /** The first standby of a lone primary had its grace, and meanwhile nobody counted: 404 until it had caught up. */
+    @Test
+    void lag_whenTheFirstStandbyJoinsWithAGrace_isThatOfThePrimary() {
+        Store store = lag(3600 * SECOND);
+        listed = List.of(PRIMARY);
+        assertThat(store.pass(2).verdict().reason()).isEqualTo(CheckReason.OK);
+        listed = List.of(PRIMARY, REPLICA);
+        values.put(REPLICA, 7200.0);
+        assertThat(store.pass(60).verdict().reason()).isEqualTo(CheckReason.OK);
+        values.put(REPLICA, 0.5);
+        store.pass(1);
+        values.put(REPLICA, 2.0);
+        assertThat(store.pass(1).verdict().reason())
+                .as("it has caught up once")
+                .isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
+    }
+
+    /** The 0 of the primary must not make up for a standby of which nothing is known yet. */
+    @Test
+    void lag_atFirst_waitsForTheStandbyAndItsHttpCheck() {
+        hasHttpCheck = false;
+        values.remove(REPLICA);
+        Store store = lag(0);
+        assertThat(store.pass(3).verdict().reason()).isEqualTo(CheckReason.NOT_COLLECTED_YET);
+        assertThat(store.pass(10).verdict().reason()).isEqualTo(CheckReason.PROBE_FAILED);
+    }
+
+    /** A metric that another program knows of one host only had none while an operator had that host skipped for its lag: 500. */
+    @Test
+    void metricOfAnotherProgram_whoseOnlySeriesIsOfASkippedHost_stillCounts() {
+        MetricSpec metric = new MetricSpec("disk", 1, 5 * SECOND, MetricUnitKind.NUMBER, false, ProbeTarget.ELSEWHERE);
+        Store store = new Store(0, metric);
+        Map<InstanceKey, ConsumerReading> told =
+                Map.of(SERIES, new ConsumerReading(new MetricReading.Value(0, SECOND), false));
+        store.hosts.updateConsumers(metric, told);
+        skipped = List.of("r");
+        values.put(SERIES, 0.5);
+        assertThat(store.pass(3).verdict().reason()).isEqualTo(CheckReason.OK);
+        values.put(SERIES, 2.0);
+        assertThat(store.pass(3).verdict().reason()).isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
+    }
+
+    /** Prometheus names a series by the port of the exporter, so it held jobs although its host was skipped as r:3306. */
+    @Test
+    void metricOfAnotherProgram_whoseHostIsSkippedOrIgnoredWithItsPort_doesNotCount() {
+        MetricSpec metric = new MetricSpec("disk", 1, 5 * SECOND, MetricUnitKind.NUMBER, false, ProbeTarget.ELSEWHERE);
+        InstanceKey other = new InstanceKey("p", 9104);
+        ConsumerReading follower = new ConsumerReading(new MetricReading.Value(0, SECOND), false);
+        values.putAll(Map.of(SERIES, 2.0, other, 0.5));
+        for (List<String> left : List.of(List.of("r:3306"), List.of("=r:3306"))) {
+            skipped = left;
+            ignored = left;
+            Store store = new Store(0, metric);
+            store.hosts.updateConsumers(metric, Map.of(SERIES, follower, other, follower));
+            assertThat(store.pass(3).verdict().reason()).isEqualTo(CheckReason.OK);
+        }
+
+        skipped = List.of("r:3306");
+        ignored = List.of();
+        listed = List.of(PRIMARY, REPLICA, new InstanceKey("r", 3307));
+        Store store = new Store(0, metric);
+        store.hosts.updateConsumers(metric, Map.of(SERIES, follower, other, follower));
+        assertThat(store.pass(3).verdict().reason())
+                .as("it may be that of the other server there")
+                .isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
+    }
+}

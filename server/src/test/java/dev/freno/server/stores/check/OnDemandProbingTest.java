@@ -1,0 +1,249 @@
+package dev.freno.server.stores.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.core.check.StoreState;
+import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.MetricSpec;
+import dev.freno.core.store.MetricUnitKind;
+import dev.freno.core.store.StoreKey;
+import dev.freno.core.store.StoreSpec;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
+import org.junit.jupiter.api.Test;
+
+/** When a store falls asleep, what wakes it, and who waits for how long; with a clock that is a number. */
+class OnDemandProbingTest {
+    private static final long SECOND = 1_000_000_000L;
+    private static final long AFTER = DormancySettings.DEFAULT_IDLE_TIMEOUT.toNanos();
+    private static final long LIMIT = Duration.ofSeconds(20).toNanos();
+    private static final long START = 5 * SECOND;
+    private static final StoreState STATE = StoreState.notCollected(new StoreSpec(
+            new StoreKey("mysql", "main"),
+            List.of(new MetricSpec("default", 1, SECOND, MetricUnitKind.AGE, false)),
+            IgnoreRules.NONE));
+
+    private final AtomicInteger alarms = new AtomicInteger();
+    private final OnDemandProbing readings = readings(Duration.ofSeconds(20));
+
+    private OnDemandProbing readings(Duration limit) {
+        OnDemandProbing made = new OnDemandProbing(DormancySettings.DEFAULT_IDLE_TIMEOUT, limit, START);
+        made.setProbeAllCallback(alarms::incrementAndGet);
+        return made;
+    }
+
+    private static boolean isDone(CompletionStage<Void> stage) {
+        return stage.toCompletableFuture().isDone();
+    }
+
+    private static LongPredicate never() {
+        return since -> false;
+    }
+
+    private long sleep() {
+        long now = START + AFTER + 2 * SECOND;
+        assertThat(readings.becomeDormantIfIdle(now)).isTrue();
+        return now;
+    }
+
+    @Test
+    void fallAsleep_beforeAMinuteWithoutAnAsker_doesNothing() {
+        assertThat(readings.becomeDormantIfIdle(START)).isFalse();
+        assertThat(readings.becomeDormantIfIdle(START + AFTER)).isFalse();
+        assertThat(readings.isDormant()).isFalse();
+    }
+
+    @Test
+    void fallAsleep_afterAMinuteWithoutAnAsker_happensOnce() {
+        long now = sleep();
+        assertThat(readings.isDormant()).isTrue();
+        assertThat(readings.becomeDormantIfIdle(now + AFTER)).isFalse();
+    }
+
+    /** The instant is noted once a second only, and yet no store is taken for quiet before its minute is over. */
+    @Test
+    void fallAsleep_afterChecksAtAnyInstants_neverComesSoonerThanAMinuteAfterTheLast() {
+        SplittableRandom random = new SplittableRandom(7);
+        for (int round = 0; round < 1_000; round++) {
+            OnDemandProbing asked = readings(DormancySettings.WAKE_LIMIT);
+            long last = START;
+            for (int i = 0; i < 20; i++) {
+                last += random.nextLong(3 * SECOND);
+                assertThat(asked.needsNewReadings(null, STATE, last)).isFalse();
+            }
+            assertThat(asked.becomeDormantIfIdle(last + AFTER - 1))
+                    .as("round %s", round)
+                    .isFalse();
+            assertThat(asked.becomeDormantIfIdle(last + AFTER + SECOND))
+                    .as("round %s", round)
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void asked_whileAwake_doesNotWaitAndAlarmsNobody() {
+        assertThat(readings.needsNewReadings(null, STATE, START + AFTER)).isFalse();
+        assertThat(isDone(readings.awaitNewReadings())).isTrue();
+        assertThat(alarms).hasValue(0);
+    }
+
+    @Test
+    void asked_whenDormant_wakesTheStoreOnceAndAllWaitForTheSame() {
+        long now = sleep();
+        List<CompletionStage<Void>> waiting = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            assertThat(readings.needsNewReadings(null, STATE, now + i)).isTrue();
+            waiting.add(readings.awaitNewReadings());
+        }
+        assertThat(alarms).hasValue(1);
+        assertThat(readings.isDormant()).isFalse();
+        readings.finishProbeRoundIfDone(never(), now + SECOND);
+        assertThat(waiting).noneMatch(OnDemandProbingTest::isDone);
+        readings.finishProbeRoundIfDone(since -> true, now + SECOND);
+        assertThat(waiting).allMatch(OnDemandProbingTest::isDone);
+        assertThat(readings.needsNewReadings(null, STATE, now + 2 * SECOND)).isFalse();
+    }
+
+    /** Only what began after the first check counts: a cached lag was read when hosts were asked rarely, and refused the checks that waited. */
+    @Test
+    void settle_whileWaking_asksForReadingsSinceTheFirstCheck() {
+        long now = START + 2 * AFTER;
+        assertThat(readings.becomeDormantIfIdle(now)).isTrue();
+        assertThat(readings.needsNewReadings(null, STATE, now + 7)).isTrue();
+        assertThat(readings.needsNewReadings(null, STATE, now + 9)).isTrue();
+        AtomicLong since = new AtomicLong();
+        readings.finishProbeRoundIfDone(
+                nanos -> {
+                    since.set(nanos);
+                    return false;
+                },
+                now + 100);
+        assertThat(since).hasValue(now + 7);
+    }
+
+    /** A value of the time in which another node led could take back that one's refusal. */
+    @Test
+    void settle_whenLeadershipBegins_asksForValuesSinceThen() {
+        readings.onBecameLeader(START);
+        AtomicLong since = new AtomicLong();
+        readings.finishProbeRoundIfDone(
+                nanos -> {
+                    since.set(nanos);
+                    return false;
+                },
+                START + 100);
+        assertThat(since).hasValue(START);
+    }
+
+    @Test
+    void settle_whenTheLimitIsOver_letsAllGo() {
+        long now = sleep();
+        assertThat(readings.needsNewReadings(null, STATE, now)).isTrue();
+        CompletionStage<Void> waiting = readings.awaitNewReadings();
+        readings.finishProbeRoundIfDone(never(), now + LIMIT - 1);
+        assertThat(isDone(waiting)).isFalse();
+        readings.finishProbeRoundIfDone(never(), now + LIMIT);
+        assertThat(isDone(waiting)).isTrue();
+        assertThat(readings.needsNewReadings(null, STATE, now + LIMIT)).isFalse();
+    }
+
+    /** The store's loop never looks: the limit holds all the same, by a timer of its own. */
+    @Test
+    void awake_whileTheLoopStandsStill_endsAllTheSame() {
+        OnDemandProbing stuck = readings(Duration.ofMillis(20));
+        long now = START + 2 * AFTER;
+        assertThat(stuck.becomeDormantIfIdle(now)).isTrue();
+        assertThat(stuck.needsNewReadings(null, STATE, now)).isTrue();
+        stuck.awaitNewReadings()
+                .toCompletableFuture()
+                .orTimeout(60, TimeUnit.SECONDS)
+                .join();
+        assertThat(stuck.needsNewReadings(null, STATE, now + 1)).isFalse();
+    }
+
+    @Test
+    void leadershipEnds_whileChecksWait_letsAllGoAndTheStoreIsAwake() {
+        long now = sleep();
+        assertThat(readings.needsNewReadings(null, STATE, now)).isTrue();
+        CompletionStage<Void> waiting = readings.awaitNewReadings();
+        readings.onBecameFollower();
+        assertThat(isDone(waiting)).isTrue();
+        assertThat(readings.becomeDormantIfIdle(now + SECOND)).isFalse();
+    }
+
+    @Test
+    void leadershipBegins_whileDormant_alarmsNobodyAndChecksWait() {
+        long now = sleep();
+        readings.onBecameLeader(now);
+        assertThat(readings.isDormant()).isFalse();
+        assertThat(alarms).hasValue(0);
+        assertThat(readings.needsNewReadings(null, STATE, now)).isTrue();
+        assertThat(isDone(readings.awaitNewReadings())).isFalse();
+    }
+
+    @Test
+    void leadershipBegins_countsAsBeingAsked() {
+        readings.onBecameLeader(START + AFTER);
+        readings.finishProbeRoundIfDone(since -> true, START + AFTER);
+        assertThat(readings.becomeDormantIfIdle(START + AFTER + 2 * SECOND)).isFalse();
+    }
+
+    /** However checks and the loop meet: each sleep is ended by one alarm, and nobody waits forever. */
+    @Test
+    void asked_byManyThreadsWhileTheLoopGoesOn_alarmsOnceForEachSleep() throws InterruptedException {
+        AtomicBoolean over = new AtomicBoolean();
+        Queue<CompletionStage<Void>> waited = new ConcurrentLinkedQueue<>();
+        List<Thread> clients = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+            clients.add(Thread.ofPlatform().start(() -> {
+                while (!over.get()) {
+                    if (readings.needsNewReadings(null, STATE, START)) {
+                        waited.add(readings.awaitNewReadings());
+                    }
+                }
+            }));
+        }
+        int sleeps = 0;
+        for (int i = 0; i < 20_000; i++) {
+            sleeps += readings.becomeDormantIfIdle(START + 2 * AFTER) ? 1 : 0;
+            readings.finishProbeRoundIfDone(since -> true, START);
+        }
+        over.set(true);
+        for (Thread client : clients) {
+            client.join();
+        }
+        if (readings.isDormant()) {
+            // A client may have begun to wait right after the last sleep began.
+            assertThat(readings.needsNewReadings(null, STATE, START)).isTrue();
+        }
+        readings.onBecameFollower();
+        assertThat(alarms.get()).isPositive().isEqualTo(sleeps);
+        assertThat(waited).allMatch(OnDemandProbingTest::isDone);
+    }
+
+    @Test
+    void awake_pastTheBound_doesNotWait() {
+        assertThat(readings.needsNewReadings(null, STATE, sleep())).isTrue();
+        for (int i = 0; i < OnDemandProbing.MAX_WAITING; i++) {
+            assertThat(isDone(readings.awaitNewReadings())).isFalse();
+        }
+        assertThat(isDone(readings.awaitNewReadings())).isTrue();
+    }
+
+    @Test
+    void awake_givenToAWaiter_cannotBeCompletedByIt() {
+        assertThat(readings.needsNewReadings(null, STATE, sleep())).isTrue();
+        readings.awaitNewReadings().toCompletableFuture().complete(null);
+        assertThat(isDone(readings.awaitNewReadings())).isFalse();
+    }
+}

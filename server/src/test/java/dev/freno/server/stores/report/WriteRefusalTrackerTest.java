@@ -1,0 +1,97 @@
+package dev.freno.server.stores.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.core.check.CheckReason;
+import dev.freno.core.check.MetricCheckResult;
+import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.core.store.MetricSpec;
+import dev.freno.core.store.MetricUnitKind;
+import dev.freno.core.store.StoreKey;
+import dev.freno.core.store.StoreSpec;
+import dev.freno.server.events.Event;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class WriteRefusalTrackerTest {
+    private static final StoreKey MAIN = new StoreKey("mysql", "main");
+    private static final StoreSpec SPEC =
+            new StoreSpec(MAIN, List.of(new MetricSpec("default", 1, 1, MetricUnitKind.AGE, false)), IgnoreRules.NONE);
+    private static final MetricCheckResult BEHIND = finding(CheckReason.THRESHOLD_EXCEEDED, 2);
+    private static final MetricCheckResult FINE = finding(CheckReason.OK, 0.5);
+
+    private final List<Event> events = new ArrayList<>();
+    private final WriteRefusalTracker watch = new WriteRefusalTracker(events::add);
+
+    private static MetricCheckResult finding(CheckReason reason, double value) {
+        return new MetricCheckResult("default", reason, value, 1, new InstanceKey("db1", 3306), 0, null);
+    }
+
+    private void observe(MetricCheckResult finding, long millis) {
+        watch.recordFinding(SPEC, finding, true, Duration.ofMillis(millis).toNanos());
+    }
+
+    @Test
+    void observe_whenAStoreIsBehindForAWhile_tellsTheBeginningAtOnceAndTheEndWhenItHasSettled() {
+        observe(FINE, 0);
+        observe(BEHIND, 100);
+        observe(BEHIND, 200);
+        assertThat(events).containsExactly(new Event.StoreRefusesWrites(MAIN, BEHIND, "s"));
+
+        observe(FINE, 400);
+        observe(FINE, 1_399);
+        assertThat(events).hasSize(1);
+        assertThat(watch.nextEventNanos()).isEqualTo(Duration.ofMillis(1_400).toNanos());
+
+        observe(FINE, 1_400);
+        observe(FINE, 9_000);
+        assertThat(events.subList(1, events.size()))
+                .containsExactly(new Event.StoreAllowsWrites(MAIN, Duration.ofMillis(300)));
+        assertThat(watch.nextEventNanos()).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
+    void observe_whenAStoreSwingsAroundItsThreshold_tellsOneRefusal() {
+        for (int i = 0; i < 100; i++) {
+            observe(i % 2 == 0 ? BEHIND : FINE, i * 50L);
+        }
+        assertThat(events).containsExactly(new Event.StoreRefusesWrites(MAIN, BEHIND, "s"));
+    }
+
+    @Test
+    void observe_whenNothingIsCollectedYet_tellsNothing() {
+        observe(finding(CheckReason.NOT_COLLECTED_YET, 0), 0);
+        observe(FINE, 100);
+        assertThat(events).isEmpty();
+    }
+
+    /** No event and no webhook told of a store that refused writes without end because a metric was never collected. */
+    @Test
+    void observe_whenAMetricIsNeverCollected_tellsThatTheStoreRefuses() {
+        MetricCheckResult missing = finding(CheckReason.NOT_COLLECTED_YET, 0);
+        observe(missing, 500);
+        assertThat(watch.nextEventNanos()).isEqualTo(Duration.ofMillis(10_500).toNanos());
+        observe(missing, 10_499);
+        assertThat(events).isEmpty();
+        observe(missing, 10_500);
+        observe(missing, 20_000);
+        assertThat(events).containsExactly(new Event.StoreRefusesWrites(MAIN, missing, "s"));
+        assertThat(events.getFirst().text()).isEqualTo("mysql/main refuses writes: not collected yet");
+        observe(FINE, 21_000);
+        observe(FINE, 22_000);
+        assertThat(events.getLast()).isEqualTo(new Event.StoreAllowsWrites(MAIN, Duration.ofMillis(20_500)));
+    }
+
+    /** After that, each tick decided the store again. */
+    @Test
+    void publishAgain_whileARefusalEnds_leavesNothingToDo() {
+        observe(BEHIND, 0);
+        observe(FINE, 100);
+        watch.republishRefusal();
+        observe(FINE, 200);
+        assertThat(watch.nextEventNanos()).isEqualTo(Long.MAX_VALUE);
+    }
+}

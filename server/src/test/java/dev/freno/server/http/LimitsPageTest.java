@@ -32,9 +32,9 @@ class LimitsPageTest {
             | time for a client to complete a connection's first request; each later request | {http.HttpLimits#DEFAULT.firstRequest}; {http.HttpLimits#DEFAULT.nextRequest} | the connection is closed |
             | open connections | about 38,000, or more [with more memory](performance.md) | the connections that have been idle longest are closed |
             | waiting checks (with `wait`) | {stores.check.WaitingChecks#MAX_WAITING}, and {stores.check.WaitingChecks#MAX_WAITING_PER_CLIENT} per client | the check is answered without waiting |
-            | checks that a follower is forwarding to the leader | {http.nodes.LeaderForwarder$Limits#DEFAULT.checks} | 404 `NO_LEADER` |
+            | checks that a follower is forwarding to the leader | {http.nodes.LeaderForwarder$ForwardingLimits#DEFAULT.checks} | 404 `NO_LEADER` |
             | commands in progress | {http.routes.RouteTable#MAX_COMMANDS} | 503 |
-            | waiting checks that a follower is forwarding to the leader | {http.nodes.LeaderForwarder$Limits#DEFAULT.waits} | the check is answered without waiting |
+            | waiting checks that a follower is forwarding to the leader | {http.nodes.LeaderForwarder$ForwardingLimits#DEFAULT.waits} | the check is answered without waiting |
             | event streams | {features.live.WebPageUpdateStream#MAX_VIEWERS}, and {features.live.WebPageUpdateStream#MAX_STREAMS_PER_CLIENT} per client | 503 |
             | history queries that span more than {features.history.HistoryRoutes#MAX_SHORT_RANGE} | {features.history.HistoryRoutes#MAX_LONG_QUERIES} at a time | 503 |
             | buffered responses that clients have not read | {http.wire.ResponseMemoryBudget#MAX_BYTES} B | 503, or the connection is closed |

@@ -93,7 +93,8 @@ public record DatabaseUrl(
     /**
      * Parses a URL, or libpq's {@code host=… dbname=…}.
      *
-     * @throws IllegalArgumentException saying what is wrong, without quoting the text
+     * @throws IllegalArgumentException saying what is wrong. The message never quotes the whole text, which can contain
+     *     a password
      */
     public static DatabaseUrl parse(String text) {
         return AddressParser.parse(text.strip());

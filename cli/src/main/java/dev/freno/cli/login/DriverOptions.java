@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 
 /**
  * Translates connection options from URLs, environment variables and option files into settings of a {@link
- * DatabaseUrl}. An unsupported option is an error, because ignoring it could make the job change another table than its
- * author expects.
+ * DatabaseUrl}. An option that is neither supported nor known to have no effect is an error, because ignoring it could
+ * make the job change another table than its author expects.
  */
 final class DriverOptions {
     private static final Set<String> OWN_FOR_POSTGRESQL =

@@ -51,7 +51,7 @@ public final class Simulation implements AutoCloseable {
         return done.get();
     }
 
-    /** Returns how often freno refused a check because a replica lagged by more than the threshold. */
+    /** Returns how often freno refused a check while a replica truly lagged by more than the threshold. */
     public long correctRefusals() {
         return refusals.get();
     }

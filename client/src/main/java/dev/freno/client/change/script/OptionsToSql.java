@@ -43,8 +43,8 @@ final class OptionsToSql {
     }
 
     /**
-     * Returns whether the value of {@code --where} ends with {@code ORDER BY}, {@code LIMIT} or a semicolon, as in
-     * pasted SQL.
+     * Returns whether the value of {@code --where} is one condition that is followed by {@code ORDER BY}, {@code LIMIT}
+     * or a semicolon, as in pasted SQL.
      */
     boolean hasClausesAfterCondition() {
         int end = where.tokens.size();

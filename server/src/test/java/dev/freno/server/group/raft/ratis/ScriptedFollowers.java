@@ -38,7 +38,7 @@ public final class ScriptedFollowers {
         ScriptedFollowers followers = new ScriptedFollowers();
         followers.setTimeSinceReply(follower, Duration.ofDays(1));
         QuorumTracker quorum =
-                new QuorumTracker(fake(QuorumTracker.Listener.class, Map.of("followerJoined", arguments -> 0)));
+                new QuorumTracker(fake(QuorumTracker.Listener.class, Map.of("onFollowerJoined", arguments -> 0)));
         quorum.registerFollower(followers.logAppender(follower));
         return quorum;
     }

@@ -161,7 +161,7 @@ public final class ChangeJob implements AutoCloseable {
             detector = new TableReloadDetector(connection, transactions.dialect(), plan());
         }
         SavedCheckpoint saved = readCheckpoint(opened);
-        if (earlierCheckpoint != null && ResumeCheck.hasUnusedKeyList(earlierCheckpoint)) {
+        if (earlierCheckpoint != null && ResumeCheck.shouldRestartUnusedJob(earlierCheckpoint, plan())) {
             earlierCheckpoint = null;
         }
         storage = opened;

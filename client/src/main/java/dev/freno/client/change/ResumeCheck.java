@@ -22,6 +22,12 @@ import org.jspecify.annotations.Nullable;
 final class ResumeCheck {
     private static final int CLOCK_READINGS = 10;
 
+    /**
+     * A job that has read more rows than this resumes even if it has changed none. Otherwise a job with a short
+     * {@code --run-time} might never reach the first matching row.
+     */
+    private static final long MAX_ROWS_TO_READ_AGAIN = 100_000;
+
     private ResumeCheck() {}
 
     /**
@@ -135,13 +141,18 @@ final class ResumeCheck {
     }
 
     /**
-     * Returns whether a stopped job has a key list but has changed no row yet. Such a list can be days old, and can
-     * safely be replaced by a fresh list.
+     * Returns whether a stopped job has changed no row yet, and should therefore start again at the first row. Its key
+     * list can be days old, and without changed rows, a {@link TableReloadDetector} cannot notice a new load.
      */
-    static boolean hasUnusedKeyList(Checkpoint checkpoint) {
-        return checkpoint.state() == Checkpoint.State.RUNNING
-                && checkpoint.list() != null
-                && hasChangedNoRows(checkpoint);
+    static boolean shouldRestartUnusedJob(Checkpoint checkpoint, ChangePlan plan) {
+        if (checkpoint.state() != Checkpoint.State.RUNNING || !hasChangedNoRows(checkpoint)) {
+            return false;
+        }
+        // Releases 1.1 and 1.2 counted only the rows of the first statement, so other statements may have changed rows.
+        return checkpoint.list() != null
+                || (!plan.canStartOver()
+                        && plan.statements().size() == 1
+                        && checkpoint.position().seen() <= MAX_ROWS_TO_READ_AGAIN);
     }
 
     private static boolean hasChangedNoRows(Checkpoint checkpoint) {

@@ -97,6 +97,19 @@ abstract class CheckpointContract extends BusyDatabase {
                 .withMessageContainingAll("emptied and loaded again", "another name", "is above (100)");
     }
 
+    /** The job had no changed rows by which to notice the new load, skipped its first rows, and ended with 0. */
+    @Test
+    void resume_afterANewLoadBeforeAnyRowWasChanged_startsAtTheFirstRow() throws SQLException {
+        createCounters();
+        ChangeTask task = new ChangeTask.Update("counters", "n = n + 1", "n > 0");
+        runFirstChunk(run(task));
+        executeSql("TRUNCATE counters", "INSERT INTO counters SELECT n, 1 FROM numbers");
+
+        runToEnd(run(task));
+
+        assertThat(countRows("counters WHERE n = 2")).isEqualTo(1_000);
+    }
+
     /** After a failed first write, each later try waited for another run that did not exist. */
     @Test
     void next_whicheverCommitFails_changesEachRowOnce() throws SQLException {

@@ -164,6 +164,7 @@ public final class ChangeJob implements AutoCloseable {
         if (earlierCheckpoint != null && ResumeCheck.shouldRestartUnusedJob(earlierCheckpoint, plan())) {
             earlierCheckpoint = null;
         }
+        boolean isDone = earlierCheckpoint != null && isNothingLeftToDo(earlierCheckpoint, opened);
         storage = opened;
         List<TableRowCount> tables = planned.initialTableRowCounts();
         if (saved == null || earlierCheckpoint == null) {
@@ -177,9 +178,19 @@ public final class ChangeJob implements AutoCloseable {
                 position.seen(),
                 position.changed(),
                 earlierCheckpoint.list() != null,
-                position.finished() && position.kept() == 0,
+                isDone,
                 TableRowCount.sum(tables, position.tables()),
                 opened.afterStop());
+    }
+
+    /** Returns whether an earlier run has finished the job without kept rows, and has removed the job's key list. */
+    private boolean isNothingLeftToDo(Checkpoint checkpoint, CheckpointStorage from) throws SQLException {
+        JobPosition position = checkpoint.position();
+        return position.finished()
+                && position.kept() == 0
+                && (checkpoint.list() == null
+                        || CheckpointCleanup.findObsoleteRows(transactions, from.name())
+                                .isDone());
     }
 
     private ChangePlan connectAndPlan() throws SQLException {

@@ -193,6 +193,27 @@ abstract class CheckpointContract extends BusyDatabase {
                 .withMessageContaining("for a week");
     }
 
+    /** The next run reported the job as done, and left the key list in freno_jobs. */
+    @Test
+    void keyList_ofAJobThatWasStoppedAfterItsLastChunk_isRemovedByTheNextRun() throws SQLException {
+        createCounters();
+        ChangeTask task = new ChangeTask.Update("counters", "n = n + 1", FIRST_300);
+        ChangeJob stopped = run(task);
+        while (countRows("counters WHERE n = 1") < 300) {
+            runFirstChunk(stopped);
+        }
+
+        ChangeJob next = run(task);
+        assertThat(next.runNextStep())
+                .isInstanceOfSatisfying(
+                        StepResult.Ready.class,
+                        ready -> assertThat(ready.isDone()).isFalse());
+        runToEnd(next);
+
+        assertThat(countRows("freno_jobs WHERE name LIKE '% keys %'")).isZero();
+        assertThat(countRows("counters WHERE n = 1")).isEqualTo(300);
+    }
+
     /** Ten million keys of two UUIDs ended with an OutOfMemoryError. */
     @Test
     void keyList_thatDoesNotFitIntoMemory_isRefusedWithAdviceThatNeedsNoList() throws SQLException {

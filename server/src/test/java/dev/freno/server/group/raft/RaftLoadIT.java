@@ -58,7 +58,8 @@ final class RaftLoadIT {
 
             assertThat(refused)
                     .isNotEmpty()
-                    .allMatch(outcome -> outcome.toString().contains("Busy[why=5 commands"));
+                    .allMatch(outcome ->
+                            outcome instanceof CommandResult.Busy(String reason) && reason.startsWith("5 commands"));
             assertThat(group.rules().throttles()).hasSize(2_000 - refused.size());
             assertThat(group.submit(throttle(0)).toCompletableFuture().get(60, TimeUnit.SECONDS))
                     .isEqualTo(new CommandResult.Committed());

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -16,6 +17,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 class BusyDatabaseOracleIT {
     private static final int JOBS = 40;
 
+    /** With this seed, MariaDB returned NULL as the number of parents, and the job ended with an exception. */
+    private static final long SEED_OF_A_FALSE_CONDITION = 1053;
+
     @ParameterizedTest
     @EnumSource(names = {"MARIADB", "POSTGRESQL"})
     void jobs_withEventsBetweenTheirChunks_breakNoProperty(DatabaseProduct kind) throws SQLException {
@@ -25,7 +29,9 @@ class BusyDatabaseOracleIT {
     static void runJobs(DatabaseProduct kind, int jobs) throws SQLException {
         try (ChangeOracle oracle = new ChangeOracle(kind, Path.of(System.getProperty("mysql.root", "/")))) {
             List<String> violations = new ArrayList<>();
-            for (long seed = 1; seed <= jobs; seed++) {
+            for (long seed : LongStream.concat(
+                            LongStream.rangeClosed(1, jobs), LongStream.of(SEED_OF_A_FALSE_CONDITION))
+                    .toArray()) {
                 ChangeOracle.Result result = oracle.run(seed);
                 if (result.isViolation()) {
                     violations.add(result.caseLog());

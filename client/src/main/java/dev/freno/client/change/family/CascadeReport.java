@@ -206,11 +206,14 @@ public final class CascadeReport {
                 joins.append('.').append(key.parentColumns().get(i));
             }
         }
-        String sql = "SELECT (SELECT COUNT(*) FROM " + sampled + ") AS parents, COALESCE(SUM(size), 0) AS total,"
+        // The parents are counted in a derived table of their own. If the condition is false for the whole table,
+        // MariaDB can return NULL for a scalar subquery that stands beside aggregates.
+        String sql = "SELECT parents, total, largest FROM (SELECT COUNT(*) AS parents FROM " + sampled
+                + ") counted CROSS JOIN (SELECT COALESCE(SUM(size), 0) AS total,"
                 + " COALESCE(MAX(size), 0) AS largest FROM (SELECT COUNT(*) AS size FROM (SELECT "
                 + prefixedColumnList("t0.", referenced) + " FROM " + joins + " LIMIT " + MAX_COUNTED_CHILDREN
                 + ") children GROUP BY "
-                + prefixedColumnList("children.", referenced) + ") families";
+                + prefixedColumnList("children.", referenced) + ") families) sizes";
         try {
             transactions.begin(SessionSource.TransactionPurpose.CHANGE, false);
             Map<String, String> row =

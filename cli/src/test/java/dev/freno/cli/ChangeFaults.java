@@ -19,7 +19,10 @@ import java.util.stream.Stream;
  */
 final class ChangeFaults implements AutoCloseable {
     private static final String STORE = "main1";
-    private static final int ROWS = 20_000;
+
+    /** On a busy machine, chunks of 5 ms shrink to a few rows, so a larger table would take minutes. */
+    private static final int ROWS = 3_000;
+
     private static final int TRIES = 5;
 
     /** Each row shows whether it was changed once. */

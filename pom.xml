@@ -72,9 +72,6 @@
     <it.excludedGroups>mysql | patient</it.excludedGroups>
     <!-- What tests log goes to CLASS-output.txt beside their reports, so that the console shows only results. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
-    <!-- Each module prints its totals and its failures, instead of two lines for each of its test classes. -->
-    <surefire.printSummary>false</surefire.printSummary>
-    <failsafe.printSummary>false</failsafe.printSummary>
     <!-- How many classes of unit tests run side by side, in one process. -->
     <test.threads>8</test.threads>
     <!-- How many processes run a module's integration tests side by side; each takes up to half a gigabyte. Four are as much as two cores

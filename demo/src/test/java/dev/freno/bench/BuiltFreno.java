@@ -5,17 +5,20 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The command as the build has made it. Where none runs the tests, it has their own class path. */
+/**
+ * Builds the command lines with which tests start freno as a child process. The child process uses the jar that Maven
+ * has built, or the tests' own class path if that jar does not exist, for example in an IDE.
+ */
 public final class BuiltFreno {
     private static final Path MODULE = Path.of(System.getProperty("basedir", ""));
     private static final Path JAR = MODULE.resolve("../cli/target/freno/lib/freno.jar");
 
-    /** They live for seconds: the optimizing compiler would not pay. */
+    /** Disables the optimizing JIT compiler, which only wastes CPU in a process that runs for a few seconds. */
     private static final String QUICK = "-XX:TieredStopAtLevel=1";
 
     private BuiltFreno() {}
 
-    /** As the launcher calls it. */
+    /** Returns a {@code java} command line that runs freno with the given arguments, as {@code bin/freno} does. */
     public static List<String> command(String... words) {
         String classPath = Files.exists(JAR)
                 ? JAR + ":" + MODULE.resolve("target/lib") + "/*"

@@ -11,16 +11,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** What the demonstration prints where there is no terminal. */
+/** Runs {@code freno demo --plain} as a child process without a terminal, and captures its output. */
 final class DemoOutput {
-    /** It takes about a minute on a machine that has nothing else to do. */
+    /** The timeout for the demo, which takes about a minute on an idle machine. */
     private static final Duration LIMIT = Duration.ofMinutes(4);
 
     private static final int MOST_COLUMNS = 100;
 
     private DemoOutput() {}
 
-    /** Runs it with these options, and its log in a directory. */
+    /**
+     * Runs the demo with the given options, asserts that the demo succeeds, and returns its standard output and
+     * standard error. The output is also written to the file {@code log} in the given directory.
+     */
     static String of(Path directory, String... options) throws Exception {
         Path log = directory.resolve("log");
         List<String> command = new ArrayList<>(
@@ -40,7 +43,7 @@ final class DemoOutput {
         String out = Files.readString(log);
         assertThat(demo.exitValue()).as(out).isZero();
         assertThat(out.lines()).allMatch(line -> line.length() <= MOST_COLUMNS);
-        // The log's own complaints came first when its configuration was there twice.
+        // Logback prints its own warnings if the class path contains two Logback configuration files.
         assertThat(out).doesNotContain("\u001b", "logback");
         return out;
     }

@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Starts a lab in a JVM of its own, freezes a replica, says {@link #READY} and waits to be killed. */
+/**
+ * The main class of a child JVM that starts a MariaDB primary and one replica, freezes the replica, prints
+ * {@link #READY}, and waits to be killed.
+ */
 final class LabInAnotherJvm {
 
     static final String READY = "READY";
@@ -19,7 +22,7 @@ final class LabInAnotherJvm {
         System.exit(end);
     }
 
-    /** The command that starts it, with its temporary files under that directory. */
+    /** Returns a builder for a child JVM that runs the given main class with the given {@code java.io.tmpdir}. */
     static ProcessBuilder command(Class<?> main, Path temporary) {
         return new ProcessBuilder(List.of(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

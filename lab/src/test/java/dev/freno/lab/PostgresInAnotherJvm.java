@@ -3,7 +3,10 @@ package dev.freno.lab;
 import java.io.IOException;
 import java.util.stream.Collectors;
 
-/** Starts a PostgreSQL in a JVM of its own, freezes it, prints the ids of its processes and waits to be killed. */
+/**
+ * The main class of a child JVM that starts a PostgreSQL server, freezes the server, prints the server's process ids,
+ * and waits to be killed.
+ */
 final class PostgresInAnotherJvm {
     private PostgresInAnotherJvm() {}
 

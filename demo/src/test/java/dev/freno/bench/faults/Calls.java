@@ -2,7 +2,7 @@ package dev.freno.bench.faults;
 
 import dev.freno.bench.faults.RecordedRequest.RequestOutcome;
 
-/** Makes up calls about one app; times are whole numbers. */
+/** Creates recorded requests for tests. All requests concern the same app, and times are in nanoseconds. */
 final class Calls {
     private Calls() {}
 

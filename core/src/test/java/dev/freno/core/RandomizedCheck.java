@@ -6,8 +6,8 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * Checks that something holds for many inputs made at random. The seeds are the same in every run. A failure names its
- * seed; {@code -Dproperty.seed=N} repeats that one alone.
+ * Runs a property-based test with many random inputs. The seeds are the same in every run. A failure reports its seed,
+ * and {@code -Dproperty.seed=N} repeats the test with that seed only.
  */
 public final class RandomizedCheck {
     /** The system property that names the only seed to run. */
@@ -15,7 +15,7 @@ public final class RandomizedCheck {
 
     private RandomizedCheck() {}
 
-    /** Runs a check with so many seeds; it fails by throwing. */
+    /** Runs the assertions once for each seed from 1 to {@code runs}. An exception fails the test. */
     public static void runWithSeeds(int runs, Consumer<RandomGenerator> check) {
         Long only = Long.getLong(SEED);
         if (only != null) {
@@ -27,7 +27,7 @@ public final class RandomizedCheck {
         }
     }
 
-    /** One of several values, each as likely as the others. */
+    /** Returns a random element of the list, with equal probability for each. */
     public static <T> T oneOf(List<T> values, RandomGenerator random) {
         return values.get(random.nextInt(values.size()));
     }

@@ -2,7 +2,7 @@ package dev.freno.core.check;
 
 import java.util.random.RandomGenerator;
 
-/** Draws one given number, and counts how often. */
+/** A random generator for tests that always returns the same number, and counts the calls. */
 final class CountingRandom implements RandomGenerator {
     private final double drawn;
     private int draws;

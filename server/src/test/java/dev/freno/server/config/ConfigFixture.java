@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Loads configurations that a test writes down as text. */
+/** Loads a freno configuration from a JSON string in a test, by writing the string to a file first. */
 public final class ConfigFixture {
     private final Path directory;
 
@@ -32,7 +32,7 @@ public final class ConfigFixture {
         }
     }
 
-    /** What is configured where a file says nothing but what it must. */
+    /** Returns the default configuration: no configuration file is read, and only the state directory is set. */
     public static NodeConfig minimalConfig() {
         FlagOverrides flags = new FlagOverrides(null, "/d", null, null, false);
         return validConfig(ConfigLoader.load(new ConfigSources(List.of(), false), flags, Map.of(), Features.PLUGINS));
@@ -56,19 +56,22 @@ public final class ConfigFixture {
         return ((ConfigResult.Loaded) result).config();
     }
 
-    /** A whole configuration with this as its {@code Stores.MySQL}. */
+    /** Returns the JSON of a complete configuration, with the given object as {@code Stores.MySQL}. */
     public static String configWithMySql(String content) {
         return "{\"RaftDataDir\":\"/d\",\"Stores\":{\"MySQL\":" + content + "}}";
     }
 
-    /** A whole configuration with one cluster {@code c} of one static host, and these further keys in it. */
+    /**
+     * Returns the JSON of a complete configuration with one MySQL cluster {@code c}, which has one static host and the
+     * given additional keys.
+     */
     public static String configWithCluster(String keys) {
         return configWithMySql(
                 "{\"ThrottleThreshold\":1,\"Clusters\":{\"c\":{\"StaticHostsSettings\":{\"Hosts\":[\"h\"]}"
                         + (keys.isEmpty() ? "" : "," + keys) + "}}}");
     }
 
-    /** A whole configuration with one cluster {@code c} of only these keys. */
+    /** Returns the JSON of a complete configuration with one MySQL cluster {@code c} that has only the given keys. */
     public static String configWithBareCluster(String keys) {
         return configWithMySql("{\"ThrottleThreshold\":1,\"Clusters\":{\"c\":{" + keys + "}}}");
     }
@@ -79,7 +82,7 @@ public final class ConfigFixture {
         return stores.getFirst();
     }
 
-    /** The problems as text, the directory left out of the file's name. */
+    /** Returns the configuration's error messages, with the test's directory removed from file names. */
     public List<String> problems(ConfigResult result) {
         return result instanceof ConfigResult.Invalid invalid
                 ? invalid.problems().stream()

@@ -5,7 +5,7 @@ import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** A DNS response in the making (RFC 1035, RFC 2782), byte by byte. */
+/** Builds a DNS response in wire format (RFC 1035, RFC 2782). */
 public final class DnsMessage {
     public static final int A = 1;
     public static final int CNAME = 5;
@@ -38,7 +38,7 @@ public final class DnsMessage {
         return this;
     }
 
-    /** An address of the name that was asked for. */
+    /** Adds an A or AAAA record for the queried name. */
     public DnsMessage withAddress(String literal) {
         return withAddress(question.name(), literal);
     }

@@ -10,7 +10,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 
-/** Serves a statistics page on a free port, or fails to in a way that a test chooses. Thread-safe. */
+/** A fake HAProxy that serves a statistics page on a free port, and can simulate HTTP errors and hangs. Thread-safe. */
 final class FakeHaProxy implements AutoCloseable {
     static final String PATH = "/stats";
 
@@ -52,7 +52,7 @@ final class FakeHaProxy implements AutoCloseable {
         hanging = false;
     }
 
-    /** Sends the beginning of an answer and nothing more. */
+    /** Makes later requests hang: the server sends the CSV header line, but does not finish the response. */
     synchronized void startHanging() {
         hanging = true;
     }
@@ -61,7 +61,7 @@ final class FakeHaProxy implements AutoCloseable {
         authorization = header;
     }
 
-    /** Answers those who were left hanging. */
+    /** Completes all hanging responses with the given statistics page, and serves that page from now on. */
     synchronized void finishHangingRequests(String latest) {
         setPage(latest);
         waiting.forEach(request -> request.response().end(page));

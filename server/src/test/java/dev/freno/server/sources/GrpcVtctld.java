@@ -18,14 +18,17 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 import org.jspecify.annotations.Nullable;
 
-/** A vtctld that speaks gRPC, by the library that asks it too, with answers of a test's own. */
+/**
+ * A fake Vitess vtctld that serves the gRPC call {@code GetTablets} with responses that the test supplies. It uses the
+ * same gRPC library as freno's client.
+ */
 public final class GrpcVtctld implements AutoCloseable {
     private final List<String> asked = new CopyOnWriteArrayList<>();
     private volatile Function<byte[], byte @Nullable []> handler = request -> encodeTabletsResponse();
     private final Server server;
     private final int port;
 
-    /** Writes the fields of a message. */
+    /** Writes the fields of a protobuf message. */
     @FunctionalInterface
     interface ProtobufFieldWriter {
         void write(CodedOutputStream out) throws IOException;
@@ -43,7 +46,7 @@ public final class GrpcVtctld implements AutoCloseable {
         return bytes.toByteArray();
     }
 
-    /** A {@code topodata.Tablet}, with fields that freno does not know of. */
+    /** Encodes a {@code topodata.Tablet} protobuf message, including some fields that freno does not read. */
     public static byte[] encodeTablet(String cell, String shard, int type, String host, int port) {
         return encodeMessage(out -> {
             out.writeByteArray(1, encodeMessage(alias -> {
@@ -61,7 +64,7 @@ public final class GrpcVtctld implements AutoCloseable {
         });
     }
 
-    /** A {@code vtctldata.GetTabletsResponse}. */
+    /** Encodes a {@code vtctldata.GetTabletsResponse} protobuf message that lists the given tablets. */
     public static byte[] encodeTabletsResponse(byte[]... tablets) {
         return encodeMessage(out -> {
             for (byte[] tablet : tablets) {
@@ -70,7 +73,7 @@ public final class GrpcVtctld implements AutoCloseable {
         });
     }
 
-    /** Lists no tablets. */
+    /** Starts the gRPC server on a free loopback port. It returns an empty tablet list until a handler is set. */
     public GrpcVtctld() {
         ServerServiceDefinition service = ServerServiceDefinition.builder("vtctlservice.Vtctld")
                 .addMethod(VtctldGrpcClient.GET_TABLETS, ServerCalls.asyncUnaryCall((request, response) -> {
@@ -97,7 +100,10 @@ public final class GrpcVtctld implements AutoCloseable {
         }
     }
 
-    /** From now on; null is no answer, and what is thrown is the error. */
+    /**
+     * Sets the function that computes the response to each gRPC request. If the function returns null, the call hangs.
+     * If the function throws an exception, the call fails.
+     */
     public void setHandler(Function<byte[], byte @Nullable []> latest) {
         handler = latest;
     }
@@ -106,7 +112,7 @@ public final class GrpcVtctld implements AutoCloseable {
         return "127.0.0.1:" + port;
     }
 
-    /** The requests, in hex. */
+    /** Returns the gRPC requests received so far, each as a hexadecimal string. */
     List<String> receivedRequests() {
         return List.copyOf(asked);
     }

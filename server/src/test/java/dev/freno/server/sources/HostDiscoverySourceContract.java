@@ -14,12 +14,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What every source of hosts promises to the inventory, whatever it asks. */
+/** The tests that every kind of host discovery, such as HAProxy or ProxySQL, must pass. */
 public abstract class HostDiscoverySourceContract {
     public static final String SECRET = "s3cret-of-the-source";
     private static final Duration DEADLINE = Duration.ofSeconds(1);
 
-    /** For what does answer, however busy the machine is. */
+    /** The timeout for a fetch that is expected to succeed, long enough for a heavily loaded machine. */
     private static final Duration PATIENCE = Duration.ofSeconds(50);
 
     private static final long LIMIT_SECONDS = 60;
@@ -28,21 +28,24 @@ public abstract class HostDiscoverySourceContract {
     private final InstanceKey two = new InstanceKey("db2.example", 3306);
     private Backend backend;
 
-    /** What a source asks, as a test commands it. Accounts in its settings have {@link #SECRET} as password. */
+    /**
+     * The service that host discovery queries, such as a fake HAProxy, under the control of the test. Any configured
+     * account has the password {@link #SECRET}.
+     */
     protected interface Backend extends AutoCloseable {
-        /** A new source that asks this backend. */
+        /** Creates a host discovery that queries this backend. */
         HostDiscoverySource newDiscovery();
 
-        /** From now on exactly these hosts are listed, all of port 3306. */
+        /** Makes the backend list exactly these hosts, which must all have port 3306. */
         void setHosts(List<InstanceKey> hosts);
 
-        /** From now on questions are answered by nonsense or by an error. */
+        /** Makes the backend answer later requests with an error or a malformed response. */
         void startFailing();
 
-        /** From now on questions are taken and not answered, or not to the end. */
+        /** Makes the backend accept later requests, but never complete the response. */
         void startHanging();
 
-        /** Questions find nobody there. */
+        /** Makes later connections to the backend fail. */
         void becomeUnreachable();
 
         @Override
@@ -61,7 +64,7 @@ public abstract class HostDiscoverySourceContract {
         backend.close();
     }
 
-    /** A fetch on a thread of its own. */
+    /** Fetches the host list on a new thread. */
     public static CompletableFuture<DiscoveredHosts> fetchAsync(HostDiscoverySource source, Duration deadline) {
         CompletableFuture<DiscoveredHosts> answer = new CompletableFuture<>();
         Thread.ofPlatform().daemon().name("fetching").start(() -> {

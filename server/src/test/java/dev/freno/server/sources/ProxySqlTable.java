@@ -8,7 +8,10 @@ import dev.freno.server.config.TlsSettings;
 import java.time.Duration;
 import java.util.List;
 
-/** ProxySQL's table of servers in a real MariaDB, with an account of its own that may read it and nothing else. */
+/**
+ * Imitates ProxySQL's table {@code stats_mysql_connection_pool} on a real MariaDB server, with an account that may only
+ * read the {@code stats} schema.
+ */
 public final class ProxySqlTable implements AutoCloseable {
     public static final String USER = "stats_reader";
     public static final String SECRET = HostDiscoverySourceContract.SECRET;
@@ -52,12 +55,12 @@ public final class ProxySqlTable implements AutoCloseable {
                 .formatted(status, hostgroup));
     }
 
-    /** How many connections its account has. */
+    /** Returns the number of open connections of the {@code stats_reader} account. */
     long connectionCount() {
         return server.queryLong("SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = '" + USER + "'");
     }
 
-    /** A source of a hostgroup that asks at these addresses. */
+    /** Returns host discovery settings that read a hostgroup from the ProxySQL servers at the given addresses. */
     static HostDiscoverySettings.ProxySql settings(int hostgroup, InstanceKey... addresses) {
         return settings(SECRET, hostgroup, addresses);
     }

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 
-/** A name server on a free port of this machine, over UDP and TCP, that answers as its script says. */
+/** A fake DNS server on a free loopback port (UDP and TCP) whose responses are computed by the test. */
 public final class ScriptedDnsServer implements AutoCloseable {
     private static final int HEADER_BYTES = 12;
     private static final int ATTEMPTS = 20;
@@ -30,16 +30,16 @@ public final class ScriptedDnsServer implements AutoCloseable {
     private final ServerSocket tcp;
     private volatile Script script = question -> List.of();
 
-    /** What is sent in answer to a question, message by message; nothing is silence. */
+    /** Computes the DNS messages to send in response to a query. An empty list simulates a timeout. */
     @FunctionalInterface
     public interface Script {
         List<byte[]> answer(DnsQuestion question);
     }
 
     /**
-     * A question as it came.
+     * A DNS query that the server has received.
      *
-     * @param name without a dot at its end
+     * @param name the queried name, without a trailing dot
      */
     public record DnsQuestion(int id, String name, int type, boolean overTcp) {
         static DnsQuestion read(byte[] message, boolean overTcp) {
@@ -55,7 +55,7 @@ public final class ScriptedDnsServer implements AutoCloseable {
             return new DnsQuestion(id, name.toString(), in.getShort(), overTcp);
         }
 
-        /** As it stands in a message. */
+        /** Encodes this query as the question section of a DNS message. */
         byte[] toQuestionSection() {
             byte[] asked = DnsMessage.encodeName(name);
             return ByteBuffer.allocate(asked.length + 4)
@@ -79,7 +79,7 @@ public final class ScriptedDnsServer implements AutoCloseable {
         Thread.ofPlatform().daemon().name("scripted-dns-tcp").start(this::serveTcp);
     }
 
-    /** On a port that is free for UDP too. */
+    /** Opens a TCP server socket on a port that is also free for UDP. */
     private ServerSocket openTcp() {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             ServerSocket socket = listen();
@@ -115,7 +115,7 @@ public final class ScriptedDnsServer implements AutoCloseable {
         }
     }
 
-    /** Answers by one message each from now on. */
+    /** Makes the server answer each later query with the one DNS message that the function returns. */
     public void respondWith(Function<DnsQuestion, DnsMessage> answer) {
         script = question -> List.of(answer.apply(question).toBytes());
     }
@@ -128,12 +128,12 @@ public final class ScriptedDnsServer implements AutoCloseable {
         return new InetSocketAddress(loopback, port);
     }
 
-    /** This as the system's only name server. */
+    /** Returns a resolver configuration that has this server as its only name server. */
     public ResolverConfig asOnlyNameServer(String... searchDomains) {
         return new ResolverConfig(List.of(address()), List.of(searchDomains), 5);
     }
 
-    /** Name and type of each question, in their order; over TCP with {@code /tcp} at the end. */
+    /** Returns the name and record type of each received query, in order. A query over TCP ends with {@code /tcp}. */
     public List<String> receivedQueries() {
         return List.copyOf(asked);
     }
@@ -153,7 +153,7 @@ public final class ScriptedDnsServer implements AutoCloseable {
                     udp.send(new DatagramPacket(answer, answer.length, packet.getSocketAddress()));
                 }
             } catch (IOException closed) {
-                // The loop ends.
+                // The loop condition stops this thread if the UDP socket was closed.
             }
         }
     }
@@ -168,15 +168,15 @@ public final class ScriptedDnsServer implements AutoCloseable {
                     out.write(answer);
                 }
                 out.flush();
-                // The client closes first.
+                // Wait until the client closes the connection.
                 in.readAllBytes();
             } catch (IOException closed) {
-                // The loop ends, or the next client comes.
+                // Accept the next client, unless the server socket was closed.
             }
         }
     }
 
-    /** Refuses TCP from now on. */
+    /** Closes the TCP listener, so that later TCP connections are refused. UDP keeps working. */
     public void closeTcp() {
         try {
             tcp.close();

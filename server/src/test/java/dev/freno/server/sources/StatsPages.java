@@ -8,16 +8,17 @@ import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.Objects;
 
-/** Statistics pages for tests. */
+/** HAProxy statistics pages in CSV format, for tests. */
 final class StatsPages {
-    /** The pool that {@link #pageWithHosts} shows. */
+    /** The name of the HAProxy pool in the page that {@link #pageWithHosts} returns. */
     static final String POOL = "main_ro";
 
     private StatsPages() {}
 
     /**
-     * A page of a real HAProxy 2.6: pool {@code main_ro} with servers db1 to db8 in several states, {@code reloading} just after a
-     * reload, {@code main_rw} with one server, {@code empty} with none, {@code mysql_in} and {@code fronted} with frontends.
+     * Returns a statistics page recorded from HAProxy 2.6. Pool {@code main_ro} has the servers db1 to db8 in various
+     * states, {@code reloading} was recorded just after a reload, {@code main_rw} has one server, and {@code empty} has
+     * none. {@code mysql_in} and {@code fronted} have frontends.
      */
     static byte[] recordedPage() {
         try (InputStream file = StatsPages.class.getResourceAsStream("/haproxy/page-2.6.csv")) {
@@ -27,12 +28,12 @@ final class StatsPages {
         }
     }
 
-    /** What that page says of one of its pools. */
+    /** Returns the hosts of one pool in the recorded HAProxy statistics page. */
     static DiscoveredHosts recordedPage(String pool) throws FetchException {
         return HaProxyStatsPage.parse(recordedPage()).hostsOfPool(pool, 3306);
     }
 
-    /** A small page whose pool has these hosts, all up. */
+    /** Returns a minimal statistics page with one pool, in which all the given hosts are UP. */
     static String pageWithHosts(Collection<InstanceKey> hosts) {
         StringBuilder page = new StringBuilder("# pxname,svname,status,type,\n");
         hosts.forEach(host -> page.append(POOL).append(',').append(host.host()).append(",UP,2,\n"));

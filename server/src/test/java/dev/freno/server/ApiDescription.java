@@ -10,11 +10,14 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The description of all routes, as a node serves it. What it does not name, no answer may have. */
+/**
+ * The OpenAPI document that a node serves, used to validate HTTP responses. A JSON field that the document does not
+ * declare counts as a violation.
+ */
 public final class ApiDescription {
     public static final String PATH = "/docs/openapi.json";
 
-    /** Where a schema of its own has others. */
+    /** The prefix of references to the subschemas that a standalone JSON schema keeps under {@code $defs}. */
     private static final String DEFINITIONS = "#/$defs/";
 
     private final SchemaRegistry schemas = SchemaRegistry.withDefaultDialect(Dialects.getOpenApi31());
@@ -28,7 +31,7 @@ public final class ApiDescription {
                 .forEach(schema -> ((ObjectNode) schema).put("additionalProperties", false));
     }
 
-    /** Routes as {@code /help} names them, each with what describes it. */
+    /** Returns the OpenAPI description of each route, keyed by the route's pattern as {@code /help} prints it. */
     public Map<String, JsonNode> routes() {
         Map<String, JsonNode> routes = new LinkedHashMap<>();
         api.get("paths")
@@ -45,7 +48,7 @@ public final class ApiDescription {
         return node.has("$ref") ? api.at(node.get("$ref").asString().substring(1)) : node;
     }
 
-    /** The parameters of a route. */
+    /** Returns the OpenAPI parameters of a route, with references resolved. */
     public List<JsonNode> parameters(JsonNode route) {
         return route.path("parameters")
                 .valueStream()
@@ -54,9 +57,9 @@ public final class ApiDescription {
     }
 
     /**
-     * What an answer has that is not described; empty if all is.
+     * Returns the differences between an HTTP response and the OpenAPI document; empty if the response conforms.
      *
-     * @param method in lower case
+     * @param method the HTTP method, in lower case
      */
     public List<String> findSchemaViolations(String route, String method, int status, String body) {
         JsonNode answers = Objects.requireNonNull(routes().get(route), route).at("/" + method + "/responses");

@@ -10,8 +10,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Passes bytes on to a server, as a balancer or firewall does that may forget a connection: that one stays open, and no answer comes on it any more, while
- * new ones work.
+ * A TCP proxy that simulates a load balancer or firewall that drops connections silently. A dropped connection stays
+ * open but delivers no more responses, while new connections work.
  */
 final class BlackholeProxy implements AutoCloseable {
     private final ServerSocket listener;
@@ -21,7 +21,7 @@ final class BlackholeProxy implements AutoCloseable {
 
     private record RelayedConnection(Socket client, Socket server, AtomicInteger isSilent) {}
 
-    /** @param target a port of 127.0.0.1 */
+    /** Starts a proxy on a free port that forwards to the port {@code target} of 127.0.0.1. */
     BlackholeProxy(int target) {
         this.target = target;
         try {
@@ -36,17 +36,17 @@ final class BlackholeProxy implements AutoCloseable {
         return "127.0.0.1:" + listener.getLocalPort();
     }
 
-    /** How many it has taken so far. */
+    /** Returns how many connections the proxy has accepted so far. */
     int connectionCount() {
         return connections.size();
     }
 
-    /** No answer arrives any more on the connections that there are. */
+    /** Discards all further responses on the connections that are open now. */
     void blackholeOpenConnections() {
         connections.forEach(each -> each.isSilent.set(1));
     }
 
-    /** Those that come next get no answer at all. */
+    /** Discards all responses on the next {@code count} new connections. */
     void blackholeNextConnections(int count) {
         silentLogins.set(count);
     }
@@ -65,11 +65,14 @@ final class BlackholeProxy implements AutoCloseable {
                 var _ = Thread.startVirtualThread(() -> forwardBytes(relayed.server, client, relayed.isSilent));
             }
         } catch (IOException closed) {
-            // which is how it ends
+            // Closing the proxy closes the listening socket, which ends this loop.
         }
     }
 
-    /** Like a firewall, it does not tell one side that the other has gone once it has forgotten the connection. */
+    /**
+     * Copies bytes from one socket to the other. On a dropped connection, neither data nor the end of the stream is
+     * passed on, as with a firewall.
+     */
     private static void forwardBytes(Socket from, Socket to, AtomicInteger isSilent) {
         byte[] bytes = new byte[8192];
         try {
@@ -84,7 +87,7 @@ final class BlackholeProxy implements AutoCloseable {
                 to.close();
             }
         } catch (IOException over) {
-            // The other direction ends with it.
+            // A socket was closed or reset, so there is nothing more to forward.
         }
     }
 

@@ -9,7 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** What a class logs meanwhile, from INFO on, instead of where it would go. */
+/** Captures the log messages of one class at level INFO and above, and keeps them out of the normal log. */
 public final class CapturedLog extends AppenderBase<ILoggingEvent> implements AutoCloseable {
     private final List<String> lines = new CopyOnWriteArrayList<>();
     private final Logger logger;
@@ -19,9 +19,9 @@ public final class CapturedLog extends AppenderBase<ILoggingEvent> implements Au
         this(source.getName());
     }
 
-    /** That of a class which is not to be seen from here. */
+    /** Captures a logger by its name, for a class that is not visible to the test. */
     public CapturedLog(String source) {
-        // Another test's thread may be setting the logging up just now, which it does under this lock.
+        // Another test's thread may be initializing SLF4J right now, which holds this lock.
         synchronized (LoggerFactory.class) {
             logger = (Logger) LoggerFactory.getLogger(source);
         }

@@ -13,8 +13,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
 /**
- * A client that asks the same over and over, every few milliseconds on a thread of its own, and remembers all answers. So
- * that "never" can be tested. Instants are those of {@link System#nanoTime()}.
+ * An HTTP client that repeats one check every few milliseconds on its own thread and records all responses, so that a
+ * test can assert that some status never occurred. Times are {@link System#nanoTime()} values.
  */
 public final class CheckPoller implements AutoCloseable {
     private static final long PAUSE_NANOS = Duration.ofMillis(5).toNanos();
@@ -27,9 +27,9 @@ public final class CheckPoller implements AutoCloseable {
     private volatile boolean watching = true;
 
     /**
-     * One answer.
+     * One recorded HTTP response, with the times at which the request was sent and answered.
      *
-     * @param status 0 where there was none
+     * @param status the HTTP status, or 0 if the request failed without a response
      */
     public record RecordedResponse(long sentNanos, long answeredNanos, int status, String body) {
         @Override
@@ -45,7 +45,7 @@ public final class CheckPoller implements AutoCloseable {
         thread = Thread.ofPlatform().daemon().name("watch " + path).start(this::run);
     }
 
-    /** Asks from now on; the node need not be up yet. */
+    /** Starts polling a URL path. The freno node need not be running yet. */
     public static CheckPoller start(int port, String path) {
         return new CheckPoller(port, path);
     }
@@ -78,14 +78,14 @@ public final class CheckPoller implements AutoCloseable {
         return List.copyOf(seen);
     }
 
-    /** The answers to what was asked within this time. */
+    /** Returns the responses to the requests that were sent within the given time range. */
     public List<RecordedResponse> responsesBetween(long fromNanos, long toNanos) {
         return seen.stream()
                 .filter(each -> each.sentNanos() - fromNanos >= 0 && toNanos - each.sentNanos() > 0)
                 .toList();
     }
 
-    /** Waits for the first answer of this kind to what was asked from this instant on. */
+    /** Waits for the first response that matches the predicate, among the requests sent since {@code fromNanos}. */
     public RecordedResponse awaitFirst(String what, long fromNanos, Predicate<RecordedResponse> wanted) {
         Eventually.eventually(
                 what + " from " + this,
@@ -101,12 +101,12 @@ public final class CheckPoller implements AutoCloseable {
         return awaitFirst("status " + status, fromNanos, each -> each.status() == status);
     }
 
-    /** Waits until so many questions are answered. */
+    /** Waits until at least {@code count} responses have been recorded. */
     public void awaitAnswers(int count) {
         Eventually.eventually("answers from " + this, LocalNode.SOON, () -> seen.size() >= count);
     }
 
-    /** Waits until so many questions that were asked from this instant on are answered. */
+    /** Waits until at least {@code count} responses have been recorded for requests sent since {@code fromNanos}. */
     public void awaitAnswers(int count, long fromNanos) {
         Eventually.eventually(
                 "answers from " + this,

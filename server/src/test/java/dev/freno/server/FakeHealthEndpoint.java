@@ -11,9 +11,9 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** What answers the HTTP checks of a host: with a status that can be changed, or not at all. */
+/** A fake HTTP health check endpoint of a database host. A test sets its status, or makes requests hang. */
 final class FakeHealthEndpoint implements AutoCloseable {
-    /** In place of a status: takes the request and says nothing for now. */
+    /** A pseudo status that leaves requests unanswered until a real HTTP status is set. */
     static final int SILENCE = 0;
 
     private final HttpServer server;
@@ -53,7 +53,7 @@ final class FakeHealthEndpoint implements AutoCloseable {
         }
     }
 
-    /** From now on, and to those that wait for an answer. */
+    /** Sets the HTTP status for all later requests, and for the requests that are still waiting for a response. */
     void setStatus(int latest) {
         status = latest;
         try {
@@ -63,7 +63,7 @@ final class FakeHealthEndpoint implements AutoCloseable {
         }
     }
 
-    /** What was asked for, in the order in which it was. */
+    /** Returns the URL paths of all requests received, in order of arrival. */
     List<String> requestedPaths() {
         return List.copyOf(paths);
     }

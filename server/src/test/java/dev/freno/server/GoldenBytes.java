@@ -11,9 +11,9 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 
 /**
- * Bytes that a released freno writes, and every later one of the same major version reads: files of hexadecimal digits under {@code
- * golden}. What is written in a new way gets a new version and a new file, and the old file stays. {@code -Dgolden.write=true} makes
- * those that are missing; one that exists is never overwritten.
+ * Reads the golden files that hold, as hex dumps, the binary formats written by released versions of freno. Every later
+ * release of the same major version must be able to read them. A changed format gets a new version number and a new
+ * file, and the old file stays. {@code -Dgolden.write=true} creates missing files, but never overwrites one.
  */
 public final class GoldenBytes {
     private static final int BYTES_PER_LINE = 32;
@@ -39,7 +39,10 @@ public final class GoldenBytes {
         assertThat(toHexLines(bytes)).as(name).isEqualTo(toHexLines(read(name)));
     }
 
-    /** Of what does not come out the same twice: makes the file if that is wanted, and reads it. */
+    /**
+     * Reads a golden file of a format whose bytes differ on each run. With {@code -Dgolden.write=true}, a missing file
+     * is first created from {@code ifMissing}.
+     */
     public static byte[] read(String name, byte[] ifMissing) {
         Path file = fileOf(name);
         if (Boolean.getBoolean("golden.write") && !Files.exists(file)) {

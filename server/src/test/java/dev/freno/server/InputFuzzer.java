@@ -8,14 +8,14 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
- * Makes hostile variants of what a program sends: samples with a few changes each, by chance. Together with {@link
- * #runWithSeeds} this is a fuzz test that is the same in every run, and whose failures can be repeated one by one.
+ * Generates malformed input for fuzz tests by applying a few random mutations to valid samples. With
+ * {@link #runWithSeeds}, every run tests the same inputs, and a failure can be reproduced from its seed.
  */
 public final class InputFuzzer {
-    /** The system property that names the only seed to run. */
+    /** The system property that restricts a fuzz test to one seed, to reproduce a failure. */
     public static final String SEED = "mutation.seed";
 
-    /** The longest variant. */
+    /** The maximum size of a generated input, in bytes. */
     public static final int MAX_BYTES = 256 << 10;
 
     private static final int MAX_CHANGES = 6;
@@ -24,24 +24,24 @@ public final class InputFuzzer {
     private final List<byte[]> samples;
     private final List<byte[]> words;
 
-    /** What has to hold for one seed; it fails by throwing. */
+    /** The assertions that a fuzz test runs once for each seed. Any exception fails the test. */
     @FunctionalInterface
     public interface FuzzCheck {
         void accept(RandomGenerator random) throws Exception;
     }
 
     /**
-     * Prepares variants.
+     * Creates a fuzzer that mutates the given samples.
      *
-     * @param samples what is changed; one or more
-     * @param words what is put in between, for example tokens of the format; one or more
+     * @param samples the valid inputs to mutate; at least one
+     * @param words the byte sequences that mutations insert, for example keywords of the format; at least one
      */
     public InputFuzzer(List<byte[]> samples, List<byte[]> words) {
         this.samples = List.copyOf(samples);
         this.words = List.copyOf(words);
     }
 
-    /** For formats that are text. */
+    /** Creates a fuzzer for a text format. Samples and words are encoded as UTF-8. */
     public static InputFuzzer ofTexts(List<String> samples, List<String> words) {
         return new InputFuzzer(bytes(samples), bytes(words));
     }
@@ -50,7 +50,7 @@ public final class InputFuzzer {
         return texts.stream().map(text -> text.getBytes(StandardCharsets.UTF_8)).toList();
     }
 
-    /** Runs a check with the seeds from 1 to {@code runs}; a failure names its seed. */
+    /** Runs a fuzz test once for each seed from 1 to {@code runs}. The message of a failure includes its seed. */
     public static void runWithSeeds(int runs, FuzzCheck check) {
         Long only = Long.getLong(SEED);
         long first = only == null ? 1 : only;
@@ -65,12 +65,12 @@ public final class InputFuzzer {
         }
     }
 
-    /** One of several values, each as likely as the others. */
+    /** Returns a uniformly random element of the list. */
     public static <T> T oneOf(List<T> values, RandomGenerator random) {
         return values.get(random.nextInt(values.size()));
     }
 
-    /** Another variant. */
+    /** Returns a randomly chosen sample with a few random mutations applied. */
     public byte[] nextVariant(RandomGenerator random) {
         byte[] variant = oneOf(samples, random);
         int changes = 1 + random.nextInt(MAX_CHANGES);

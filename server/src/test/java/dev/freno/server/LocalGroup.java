@@ -12,18 +12,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/** Whole nodes in this process that are one raft group. */
+/** A raft group of complete freno nodes that run inside the test's JVM. */
 public final class LocalGroup implements AutoCloseable {
     private final List<LocalNode> nodes = new ArrayList<>();
 
     private LocalGroup() {}
 
-    /** Starts so many nodes, each configured as the next that is given, but for its group. */
+    /**
+     * Starts a raft group of {@code size} nodes. Each node's configuration comes from the supplier, with the raft
+     * addresses replaced.
+     */
     public static LocalGroup start(int size, Supplier<PreparedNode> alone) {
         return start(size, alone, DormancySettings.DEFAULT);
     }
 
-    /** With times of their own for stores that nobody asks about. */
+    /** Starts a raft group with custom settings for idle stores, which no client checks. */
     public static LocalGroup start(int size, Supplier<PreparedNode> alone, DormancySettings dormancy) {
         List<String> members = freeRaftAddresses(size);
         LocalGroup group = new LocalGroup();
@@ -33,14 +36,14 @@ public final class LocalGroup implements AutoCloseable {
         return group;
     }
 
-    /** Raft addresses that nobody uses. */
+    /** Returns raft addresses on free loopback ports. */
     public static List<String> freeRaftAddresses(int size) {
         return IntStream.range(0, size)
                 .mapToObj(i -> "127.0.0.1:" + FreePorts.allocate())
                 .toList();
     }
 
-    /** A node as it is configured, as a member of a group. */
+    /** Returns a copy of a single node's configuration that makes the node a member of the given raft group. */
     public static PreparedNode asGroupMember(PreparedNode alone, String bind, List<String> members, boolean forced) {
         NodeConfig config = alone.config();
         if (!(config.group() instanceof GroupSettings.Raft raft)) {
@@ -71,7 +74,7 @@ public final class LocalGroup implements AutoCloseable {
         return node.text("/leader-check").contains("200");
     }
 
-    /** The node that leads, as soon as one does. */
+    /** Waits until a node is the raft leader, and returns that node. */
     public LocalNode awaitLeader() {
         Eventually.eventually("one leads", LocalNode.SOON, () -> nodes.stream().anyMatch(LocalGroup::isLeader));
         return nodes.stream().filter(LocalGroup::isLeader).findFirst().orElseGet(this::awaitLeader);
@@ -92,7 +95,7 @@ public final class LocalGroup implements AutoCloseable {
         nodes.clear();
     }
 
-    /** All at once, as each takes a second. */
+    /** Stops the nodes in parallel, because stopping one takes about a second. */
     static void closeAll(List<LocalNode> nodes) {
         CompletableFuture<?>[] closing = nodes.stream()
                 .map(node -> CompletableFuture.runAsync(node::close, Thread::startVirtualThread))

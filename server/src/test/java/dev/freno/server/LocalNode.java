@@ -32,19 +32,20 @@ import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
-/** A whole node in this process, configured by a file as any other, and a client that asks it over HTTP. */
+/** A complete freno node that runs inside the test's JVM from a configuration file, with an HTTP client for it. */
 public final class LocalNode implements AutoCloseable {
     public static final Duration SOON = Duration.ofSeconds(60);
 
-    /** How old a value may be: 4 × 50 ms + 1 s, the default. */
+    /** The default maximum age of a metric value: four probe intervals of 50 ms, plus one second. */
     public static final long FRESHNESS_NANOS = Duration.ofMillis(1200).toNanos();
 
-    /** Keys of a store whose test is not about values that come late, as they do on a busy machine. */
+    /** Store settings with long timeouts, so that slow probes on a busy machine do not fail unrelated tests. */
     public static final String PATIENT = "\"ProbeDeadlineMillis\": 20000, \"FreshnessMillis\": 20000";
 
     /**
-     * For a minute stands a second; and a busy machine needs more time to wake a store. A check waits no longer than values are fresh, so
-     * such a store needs a {@code FreshnessMillis} that is as long.
+     * Settings under which a store becomes idle after one second without checks, instead of a minute. The first check
+     * of an idle store may wait three seconds for a new probe, because a busy machine is slow. That wait is also capped
+     * by {@code FreshnessMillis}, so the store must set it at least as high.
      */
     public static final DormancySettings QUICK_TO_SLEEP =
             new DormancySettings(Duration.ofSeconds(1), Duration.ofSeconds(3), false);
@@ -58,7 +59,7 @@ public final class LocalNode implements AutoCloseable {
     private final NodeConfig config;
     private final FrenoServer server;
 
-    /** An answer with a JSON body. */
+    /** An HTTP response with its parsed JSON body. */
     public record Reply(int status, JsonNode body) {
         public String text(String key) {
             JsonNode value = body.get(key);
@@ -84,13 +85,13 @@ public final class LocalNode implements AutoCloseable {
         }
     }
 
-    /** A node that serves these clusters, each made by {@link #clusterJson}. */
+    /** Starts a node that monitors the given MySQL clusters, each a JSON fragment from {@link #clusterJson}. */
     public static LocalNode start(MariaDbCluster lab, String... clusters) {
         PreparedNode prepared = prepare(lab, clusters);
         return prepared.start();
     }
 
-    /** A configuration that no node runs on yet, and the port that it will have. */
+    /** The directory and configuration of a node that is not started yet. Its HTTP port is already chosen. */
     public record PreparedNode(Path directory, NodeConfig config) {
         public int port() {
             return config.listenPort();
@@ -100,12 +101,12 @@ public final class LocalNode implements AutoCloseable {
             return start(DormancySettings.DEFAULT);
         }
 
-        /** With times of its own for stores that nobody asks about. */
+        /** Starts the node with custom settings for idle stores, which no client checks. */
         public LocalNode start(DormancySettings dormancy) {
             return new LocalNode(directory, config, dormancy, new SystemTimeSource());
         }
 
-        /** With a clock that the test moves. */
+        /** Starts the node with a clock that the test controls. */
         public LocalNode start(TimeSource moments) {
             return new LocalNode(directory, config, DormancySettings.DEFAULT, moments);
         }
@@ -115,7 +116,7 @@ public final class LocalNode implements AutoCloseable {
         return prepareWith(lab, "", clusters);
     }
 
-    /** With further keys of the node, which may be none. */
+    /** Writes a node's configuration with MySQL clusters and extra top-level JSON keys, which may be empty. */
     public static PreparedNode prepareWith(MariaDbCluster lab, String nodeKeys, String... clusters) {
         return prepareWith(nodeKeys, """
                 "MySQL": {"User": "%s", "Password": "%s", "ThrottleThreshold": 5, "Clusters": {%s}}
@@ -123,7 +124,7 @@ public final class LocalNode implements AutoCloseable {
                         lab.probeUser().name(), lab.probeUser().password(), String.join(",\n", clusters)));
     }
 
-    /** With stores of any kind. */
+    /** Writes a node's configuration with the given JSON as its {@code Stores} section, for any type of database. */
     public static PreparedNode prepareWith(String nodeKeys, String stores) {
         try {
             Path directory = Files.createTempDirectory("freno-node-");
@@ -142,7 +143,7 @@ public final class LocalNode implements AutoCloseable {
         }
     }
 
-    /** These clusters as configured, for a test that serves them in its own way. */
+    /** Returns the parsed configuration of the clusters, for a test that runs stores without a complete node. */
     public static List<StoreConfig> storeConfigs(MariaDbCluster lab, String... clusters) {
         PreparedNode prepared = prepare(lab, clusters);
         delete(prepared.directory());
@@ -157,7 +158,7 @@ public final class LocalNode implements AutoCloseable {
         };
     }
 
-    /** A cluster of static hosts with further keys, which may be none. */
+    /** Returns the JSON configuration of a cluster with a static host list and extra keys, which may be empty. */
     public static String clusterJson(String name, String keys, String... hosts) {
         String list = Stream.of(hosts).map(host -> '"' + host + '"').collect(Collectors.joining(", "));
         return "\"%s\": {%s \"StaticHostsSettings\": {\"Hosts\": [%s]}}"
@@ -192,7 +193,7 @@ public final class LocalNode implements AutoCloseable {
         }
     }
 
-    /** The verdict for the app {@code app}. */
+    /** Sends a check of a MySQL store for the app named {@code app}, and returns the response. */
     public Reply check(String store) {
         return get("/check/app/mysql/" + store);
     }
@@ -201,7 +202,10 @@ public final class LocalNode implements AutoCloseable {
         return awaitStatus("/check/app/mysql/" + store, status);
     }
 
-    /** Waits for a check that is answered for this reason: after a pause of the machine, others come first. */
+    /**
+     * Repeats a check until its response has the given reason code. After a stall of the machine, responses with other
+     * reasons, such as a stale metric, may come first.
+     */
     public Reply awaitReason(String store, String reason) {
         return Eventually.eventually(
                 reason + " of " + store,
@@ -214,7 +218,7 @@ public final class LocalNode implements AutoCloseable {
         return Eventually.eventually(path, SOON, () -> get(path), reply -> reply.status() == status);
     }
 
-    /** Has the node follow its configuration file. */
+    /** Makes the node reload its configuration file whenever the file changes. */
     public ConfigReloader watchConfigFile() {
         Path file = configFile();
         return server.watchConfigFiles(new ConfigReloader.WatchedFiles(
@@ -227,7 +231,7 @@ public final class LocalNode implements AutoCloseable {
         return directory.resolve("freno.conf.json");
     }
 
-    /** What the node has said before it could not go on. */
+    /** Returns the messages of the fatal errors that the node has reported. */
     public List<String> fatalErrors() {
         return fatalErrors;
     }
@@ -239,7 +243,10 @@ public final class LocalNode implements AutoCloseable {
         delete(directory);
     }
 
-    /** A node does not wait forever for its parts when it stops: one that a busy machine holds up may still write a file. */
+    /**
+     * Deletes a node's directory, with retries. A stopping node waits only a limited time for its threads, so on a busy
+     * machine one of them may still be writing a file.
+     */
     private static void delete(Path directory) {
         Eventually.eventually(SOON, () -> {
             try (Stream<Path> files = Files.walk(directory)) {

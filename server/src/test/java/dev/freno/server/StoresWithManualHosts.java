@@ -34,7 +34,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Stores at work as in a node, configured as any other, but for their hosts: those come and go as the test says. */
+/** Runs stores with real probes, as a freno node does, but the test sets their hosts instead of host discovery. */
 public final class StoresWithManualHosts implements AutoCloseable {
     public static final TimeSource MOMENTS = new SystemTimeSource();
 
@@ -80,7 +80,7 @@ public final class StoresWithManualHosts implements AutoCloseable {
         store(store).served().hostsChanged(List.of(hosts));
     }
 
-    /** Returns when it has an effect, as a command does. */
+    /** Excludes hosts from a store's metrics, like {@code skip-host}, and returns once that has taken effect. */
     void skipHosts(String store, InstanceKey... hosts) {
         List<SkippedHost> skipped = Stream.of(hosts)
                 .map(host -> new SkippedHost(host.toString(), Expiry.NEVER, RuleOrigin.ofTime(0)))
@@ -88,14 +88,14 @@ public final class StoresWithManualHosts implements AutoCloseable {
         store(store).served().rulesChanged(Rules.of(skipped));
     }
 
-    /** What a check finds now. */
+    /** Returns the result that a check would get now for the store's first metric. */
     MetricCheckResult currentFinding(String store) {
         return Checker.evaluateStore(store(store).live().state(), MOMENTS.now())
                 .findings()
                 .getFirst();
     }
 
-    /** What is known of a host, null if it is none of the store's. */
+    /** Returns a host's latest reading of the store's first metric, or null if the host is not in the store. */
     @Nullable HostReading findHostReading(String store, InstanceKey host) {
         synchronized (store(store).served()) {
             return store(store).live().hostReadings(0).stream()
@@ -105,7 +105,7 @@ public final class StoresWithManualHosts implements AutoCloseable {
         }
     }
 
-    /** Whether the host was read from this instant on, and its value is above the threshold. */
+    /** Returns whether the host's latest value was measured at or after {@code fromNanos} and exceeds the threshold. */
     boolean exceedsThreshold(String store, InstanceKey host, double threshold, long fromNanos) {
         HostReading known = findHostReading(store, host);
         return known != null

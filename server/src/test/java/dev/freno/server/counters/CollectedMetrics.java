@@ -4,7 +4,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** The numbers of a report, by name and labels, such as {@code freno_http_answers_total.200}. */
+/** Collects metric samples into a map keyed by name and labels, such as {@code freno_http_answers_total.200}. */
 public final class CollectedMetrics {
     private CollectedMetrics() {}
 

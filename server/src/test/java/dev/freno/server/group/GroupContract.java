@@ -25,17 +25,20 @@ import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What every kind of group promises. A kind extends this and says how a node of it is opened. */
+/**
+ * The tests that every implementation of {@link Group} must pass, such as raft and the MySQL backend. A subclass
+ * defines how a node is opened.
+ */
 public abstract class GroupContract {
     protected final MovableMoments moments = new MovableMoments();
     protected final RuleOrigin origin = new RuleOrigin("ann", "10.1.2.3", now(), "index build 🧯");
     protected final RecordingListener listener = new RecordingListener();
     private final List<Group> opened = new ArrayList<>();
 
-    /** Opens the one node of a group; a second call, after a close, opens the same node again. */
+    /** Opens a single-node group. After that node is closed, a second call reopens it with its stored data. */
     protected abstract Group open(GroupListener groupListener) throws Exception;
 
-    /** The word for the state of a leader. */
+    /** Returns the text that this implementation reports as the state of a leader in its status. */
     protected abstract String leaderState();
 
     @AfterEach
@@ -55,13 +58,13 @@ public abstract class GroupContract {
         return group;
     }
 
-    /** The result of a command, which must come in time. */
+    /** Submits a rule command to the group, and waits up to a minute for the result. */
     protected static CommandResult submit(Group group, RuleCommand command)
             throws ExecutionException, InterruptedException, TimeoutException {
         return group.submit(command).toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 
-    /** Now, as exactly as every kind of group keeps instants: a MySQL backend has whole seconds. */
+    /** Returns the current time in epoch milliseconds, truncated to the whole seconds that a MySQL backend stores. */
     protected final long now() {
         return moments.now().epochMillis() / 1000 * 1000;
     }
@@ -96,7 +99,7 @@ public abstract class GroupContract {
     void status_whenLeading_saysSo() throws Exception {
         Group group = leading();
 
-        // On a busy machine its lease may run out for a moment.
+        // The assertions are retried, because on a busy machine the leader's lease may lapse briefly.
         eventually(Eventually.DEFAULT_TIMEOUT, () -> {
             GroupStatus status = group.status();
             assertThat(status.leading()).isTrue();
@@ -174,7 +177,7 @@ public abstract class GroupContract {
         assertThat(group.rules().throttles()).containsExactly(new Throttle("same", null, 0.29, Expiry.NEVER, origin));
     }
 
-    /** An expiry is an instant, fixed by the node that proposed it; a restart does not begin the time anew. */
+    /** A rule expires at an absolute time that is fixed when the rule is set, so a restart must not extend its TTL. */
     @Test
     void reopen_afterClose_rulesAndTheirInstantsAreTheSame() throws Exception {
         Group group = leading();

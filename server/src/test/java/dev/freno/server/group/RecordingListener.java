@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Remembers what it heard. Thread-safe. */
+/** A group listener that records changes of leadership, membership and rules, for assertions. Thread-safe. */
 public final class RecordingListener implements GroupListener {
     private final List<Boolean> leaderships = new CopyOnWriteArrayList<>();
     private final List<Set<String>> members = new CopyOnWriteArrayList<>();
@@ -26,7 +26,7 @@ public final class RecordingListener implements GroupListener {
         members.add(now);
     }
 
-    /** The members after each change. */
+    /** Returns the members of the group after each membership change, oldest first. */
     public List<Set<String>> members() {
         return List.copyOf(members);
     }
@@ -35,7 +35,7 @@ public final class RecordingListener implements GroupListener {
         return List.copyOf(leaderships);
     }
 
-    /** The rules last heard of. */
+    /** Returns the rules that were passed to this listener most recently. */
     public Rules rules() {
         return rules;
     }

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A group of one in memory: commands are applied at once, unless a test has said what becomes of them. */
+/** An in-memory single-node group that applies rule commands at once, unless the test has scripted their result. */
 public final class FakeGroup implements Group {
     private final AtomicReference<Rules> rules = new AtomicReference<>(Rules.NONE);
     public volatile boolean leading = true;
@@ -30,14 +30,14 @@ public final class FakeGroup implements Group {
     public volatile @Nullable RuntimeException bug;
     public volatile @Nullable Supplier<CompletionStage<CommandResult>> outcome;
 
-    /** From now on this node follows another one. */
+    /** Makes this node a follower of the given leader. */
     public void follow(String id, InstanceKey http) {
         leading = false;
         leader = id;
         leaderHttp = http;
     }
 
-    /** It has exactly these rules, as if commands had set them. */
+    /** Replaces all rules of the group, without submitting commands. */
     public void setRules(Collection<? extends Rule> preset) {
         rules.set(Rules.of(preset));
     }

@@ -9,7 +9,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Compares with a file under {@code src/test/resources/golden}; what differs is written to {@code target/golden}. */
+/**
+ * Compares text with a golden file under {@code src/test/resources/golden}. The actual text is written to
+ * {@code target/golden}, so that the two can be diffed.
+ */
 public final class GoldenFiles {
     private GoldenFiles() {}
 

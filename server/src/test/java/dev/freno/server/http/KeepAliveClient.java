@@ -4,15 +4,16 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks a node over and over on one connection, for less CPU than the JDK's client takes. As that one does, it asks again where a
- * connection that it has kept turns out to be dead. For one thread, but for {@link #close()}, which ends a question, too.
+ * An HTTP client that sends repeated requests over one connection, with less CPU than the JDK's client. Like that
+ * client, it retries a request once if the reused connection is dead. Confined to one thread, except for
+ * {@link #close()}, which also aborts a request in progress.
  */
 public final class KeepAliveClient implements AutoCloseable {
     private final int port;
     private volatile @Nullable RawHttpClient kept;
     private volatile boolean isClosed;
 
-    /** An answer with its body. */
+    /** The status and body of an HTTP response. */
     public record Answer(int status, String body) {}
 
     public KeepAliveClient(int port) {
@@ -57,7 +58,7 @@ public final class KeepAliveClient implements AutoCloseable {
             try {
                 connection.close();
             } catch (IOException e) {
-                // It is of no use any more in any case.
+                // The connection is being discarded, so a failure to close it does not matter.
             }
         }
     }

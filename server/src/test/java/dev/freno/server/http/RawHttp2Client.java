@@ -10,7 +10,7 @@ import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** A client of HTTP/2 (RFC 9113) that writes frames by hand and keeps no rule that it is not told to keep. */
+/** An HTTP/2 client (RFC 9113) that writes raw frames, so that tests can violate the protocol. */
 final class RawHttp2Client implements AutoCloseable {
     static final int END_STREAM = 1;
     static final int END_HEADERS = 4;
@@ -31,7 +31,10 @@ final class RawHttp2Client implements AutoCloseable {
         out = new BufferedOutputStream(socket.getOutputStream(), 1 << 16);
     }
 
-    /** Begins, and lets the server send so many bytes of each answer's body. Settings of the server are never acknowledged. */
+    /**
+     * Sends the HTTP/2 connection preface, with a flow control window that limits how many bytes of each response body
+     * the server may send. The server's SETTINGS frames are never acknowledged.
+     */
     RawHttp2Client sendPreface(int window) throws IOException {
         out.write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
         byte[] settings = ByteBuffer.allocate(6)
@@ -41,17 +44,17 @@ final class RawHttp2Client implements AutoCloseable {
         return writeFrame(SETTINGS, 0, 0, settings);
     }
 
-    /** A GET, whose request is over with {@link #END_STREAM} only. */
+    /** Sends the headers of a GET request. The request is complete only if the flags include {@link #END_STREAM}. */
     RawHttp2Client get(int stream, int flags, String path) throws IOException {
         ByteArrayOutputStream block = new ByteArrayOutputStream();
-        block.write(0x82); // :method GET
-        block.write(0x86); // :scheme http
-        writeLiteralHeader(block, 0x04, path); // :path
-        writeLiteralHeader(block, 0x01, "freno"); // :authority
+        block.write(0x82); // HPACK static table entry for ":method: GET"
+        block.write(0x86); // HPACK static table entry for ":scheme: http"
+        writeLiteralHeader(block, 0x04, path); // 4 is the HPACK index of the header name ":path"
+        writeLiteralHeader(block, 0x01, "freno"); // 1 is the HPACK index of the header name ":authority"
         return writeFrame(HEADERS, flags, stream, block.toByteArray());
     }
 
-    /** RFC 7541, 6.2.2: a field that the server does not remember. */
+    /** Writes an HPACK literal header field without indexing (RFC 7541, section 6.2.2). */
     private static void writeLiteralHeader(ByteArrayOutputStream block, int name, String value) {
         byte[] text = value.getBytes(StandardCharsets.US_ASCII);
         block.write(name);
@@ -78,11 +81,11 @@ final class RawHttp2Client implements AutoCloseable {
         out.flush();
     }
 
-    /** Waits until the server has closed the connection; what it sent before is thrown away. */
+    /** Waits until the server closes the connection, discarding any data received. Returns false on a timeout. */
     boolean isClosedByServer() {
         try {
             while (socket.getInputStream().read(new byte[8192]) >= 0) {
-                // Whatever it still says.
+                // Discard whatever the server sends before it closes the connection.
             }
             return true;
         } catch (SocketTimeoutException stillOpen) {

@@ -10,14 +10,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A client that sends exactly the bytes it is told to. */
+/** An HTTP client on a plain socket that sends exactly the given bytes, so that tests can send invalid requests. */
 public final class RawHttpClient implements AutoCloseable {
     private static final int PATIENCE_MILLIS = 60_000;
 
     private final Socket socket;
     private final InputStream in;
 
-    /** An answer; header names in lower case. */
+    /** An HTTP response, with its header names in lower case. */
     public record Response(int status, Map<String, String> headers, String body) {
         public String header(String name) {
             return headers.getOrDefault(name, "");
@@ -79,11 +79,11 @@ public final class RawHttpClient implements AutoCloseable {
         return line.toString().strip();
     }
 
-    /** Waits until the server has closed the connection; what it sent before is thrown away. */
+    /** Waits until the server closes the connection, discarding any data received. Returns false on a timeout. */
     public boolean isClosedByServer() {
         try {
             while (in.read() >= 0) {
-                // Whatever it still says.
+                // Discard whatever the server sends before it closes the connection.
             }
             return true;
         } catch (java.net.SocketTimeoutException stillOpen) {

@@ -17,34 +17,34 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Something that listens where a leader should, and answers each request by a script. */
+/** A fake HTTP server that stands in for the leader node, and answers each request with a scripted response. */
 public final class ScriptedLeader implements AutoCloseable {
-    /** In place of an answer: nothing is said, and the connection stays open. */
+    /** A scripted response that sends nothing and leaves the connection open. */
     static final String SILENCE = "";
 
-    /** At the end of an answer: the connection is closed after it. */
+    /** A suffix for a scripted response that closes the connection after the response is sent. */
     static final String CLOSE = "\0";
 
     private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final List<Socket> connections = new CopyOnWriteArrayList<>();
     private final AtomicInteger accepted = new AtomicInteger();
 
-    /** The heads of all requests, line by line. */
+    /** The request line and header lines of each request received. */
     final List<List<String>> requests = new CopyOnWriteArrayList<>();
 
     private volatile Function<String, String> script;
 
     /**
-     * Listens on a free port.
+     * Starts the fake leader on a free loopback port.
      *
-     * @param script the answer to a request line, as it goes over the wire
+     * @param script maps an HTTP request line to the raw text of the response
      */
     public ScriptedLeader(Function<String, String> script) throws IOException {
         this.script = script;
         Thread.ofVirtual().start(this::accept);
     }
 
-    /** The answer of a leader of this name, with a body. */
+    /** Builds a raw HTTP response with a JSON body, and the header that identifies its sender as the leader. */
     static String leaderResponse(String id, int status, String body) {
         return rawResponse(status, "X-Freno-Leading: " + id + "\r\nContent-Type: application/json\r\n", body);
     }
@@ -65,7 +65,7 @@ public final class ScriptedLeader implements AutoCloseable {
         return accepted.get();
     }
 
-    /** How many requests had this target. */
+    /** Returns how many requests were received for this path and query. */
     long countRequestsTo(String target) {
         return requests.stream()
                 .filter(head -> head.getFirst().contains(" " + target + " "))
@@ -85,7 +85,7 @@ public final class ScriptedLeader implements AutoCloseable {
                 Thread.ofVirtual().start(() -> serve(connection));
             }
         } catch (IOException closed) {
-            // The test is over.
+            // The test has closed the listening socket.
         }
     }
 
@@ -104,7 +104,7 @@ public final class ScriptedLeader implements AutoCloseable {
                 }
             }
         } catch (IOException gone) {
-            // By the node or by the test.
+            // The forwarding node or the test has closed the connection.
         }
     }
 

@@ -13,7 +13,7 @@ import java.nio.charset.StandardCharsets;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Reads server-sent events as a browser does. */
+/** A client that reads the server-sent events of a node's {@code /events/stream}, as a browser does. */
 public final class ServerSentEventClient implements AutoCloseable {
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
@@ -21,9 +21,9 @@ public final class ServerSentEventClient implements AutoCloseable {
     private final HttpResponse<InputStream> response;
     private final BufferedReader lines;
 
-    /** A message, complete. */
+    /** One server-sent event: its id and its JSON data. */
     public record Message(String id, JsonNode data) {
-        /** The names of what an array of it has. */
+        /** Returns the {@code Name} field of each object in the JSON array under the given key. */
         public java.util.List<String> names(String key) {
             return data.path(key)
                     .valueStream()
@@ -32,7 +32,7 @@ public final class ServerSentEventClient implements AutoCloseable {
         }
     }
 
-    /** Begins to listen. Headers are pairs of a name and a value. */
+    /** Opens the event stream. The request headers are given as alternating names and values. */
     public ServerSentEventClient(int port, String... headers) throws IOException {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/events/stream"));
         if (headers.length > 0) {
@@ -54,7 +54,7 @@ public final class ServerSentEventClient implements AutoCloseable {
         return response.headers().firstValue(name).orElse("");
     }
 
-    /** The next message; comments are passed over. */
+    /** Blocks until the next server-sent event arrives, skipping comment lines. */
     public Message next() throws IOException {
         String id = "";
         JsonNode data = null;
@@ -70,7 +70,7 @@ public final class ServerSentEventClient implements AutoCloseable {
         throw new IOException("the stream has ended");
     }
 
-    /** The first message from now on that has this key. */
+    /** Returns the next server-sent event whose JSON data has the given key. */
     public Message nextWith(String key) throws IOException {
         Message message = next();
         while (!message.data().has(key)) {
@@ -79,7 +79,7 @@ public final class ServerSentEventClient implements AutoCloseable {
         return message;
     }
 
-    /** All that still comes, until the node ends the stream. */
+    /** Reads the rest of the event stream, until the node closes it. */
     public String readRemaining() throws IOException {
         StringBuilder rest = new StringBuilder();
         lines.lines().forEach(rest::append);

@@ -45,10 +45,11 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The HTTP side of a node on a free loopback port, over stores fed by hand, a group in memory and a clock that stands.
+ * The HTTP API of a freno node on a free loopback port, with stores whose values the test sets, an in-memory group, and
+ * a clock that only the test advances.
  */
 public final class TestNode implements AutoCloseable {
-    /** As where nothing is configured. */
+    /** The feature settings of a node with a minimal configuration. */
     private static final List<FeatureSettings> FEATURES =
             ConfigFixture.minimalConfig().features();
 
@@ -66,7 +67,7 @@ public final class TestNode implements AutoCloseable {
     public final HttpApi api;
     public final int port;
 
-    /** What few tests need otherwise. */
+    /** The node settings that only a few tests need to override. */
     private record Settings(List<GroupSecret> secrets, WebSettings web, BrowserProtection browsers) {
         public static final Settings DEFAULT = of(List.of());
 
@@ -79,7 +80,7 @@ public final class TestNode implements AutoCloseable {
         this(HttpLimits.DEFAULT, 60);
     }
 
-    /** What happened, in words. */
+    /** Returns the text of each event that the node has published. */
     public List<String> events() {
         return publishedEvents.stream().map(Event::text).toList();
     }
@@ -88,7 +89,7 @@ public final class TestNode implements AutoCloseable {
         this(limits, defaultTtlMinutes, NodeConfig.FollowerRequestMode.REFUSE);
     }
 
-    /** A node that asks its leader for its clients. It knows none yet. */
+    /** Creates a follower node that forwards its clients' requests to the leader. Initially there is no leader. */
     public static TestNode follower(GroupSecret... secrets) {
         TestNode node = withSecrets(secrets);
         node.group.leading = false;
@@ -100,12 +101,12 @@ public final class TestNode implements AutoCloseable {
         this(limits, defaultTtlMinutes, requests, null, null);
     }
 
-    /** A node of a group with these secrets; it leads. */
+    /** Creates a node that is the leader of a group with the given group secrets. */
     public static TestNode withSecrets(GroupSecret... secrets) {
         return withWebSettings(WebSettings.DEFAULT, secrets);
     }
 
-    /** A node that guards itself against other web sites. */
+    /** Creates a node with the given settings for protection against cross-site requests from browsers. */
     public static TestNode withBrowserSettings(BrowserProtection browsers) {
         return new TestNode(
                 HttpLimits.DEFAULT,
@@ -117,7 +118,7 @@ public final class TestNode implements AutoCloseable {
                 new Settings(List.of(), WebSettings.DEFAULT, browsers));
     }
 
-    /** A node that listens like this, of a group with these secrets. */
+    /** Creates a node with the given HTTP server settings and group secrets. */
     public static TestNode withWebSettings(WebSettings web, GroupSecret... secrets) {
         return new TestNode(
                 HttpLimits.DEFAULT,
@@ -129,13 +130,16 @@ public final class TestNode implements AutoCloseable {
                 new Settings(List.of(secrets), web, BrowserProtection.DEFAULT));
     }
 
-    /** A node whose connections are Vert.x' alone. */
+    /** Creates a node that handles all requests through Vert.x, without the fast path for simple checks. */
     public static TestNode withoutFastChecks() {
         return new TestNode(
                 HttpLimits.DEFAULT, 60, NodeConfig.FollowerRequestMode.REFUSE, null, null, false, Settings.DEFAULT);
     }
 
-    /** A node of a real group, with a real clock for all but its stores: their readings stay fresh. */
+    /**
+     * Creates a node with a real group and a real clock. The stores keep the manual clock, so that their metric values
+     * never become stale.
+     */
     public TestNode(
             HttpLimits limits,
             long defaultTtlMinutes,
@@ -221,7 +225,7 @@ public final class TestNode implements AutoCloseable {
                 Map.of());
     }
 
-    /** As the group tells when rules or leadership have changed. */
+    /** Re-evaluates the waiting checks, as a real node does when the rules or the leader change. */
     public void checksChanged() {
         checker.waitingCheckCounts().reevaluateWaitingChecks();
     }
@@ -230,7 +234,7 @@ public final class TestNode implements AutoCloseable {
         return new InstanceKey("127.0.0.1", port);
     }
 
-    /** Asks in the background. */
+    /** Sends an HTTP request on a background thread. */
     public CompletableFuture<Response> requestAsync(String method, String target) {
         CompletableFuture<Response> response = new CompletableFuture<>();
         Thread.ofVirtual().start(() -> {
@@ -243,7 +247,7 @@ public final class TestNode implements AutoCloseable {
         return response.orTimeout(60, TimeUnit.SECONDS);
     }
 
-    /** Waits until so many requests are on their way to the leader, or wait for one. */
+    /** Waits until exactly {@code count} requests are being forwarded to the leader, or are waiting for a leader. */
     public void awaitPending(int count) {
         Eventually.eventually(
                 "pending",
@@ -252,12 +256,12 @@ public final class TestNode implements AutoCloseable {
                 now -> now == count);
     }
 
-    /** What is counted, by name and labels, such as {@code freno_http_answers_total.200}. */
+    /** Returns a metric's value by name and labels, such as {@code freno_http_answers_total.200}; 0 if it is absent. */
     public long metricValue(String key) {
         return metricValues().getOrDefault(key, 0).longValue();
     }
 
-    /** How many checks wait. */
+    /** Returns how many checks are being held open until writes are allowed. */
     public int waitingCheckCount() {
         return checker.waitingCheckCounts().count();
     }
@@ -276,7 +280,7 @@ public final class TestNode implements AutoCloseable {
         return RawHttpClient.exchange(port, "HEAD", target);
     }
 
-    /** Sends a body of JSON. */
+    /** Sends an HTTP request with a JSON body. */
     public Response sendJson(String method, String target, String json) throws IOException {
         try (RawHttpClient client = new RawHttpClient(port)) {
             client.send(method + " " + target + " HTTP/1.1\r\nHost: freno\r\nContent-Type: application/json\r\n"
@@ -296,7 +300,7 @@ public final class TestNode implements AutoCloseable {
                 .join();
     }
 
-    /** As a node does that ends. */
+    /** Stops the features and the HTTP server, as in the shutdown of a real node. */
     public Future<Void> stop() {
         features.stop();
         return api.close();

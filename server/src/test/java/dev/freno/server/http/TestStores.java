@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** One store in each state that a check can meet, fed by hand. */
+/** A set of stores with preset metric values, one for each state that a check can encounter. */
 public final class TestStores {
     public static final InstanceKey HOST = new InstanceKey("replica-1", 3306);
     public static final String DETAIL = "Access denied for user …";
@@ -32,15 +32,15 @@ public final class TestStores {
     public final List<LiveStore> liveStores = new ArrayList<>();
     public DiscoveryStatus inventory = new DiscoveryStatus("static list", 1, 0L, null, null);
 
-    /** Why there are no reports; null while there are. */
+    /** The exception that {@link #report} throws to simulate a bug; null for normal reports. */
     public @Nullable RuntimeException bug;
 
-    /** The only store that {@link #bug} is about; null for all. */
+    /** The only store whose report throws {@link #bug}; null if the reports of all stores do. */
     public @Nullable String brokenStore;
 
     public boolean areGone;
 
-    /** Of the store {@code ok}; it falls asleep when a test says so. */
+    /** The idle state of the store {@code ok}, through which a test can make that store idle. */
     public final OnDemandProbing dormancy = new OnDemandProbing(
             DormancySettings.DEFAULT_IDLE_TIMEOUT,
             Duration.ofSeconds(5),
@@ -78,7 +78,7 @@ public final class TestStores {
         return new StoreRegistry(Set.of("mysql"), liveStores);
     }
 
-    /** As the store's loop would give it, were there one. */
+    /** Returns the report of a store, as a running store would build it, or null if there is no such store. */
     public @Nullable StoreReport report(StoreKey key) {
         if (bug != null && (brokenStore == null || brokenStore.equals(key.name()))) {
             throw bug;
@@ -92,7 +92,7 @@ public final class TestStores {
                         .orElse(null);
     }
 
-    /** Gives every store but the cold one a fresh reading. */
+    /** Records a fresh metric reading for every store except {@code cold} and {@code nohosts}. */
     public void feedFreshReadings(Moment now) {
         liveStores.stream()
                 .filter(live -> live != cold && live != nohosts)

@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** A node that writes its history by a clock that a test moves. */
+/** A simulated freno node that records the metric history of one store, on a clock that the test advances. */
 final class SimulatedHistoryNode implements AutoCloseable {
     static final StoreKey MAIN1 = new StoreKey("mysql", "main1");
     static final InstanceKey R1 = new InstanceKey("main1-r1", 3306);
@@ -34,7 +34,7 @@ final class SimulatedHistoryNode implements AutoCloseable {
 
     private static final double LAG_OF_R1 = 0.2;
 
-    /** That of R3. */
+    /** The replication lag of the replica {@link #R3}, in seconds. */
     double lag = 0.3;
 
     double threshold = 1;
@@ -46,7 +46,7 @@ final class SimulatedHistoryNode implements AutoCloseable {
     private final HistoryRecorder history;
     private long now;
 
-    /** How far the wall clock is ahead. */
+    /** An offset that is added to the wall clock, to simulate a clock that is wrong or jumps. */
     Duration ahead = Duration.ZERO;
 
     SimulatedHistoryNode(Path directory, String time) {
@@ -87,7 +87,7 @@ final class SimulatedHistoryNode implements AutoCloseable {
         return Map.of(MAIN1, sample);
     }
 
-    /** Answers checks of an app as the store is. */
+    /** Counts checks of an app: as refused if the simulated lag exceeds the threshold, otherwise as allowed. */
     void answerChecks(String app, int checks) {
         boolean refuses = lag > threshold;
         CheckReason reason = refuses ? CheckReason.THRESHOLD_EXCEEDED : CheckReason.OK;
@@ -108,7 +108,7 @@ final class SimulatedHistoryNode implements AutoCloseable {
         }
     }
 
-    /** Lets each second pass until a time, and has something happen in each. */
+    /** Advances the clock second by second to the given time, running the action and recording a sample each time. */
     void runUntil(String until, Runnable eachSecond) {
         while (now < parseMillis(until)) {
             eachSecond.run();
@@ -122,7 +122,7 @@ final class SimulatedHistoryNode implements AutoCloseable {
                 MAIN1.toString(), null, TimeAxis.coveringRange(parseMillis(from), parseMillis(to), points), true));
     }
 
-    /** Without the values of hosts. */
+    /** Reads the store's recorded history, without the values of individual hosts. */
     HistorySegment read(TimeAxis steps) {
         return history.readHistory(new HistoryRecorder.HistoryQuery(MAIN1.toString(), null, steps, false));
     }
@@ -135,7 +135,7 @@ final class SimulatedHistoryNode implements AutoCloseable {
         return files.listFileNames();
     }
 
-    /** As if the process were killed: nothing more is written. */
+    /** Simulates a killed process: closes the history files without flushing the samples that are still in memory. */
     void kill() {
         writer.close(Duration.ofSeconds(60));
         files.close();

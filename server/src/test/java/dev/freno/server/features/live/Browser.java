@@ -26,8 +26,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
 /**
- * A real Chromium without a window, led by its DevTools protocol through a pipe: it ends with this JVM, and needs no port and no
- * driver. It has one page.
+ * A headless Chromium with one page, controlled through the DevTools protocol over a pipe. The pipe needs no port and
+ * no WebDriver, and makes Chromium exit with this JVM.
  */
 final class Browser implements AutoCloseable {
     private static final String CHROMIUM = "chromium";
@@ -43,7 +43,8 @@ final class Browser implements AutoCloseable {
 
     private Browser() throws IOException {
         profile = Files.createTempDirectory("freno-browser-");
-        // The protocol speaks on descriptors 3 and 4. Whoever is root, as in containers, has no sandbox.
+        // Chromium uses file descriptors 3 and 4 for the DevTools protocol. Its sandbox is disabled because it does not
+        // work for root, the usual user in containers.
         process = new ProcessBuilder(
                         "/bin/sh",
                         "-c",
@@ -115,7 +116,7 @@ final class Browser implements AutoCloseable {
                 .join();
     }
 
-    /** Messages end with a zero byte. */
+    /** Reads DevTools messages from Chromium until the pipe closes. Each message ends with a zero byte. */
     private void read() {
         ByteArrayOutputStream message = new ByteArrayOutputStream();
         try (InputStream in = process.getInputStream()) {
@@ -158,7 +159,7 @@ final class Browser implements AutoCloseable {
         }
     }
 
-    /** All that the page has written to the console, by errors and violations of its policy above all. */
+    /** Returns the page's console output, mainly JavaScript errors and Content Security Policy violations. */
     List<String> consoleMessages() {
         return problems;
     }
@@ -175,13 +176,13 @@ final class Browser implements AutoCloseable {
         return this;
     }
 
-    /** Goes to an empty page, and forgets all {@link #consoleMessages()}. */
+    /** Navigates to an empty page, and clears {@link #consoleMessages()}. */
     void openBlankPage() {
         open("about:blank");
         problems.clear();
     }
 
-    /** Light or dark, as the system would say. */
+    /** Emulates the operating system's color scheme, {@code light} or {@code dark}. */
     Browser setColorScheme(String scheme) {
         call(
                 "Emulation.setEmulatedMedia",
@@ -189,7 +190,7 @@ final class Browser implements AutoCloseable {
         return this;
     }
 
-    /** The value of an expression, or what its promise gives. */
+    /** Evaluates a JavaScript expression in the page and returns its value. A promise is awaited. */
     JsonNode eval(String script) {
         JsonNode done =
                 call("Runtime.evaluate", Map.of("expression", script, "awaitPromise", true, "returnByValue", true));
@@ -199,19 +200,19 @@ final class Browser implements AutoCloseable {
         return done.get("result").path("value");
     }
 
-    /** What somebody reads in the elements that match. */
+    /** Returns the visible text of all elements that match a CSS selector. */
     String text(String selector) {
         return eval("[...document.querySelectorAll(%s)].filter(one => one.checkVisibility()).map(one => one.innerText).join('\\n')"
                         .formatted(JSON.writeValueAsString(selector)))
                 .asString();
     }
 
-    /** Waits until the elements that match say this. */
+    /** Waits until the visible text of the elements that match a CSS selector contains the given text. */
     void awaitText(String selector, String text) {
         Eventually.eventually(selector, Eventually.DEFAULT_TIMEOUT, () -> text(selector), said -> said.contains(text));
     }
 
-    /** Clicks with the mouse on the first element that matches and says this, as soon as it is there. */
+    /** Waits for a visible element that matches a CSS selector and contains the text, and clicks the first one. */
     void click(String selector, String text) {
         awaitText(selector, text);
         JsonNode at = eval("""
@@ -228,7 +229,7 @@ final class Browser implements AutoCloseable {
         }
     }
 
-    /** Types where the focus is. */
+    /** Types text into the element that has the keyboard focus. */
     void type(String text) {
         call("Input.insertText", Map.of("text", text));
     }
@@ -244,7 +245,7 @@ final class Browser implements AutoCloseable {
         call("Input.dispatchKeyEvent", Map.of("type", "keyUp", "key", key, "code", key, "windowsVirtualKeyCode", code));
     }
 
-    /** Keeps what the page looks like, for people to look at. */
+    /** Saves a screenshot of the page under {@code target/page}, for manual inspection. */
     void saveScreenshot(String name) {
         String image = call("Page.captureScreenshot", Map.of("format", "png", "optimizeForSpeed", true))
                 .get("data")

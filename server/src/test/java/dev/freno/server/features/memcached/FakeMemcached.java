@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A memcached that never forgets by itself, and a network that fails when the test says so. */
+/** An in-memory fake of memcached whose entries never expire. A test can inject network failures. */
 final class FakeMemcached implements MemcacheSocket.MemcacheConnector {
     private final Map<String, String> entries = new TreeMap<>();
     private final List<List<MemcacheCommand>> batches = new ArrayList<>();
@@ -52,22 +52,22 @@ final class FakeMemcached implements MemcacheSocket.MemcacheConnector {
         }
     }
 
-    /** Happens while somebody connects. */
+    /** Sets an action that runs during each connection attempt. */
     void onConnect(Runnable what) {
         onConnect = what;
     }
 
-    /** Happens while a batch is executed. */
+    /** Sets an action that runs before each batch of memcached commands is executed. */
     void onBatch(Runnable what) {
         onBatch = what;
     }
 
-    /** From now on nobody can connect, or anybody again. */
+    /** Sets whether new connections to this fake memcached are refused. */
     void refuseConnections(boolean now) {
         refuses = now;
     }
 
-    /** Executes so many more writes, and fails then, once. */
+    /** Lets the given number of writes succeed, and then fails one write with an I/O error. */
     void failAfter(int writes) {
         failAfter = writes;
     }
@@ -76,7 +76,7 @@ final class FakeMemcached implements MemcacheSocket.MemcacheConnector {
         return entries;
     }
 
-    /** What came since the last call. */
+    /** Returns the batches of memcached commands that were received since the previous call. */
     List<List<MemcacheCommand>> takeBatches() {
         List<List<MemcacheCommand>> taken = List.copyOf(batches);
         batches.clear();

@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** A store with one host that reads what the test says, fresh for 1.2 seconds, with thresholds of 5. */
+/**
+ * A store with one host, whose metric values the test sets. Thresholds are 5, and by default a value becomes stale
+ * after 1.2 seconds.
+ */
 final class TestStore {
     static final long MILLI = 1_000_000;
     static final long FRESHNESS_MILLIS = 1_200;
@@ -54,7 +57,10 @@ final class TestStore {
         return new TestStore(name, "default");
     }
 
-    /** Its lag refuses writes when it is about to pass the threshold; a second metric is only watched. */
+    /**
+     * Creates a store that refuses writes as soon as its lag is predicted to exceed the threshold. A second metric is
+     * only monitored, and never refuses writes.
+     */
     static TestStore withForesight(String name) {
         long freshnessNanos = FRESHNESS_MILLIS * MILLI;
         return new TestStore(
@@ -71,7 +77,10 @@ final class TestStore {
         return new TestStore(name, FRESHNESS_MILLIS * MILLI, policy, "default");
     }
 
-    /** One that is good again a second after it was too high. */
+    /**
+     * Creates a store that, after exceeding its threshold, allows writes again only after a recovery period of one
+     * second.
+     */
     static TestStore withRecovery(String name) {
         StoreSpec.CheckPolicy policy = new StoreSpec.CheckPolicy(
                 List.of(), new StoreSpec.RecoveryPeriod(5, Duration.ofSeconds(1).toNanos()), false);
@@ -82,7 +91,7 @@ final class TestStore {
         return new TestStore(name, freshness.toNanos(), "default");
     }
 
-    /** The moment so many milliseconds after the start. */
+    /** Returns the time that is {@code millis} milliseconds after the start of the test's clock. */
     static Moment at(long millis) {
         return new Moment(millis * MILLI, EPOCH + millis);
     }
@@ -91,7 +100,7 @@ final class TestStore {
         return live;
     }
 
-    /** Of a group without rules. */
+    /** Creates a checker for the stores, with no throttles, exemptions or skipped hosts in force. */
     static Checker checker(StoreRegistry stores) {
         return new Checker(stores, new FakeGroup(), () -> at(0), () -> 0);
     }

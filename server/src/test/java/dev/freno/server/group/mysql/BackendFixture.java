@@ -17,11 +17,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A schema of its own on a real server, and nodes that meet there. */
+/** A temporary schema on a real MariaDB server, and the freno nodes that use it as their MySQL backend. */
 final class BackendFixture implements AutoCloseable {
     static final String DOMAIN = "test:mysql";
 
-    /** The tables as the original's documentation has them. */
+    /** The backend tables as defined in the documentation of the original freno. */
     static final String ORIGINAL = """
             CREATE TABLE service_election (
               domain varchar(32) NOT NULL,
@@ -53,9 +53,9 @@ final class BackendFixture implements AutoCloseable {
     private final DatabaseAccount user = new DatabaseAccount(schema, "lab-" + schema);
     private final List<Node> nodes = new CopyOnWriteArrayList<>();
 
-    /** A node of a group. */
+    /** A freno node that takes part in leader election through the MySQL backend. */
     record Node(MySqlGroup group) implements AutoCloseable {
-        /** As when its process is killed: its sockets are closed, and nothing is released. */
+        /** Simulates a killed process: the node's connections are closed, but its leader lease is not released. */
         void simulateCrash() {
             group.stopWithoutReleasingLease();
         }
@@ -78,7 +78,7 @@ final class BackendFixture implements AutoCloseable {
         createTables(tables);
     }
 
-    /** With the tables of {@code freno schema}, and a lease that anybody may take at once. */
+    /** Creates a backend with the tables of {@code freno schema}, and a leader lease that any node can take at once. */
     static BackendFixture withDefaultSchema() {
         BackendFixture fixture =
                 new BackendFixture(BackendSchema.createTableStatements(BackendSchema.DEFAULT_COLLATION));
@@ -99,7 +99,7 @@ final class BackendFixture implements AutoCloseable {
                 + domain + "', '', '', from_unixtime(1))");
     }
 
-    /** A statement with {@code %s} for the schema. */
+    /** Executes an SQL statement, with each {@code %s} replaced by the name of the test's schema. */
     void execute(String sql) {
         server.execute(sql.replace("%s", schema));
     }

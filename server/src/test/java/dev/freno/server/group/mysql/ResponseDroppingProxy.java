@@ -13,7 +13,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Stands before a server, and loses the answer to the next request with a marker, and all that follow on its connection. */
+/**
+ * A TCP proxy in front of a database server that drops the response to the next request containing a given text, and
+ * all later responses on that connection.
+ */
 final class ResponseDroppingProxy implements AutoCloseable {
     private static final InetAddress LOCALHOST = InetAddress.ofLiteral("127.0.0.1");
 
@@ -32,7 +35,7 @@ final class ResponseDroppingProxy implements AutoCloseable {
         return listener.getLocalPort();
     }
 
-    /** The answer to the next request that holds this text is lost. */
+    /** Drops the server's response to the next request that contains this text. */
     void dropResponseTo(String text) {
         marker.set(text);
     }
@@ -52,7 +55,7 @@ final class ResponseDroppingProxy implements AutoCloseable {
                 var _ = Thread.startVirtualThread(() -> relayBytes(server, client, lost, false));
             }
         } catch (IOException e) {
-            // closed
+            // The proxy was closed, so no more connections are accepted.
         }
     }
 
@@ -71,7 +74,7 @@ final class ResponseDroppingProxy implements AutoCloseable {
                 }
             }
         } catch (IOException e) {
-            // one side has gone
+            // The client or the server has closed the connection.
         }
     }
 

@@ -19,11 +19,11 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 
 /**
- * A process that submits commands, many at a time, and prints the number of each that was acknowledged, until it is
- * killed. It says {@code LEADING} first.
+ * A child process for crash tests that submits rule commands concurrently until it is killed. It prints {@code LEADING}
+ * once it is the raft leader, and then the number of each acknowledged command.
  */
 public final class CrashingWriter {
-    /** Snapshots every hundred commands, so that a kill hits those as well. */
+    /** Takes a raft snapshot every hundred commands, so that the process is sometimes killed during a snapshot. */
     static final RaftTuning TUNING = new RaftTuning(
             Duration.ofMillis(20),
             RaftFixture.COMMAND_TIMEOUT,
@@ -38,7 +38,9 @@ public final class CrashingWriter {
 
     private CrashingWriter() {}
 
-    /** The arguments are data directory, raft address and the number of the round. */
+    /**
+     * Runs the writer. The arguments are the raft data directory, the raft address and the number of the test round.
+     */
     public static void main(String[] arguments) throws Exception {
         GroupSettings.Raft settings =
                 new GroupSettings.Raft(arguments[1], List.of(arguments[1]), Path.of(arguments[0]), false);
@@ -58,7 +60,7 @@ public final class CrashingWriter {
         }
     }
 
-    /** What the writer submits as its so manieth command in a round. */
+    /** Returns the command that the writer submits under the given sequence number in a test round. */
     static RuleCommand command(int round, int number) {
         String app = "r" + round + "-" + number;
         return number % 3 == 2
@@ -72,7 +74,7 @@ public final class CrashingWriter {
                         RuleOrigin.ofTime(0));
     }
 
-    /** Starts one. Its error output goes to the file; it is to be killed by who starts it. */
+    /** Starts the writer process, with its standard error appended to a file. The caller must kill the process. */
     static Process start(Path directory, String bind, int round, File errors) throws IOException {
         return new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

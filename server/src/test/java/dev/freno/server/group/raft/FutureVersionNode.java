@@ -28,11 +28,11 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.statemachine.TransactionContext;
 
 /**
- * A node of a freno to come, in a group with those of today: it reads all that they do, and one more sort of entries. It has a raft
- * port and no more, and counts as the leader where Ratis says so.
+ * Simulates a node of a future freno version in a raft group of current nodes. It accepts all current log entries and
+ * one new type of entry. It has only a raft port, and is the leader whenever Ratis reports so.
  */
 final class FutureVersionNode implements AutoCloseable {
-    /** An entry that today's freno does not know. */
+    /** A raft log entry in a format version that the current freno does not support. */
     static final byte[] NEW_ENTRY = {RuleCommandCodec.VERSION + 1, 1};
 
     private final RaftDataDirectory directory;
@@ -82,7 +82,7 @@ final class FutureVersionNode implements AutoCloseable {
         return node.appendEntry(entry).get(60, TimeUnit.SECONDS);
     }
 
-    /** Has the member of this name lead. */
+    /** Transfers the raft leadership to the named member. */
     void transferLeadership(String member) throws Exception {
         RaftPeer peer = ConfiguredMembers.toRaftPeer(InstanceKey.parse(member, 1));
         node.transferLeadership(peer.getId(), Duration.ofSeconds(3)).get(60, TimeUnit.SECONDS);
@@ -95,7 +95,7 @@ final class FutureVersionNode implements AutoCloseable {
         directory.close();
     }
 
-    /** What it says that it can read, entries and snapshots. */
+    /** Sets the newest format versions of log entries and snapshots that this node reports as readable. */
     void setSupportedFormats(String versions) {
         machine.supportedFormats = versions;
     }

@@ -31,7 +31,10 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Nodes of one group in this process, each with an address and a directory that outlive its end. */
+/**
+ * The nodes of one raft group inside the test's JVM, identified by raft address. A node keeps its address and data
+ * directory across restarts.
+ */
 final class NodesFixture implements AutoCloseable {
     private final Path directory;
     private final RaftTuning tuning;
@@ -58,7 +61,10 @@ final class NodesFixture implements AutoCloseable {
         return new InstanceKey("http.example", InstanceKey.parse(address, 1).port());
     }
 
-    /** Lets a node be alone for a while, under a name of its own as after the installation of a package, and throttle these apps. */
+    /**
+     * Runs a node as a single-node group under a different raft address, as after a fresh package installation,
+     * throttles the given apps, and stops the node.
+     */
     void runAsSingleNode(String address, String... apps) throws Exception {
         RaftFixture alone = new RaftFixture(dataDirectory(address));
         try (RaftGroup group = alone.openAndAwaitLeadership()) {
@@ -80,7 +86,7 @@ final class NodesFixture implements AutoCloseable {
         return start(address, settings(address, configured));
     }
 
-    /** Told to lead whatever the group says. */
+    /** Starts a node with {@code ForceLeadership}, so that it acts as leader without an election. */
     void startWithForcedLeadership(String address, List<String> configured) throws GroupStartException {
         var _ = start(address, new GroupSettings.Raft(address, configured, dataDirectory(address), true));
     }
@@ -97,7 +103,7 @@ final class NodesFixture implements AutoCloseable {
         return group;
     }
 
-    /** What a node has told since its first start. */
+    /** Returns the listener that has recorded a node's notifications since the node's first start. */
     RecordingListener listener(String address) {
         return Objects.requireNonNull(listeners.get(address));
     }
@@ -115,7 +121,7 @@ final class NodesFixture implements AutoCloseable {
         }
     }
 
-    /** Of a node that is stopped. */
+    /** Deletes the raft data directory of a stopped node. */
     void deleteData(String address) throws IOException {
         try (Stream<Path> files = Files.walk(dataDirectory(address))) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
@@ -132,7 +138,7 @@ final class NodesFixture implements AutoCloseable {
         return running.values();
     }
 
-    /** Waits until one leads, and names it. */
+    /** Waits until a node is the leader, and returns its raft address. */
     String awaitLeader() {
         return eventually("one leads", Eventually.DEFAULT_TIMEOUT, this::currentLeader, name -> !name.isEmpty());
     }
@@ -146,7 +152,10 @@ final class NodesFixture implements AutoCloseable {
         return leading.isEmpty() ? "" : leading.getFirst();
     }
 
-    /** Throttles an app and remembers it once that is acknowledged. On a busy machine a leader may not stay one for long. */
+    /**
+     * Throttles an app, and records it as acknowledged. The command is retried until it commits, because on a busy
+     * machine the leader may change.
+     */
     void throttle(String app) {
         throttle(app, 1.0);
     }
@@ -162,7 +171,7 @@ final class NodesFixture implements AutoCloseable {
         return node(awaitLeader()).submit(command).toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 
-    /** Waits until all that run have every acknowledged rule, and know a leader. */
+    /** Waits until every running node has all acknowledged throttles and has found a leader. */
     void awaitEqualRules() {
         RaftGroup leader = node(awaitLeader());
         assertThat(leader.rules().throttles()).extracting(Throttle::app).containsAll(acknowledged);

@@ -19,15 +19,15 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
-/** A group of one in a directory, that can be opened again and again on the same address. */
+/** A single-node raft group that a test can reopen repeatedly with the same data directory and address. */
 public final class RaftFixture {
-    /** How long a command may take on a busy disk. */
+    /** The timeout of a rule command, long enough for a busy disk. */
     static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(15);
 
-    /** Nodes of several groups share a machine here, and are not to lose their leaders by that. */
+    /** Raft settings with an election timeout that is short, but tolerates several groups running on one machine. */
     static final RaftTuning FAST = tuning(Duration.ofMillis(750));
 
-    /** The same for tests that rely on one leader. After its death they wait for seconds until another one comes. */
+    /** Raft settings with a long election timeout, for tests that need a stable leader. A failover takes seconds. */
     static final RaftTuning STEADY = tuning(Duration.ofSeconds(3));
 
     final Path directory;
@@ -43,10 +43,10 @@ public final class RaftFixture {
         this.bind = bind;
     }
 
-    /** A snapshot after so few commands that a test sees several. */
+    /** Raft settings that take a snapshot every 100 commands, so that a test sees several snapshots. */
     static final RaftTuning FREQUENT = tuning(Duration.ofMillis(750), 100);
 
-    /** A name so long that a few hundred commands fill a file of the log. */
+    /** A name so long that a few hundred commands containing it fill a raft log segment. */
     static final String LONG = "a".repeat(480);
 
     private static RaftTuning tuning(Duration electionTimeout) {
@@ -74,7 +74,7 @@ public final class RaftFixture {
         return RaftGroup.open(settings(forced), null, tuning, listener, moments, fatalErrors::add);
     }
 
-    /** Opens with tuning for tests and waits until it leads. */
+    /** Opens the raft group with the {@link #FAST} settings, and waits until this node is the leader. */
     RaftGroup openAndAwaitLeadership() throws GroupStartException {
         return openAndAwaitLeadership(FAST);
     }
@@ -99,7 +99,7 @@ public final class RaftFixture {
                 .resolve(ConfiguredMembers.GROUP.getUuid().toString());
     }
 
-    /** The files of a directory with this beginning, in the order of names. */
+    /** Returns the files in a directory whose names start with the given prefix, sorted by name. */
     public static List<Path> listFiles(Path directory, String beginning) {
         try (Stream<Path> files = Files.list(directory)) {
             return files.filter(file -> file.getFileName().toString().startsWith(beginning))

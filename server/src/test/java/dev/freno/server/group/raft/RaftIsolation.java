@@ -6,11 +6,11 @@ import org.apache.ratis.util.CodeInjectionForTesting;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts one node of this process off from the others: what it sends and what is sent to it hangs, as in a network that
- * loses everything, until it is healed. All of the process' nodes share this.
+ * Simulates a network partition of one raft node: messages from and to that node hang until {@link #heal} is called.
+ * The Ratis hooks that this uses are global to the JVM.
  */
 final class RaftIsolation implements AutoCloseable {
-    /** Where Ratis sends to another node, and where it takes on what another node has sent. */
+    /** The Ratis fault injection points at which a node sends a request to another node, or receives one. */
     private static final List<String> POINTS =
             List.of("GrpcServicesImpl.sendRequest", "RaftServerImpl.requestVote", "RaftServerImpl.appendEntries");
 

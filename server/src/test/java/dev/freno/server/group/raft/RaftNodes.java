@@ -33,7 +33,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The nodes of one raft group in this process, each of which can be closed and opened again. */
+/** The nodes of one raft group inside the test's JVM, addressed by index. Each can be closed and reopened. */
 final class RaftNodes implements AutoCloseable {
     private final MovableMoments moments;
     private final Path directory;
@@ -69,7 +69,7 @@ final class RaftNodes implements AutoCloseable {
         this.groups = new RaftGroup[count];
     }
 
-    /** Three nodes, opened. */
+    /** Creates and starts a raft group of three nodes. */
     static RaftNodes openThreeNodes(Path directory) throws GroupStartException {
         return openThreeNodes(directory, RaftFixture.FAST);
     }
@@ -84,7 +84,7 @@ final class RaftNodes implements AutoCloseable {
         tls[node] = files;
     }
 
-    /** From its next start on; none for a node in the clear. */
+    /** Sets the group secrets that a node uses from its next start on. Pass none for a node without secrets. */
     void protect(int node, GroupSecret... groupSecrets) {
         secrets.set(node, List.of(groupSecrets));
     }
@@ -120,7 +120,7 @@ final class RaftNodes implements AutoCloseable {
         return directory.resolve("data" + node);
     }
 
-    /** Where its files are. */
+    /** Returns a fixture that locates the raft log and snapshot files of a node. */
     RaftFixture fixtureOf(int node) {
         return new RaftFixture(dataDirectory(node), addresses.get(node));
     }
@@ -157,13 +157,13 @@ final class RaftNodes implements AutoCloseable {
         return open().stream().filter(node -> get(node).isLeader()).toList();
     }
 
-    /** Waits until one leads. */
+    /** Waits until exactly one node is the leader, and returns its index. */
     int awaitLeader() {
         return eventually("one leads", Eventually.DEFAULT_TIMEOUT, this::currentLeaders, leaders -> leaders.size() == 1)
                 .getFirst();
     }
 
-    /** Waits until another one leads. */
+    /** Waits until a node other than the given one is the only leader, and returns its index. */
     int awaitLeaderOtherThan(int node) {
         return eventually(
                         "another leads",
@@ -173,7 +173,7 @@ final class RaftNodes implements AutoCloseable {
                 .getFirst();
     }
 
-    /** A node that is open and does not lead. */
+    /** Waits for a leader, and returns the index of a running node that is not the leader. */
     int follower() {
         int leader = awaitLeader();
         return open().stream().filter(node -> node != leader).findFirst().orElseThrow();
@@ -188,8 +188,9 @@ final class RaftNodes implements AutoCloseable {
     }
 
     /**
-     * Throttles that many apps, named with that beginning, through whoever leads; returns when all are committed. What is
-     * turned away is sent again; so is what has no answer in time, as on a busy machine, which is printed.
+     * Throttles {@code count} apps whose names start with a prefix, through the current leader, and waits until all
+     * commands are committed. Rejected commands are resent. So are commands that time out, as on a busy machine, and
+     * each of those is printed.
      */
     void commitThrottles(String beginning, int count) {
         Set<String> left = new LinkedHashSet<>();
@@ -219,7 +220,7 @@ final class RaftNodes implements AutoCloseable {
         return committed;
     }
 
-    /** Waits until all open nodes have the rules of the leader. */
+    /** Waits until all running nodes have the same rules. */
     void awaitEqualRules() {
         eventually("all have equal rules", () -> {
             List<Integer> open = open();
@@ -227,7 +228,7 @@ final class RaftNodes implements AutoCloseable {
         });
     }
 
-    /** Closes all at once, as each takes a second; they may be opened again. */
+    /** Closes all nodes in parallel, because closing one takes about a second. The nodes can be reopened. */
     void closeAll() {
         CompletableFuture<?>[] closing = open().stream()
                 .map(node -> CompletableFuture.runAsync(() -> close(node), Thread::startVirtualThread))

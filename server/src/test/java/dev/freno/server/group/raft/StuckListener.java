@@ -4,7 +4,7 @@ import dev.freno.core.rules.Rules;
 import dev.freno.server.group.GroupListener;
 import java.util.concurrent.CountDownLatch;
 
-/** Does not return from what it hears before it is released. */
+/** A group listener whose callbacks block until the test releases the latch. */
 record StuckListener(CountDownLatch release) implements GroupListener {
     @Override
     public void leadershipChanged(boolean leading) {

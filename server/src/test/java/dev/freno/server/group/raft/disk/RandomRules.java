@@ -14,7 +14,7 @@ import dev.freno.core.rules.Rules;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/** Commands and rules as a seed makes them. */
+/** Generates random rule commands and rule sets, reproducibly from a seeded generator. */
 final class RandomRules {
     private RandomRules() {}
 
@@ -67,7 +67,7 @@ final class RandomRules {
         return name.substring(0, Math.min(most, name.length()));
     }
 
-    /** Any UTF-16 units but the slash, lone surrogates too. */
+    /** Returns a random name of any UTF-16 code units except the slash, including unpaired surrogates. */
     private static String name(Random random) {
         StringBuilder name = new StringBuilder();
         int length = 1 + random.nextInt(random.nextInt(20) == 0 ? RuleCommandCodec.MAX_NAME : 8);

@@ -14,18 +14,18 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
-/** Log segments as Ratis writes them. */
+/** Builds and modifies raft log segments in the file format of Apache Ratis. */
 public final class TestLogSegments {
     public static final int HEADER_LENGTH = LogSegmentParser.HEADER.length;
 
     private TestLogSegments() {}
 
-    /** A segment without the room that it has in advance. */
+    /** Returns a raft log segment without the preallocated space after its last entry. */
     public static byte[] withoutPadding(byte[] segment) {
         return Arrays.copyOf(segment, new LogSegmentParser(segment).intactLength());
     }
 
-    /** One entry with its length and checksum. */
+    /** Encodes one raft log entry, with its length prefix and checksum. */
     public static byte[] entry(long term, long index, byte[] command) {
         LogEntryProto entry = LogEntryProto.newBuilder()
                 .setTerm(term)
@@ -49,7 +49,7 @@ public final class TestLogSegments {
         }
     }
 
-    /** A whole segment: header and entries. */
+    /** Builds a raft log segment with a header and the entries from index {@code first} to {@code last}. */
     static byte[] segment(long first, long last) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         bytes.writeBytes(LogSegmentParser.HEADER);
@@ -59,7 +59,7 @@ public final class TestLogSegments {
         return bytes.toByteArray();
     }
 
-    /** Adds bytes behind the last intact entry, as a process that died while writing might leave them. */
+    /** Writes bytes after the last intact entry of a raft log file, to simulate a write torn by a crash. */
     public static void addToTail(Path segment, byte[] bytes) throws IOException {
         int end = new LogSegmentParser(Files.readAllBytes(segment)).intactLength();
         try (FileChannel channel = FileChannel.open(segment, StandardOpenOption.WRITE)) {

@@ -21,7 +21,10 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.Timestamp;
 
-/** A leader's senders to its followers, played by a script: nothing is sent, and answers come when the test says so. */
+/**
+ * Fakes of the Ratis log appenders through which a leader replicates to its followers. Nothing is sent over the
+ * network, and the test supplies the followers' replies.
+ */
 public final class ScriptedFollowers {
     static final String SELF = "self";
 
@@ -33,7 +36,7 @@ public final class ScriptedFollowers {
     private long term = 1;
     private int heartbeats;
 
-    /** Of a leader with one follower, which has not answered for a day. */
+    /** Returns the quorum tracker of a leader whose only follower has not replied for a day. */
     public static QuorumTracker withUnreachableFollower(String follower) {
         ScriptedFollowers followers = new ScriptedFollowers();
         followers.setTimeSinceReply(follower, Duration.ofDays(1));
@@ -43,13 +46,13 @@ public final class ScriptedFollowers {
         return quorum;
     }
 
-    /** The membership in force is this. */
+    /** Sets the members of the raft group, with no membership change in progress. */
     void setMembers(String... names) {
         current = peers(names);
         previous = List.of();
     }
 
-    /** The membership is changing from one to the other: a majority of both has to agree. */
+    /** Simulates a membership change in progress, which needs a majority of both the old and the new members. */
     void setJointMembers(List<String> before, List<String> after) {
         previous = peers(before.toArray(String[]::new));
         current = peers(after.toArray(String[]::new));
@@ -69,12 +72,12 @@ public final class ScriptedFollowers {
                 .toList();
     }
 
-    /** That follower last answered so long ago. */
+    /** Sets how long ago a follower last replied to the leader. */
     void setTimeSinceReply(String name, Duration time) {
         silences.put(name, time);
     }
 
-    /** That follower has all entries up to this one on disk; the leader has number 0. */
+    /** Sets the index of the last log entry that a follower has on disk. The leader's own last index is 0. */
     void setMatchIndex(String name, long entry) {
         entries.put(name, entry);
     }
@@ -90,7 +93,7 @@ public final class ScriptedFollowers {
                         arguments -> Timestamp.currentTime().addTimeMs(-silence)));
     }
 
-    /** A sender to that follower, which has made no message yet. */
+    /** Creates a fake log appender for a follower, which has not sent any request yet. */
     LogAppender logAppender(String name) {
         LogAppender[] made = new LogAppender[1];
         made[0] = fake(
@@ -105,7 +108,7 @@ public final class ScriptedFollowers {
         return made[0];
     }
 
-    /** That sender makes a message; its number. */
+    /** Simulates that a log appender sends a request, and returns the request's call id. */
     long send(LogAppender sender) {
         long number = numbers.getOrDefault(sender, 0L);
         numbers.put(sender, number + 1);
@@ -137,7 +140,7 @@ public final class ScriptedFollowers {
                 .build();
     }
 
-    @SuppressWarnings("ReferenceEquality") // what is asked here is the fake's own equals
+    @SuppressWarnings("ReferenceEquality") // A fake object is equal only to itself.
     static <T> T fake(Class<T> type, Map<String, Function<Object[], Object>> answers) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> switch (method.getName()) {

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 
-/** A node as its clients see it, wherever it runs. Thread-safe. */
+/** A freno node that tests call over HTTP, whether it runs in this JVM or in a separate process. Thread-safe. */
 abstract class AskedNode implements AutoCloseable {
     static final Duration SOON = Duration.ofMinutes(3);
 
@@ -19,12 +19,12 @@ abstract class AskedNode implements AutoCloseable {
         return port;
     }
 
-    /** A new connection; the caller closes it. */
+    /** Opens a new HTTP connection to the node. The caller must close the connection. */
     final KeptConnection connect() throws IOException {
         return new KeptConnection(port);
     }
 
-    /** The status of an answer; 0 if there is none. */
+    /** Sends a GET request and returns the HTTP status, or 0 if the node does not respond. */
     final int status(String path) {
         try (KeptConnection connection = connect()) {
             return connection.get(path);
@@ -33,7 +33,7 @@ abstract class AskedNode implements AutoCloseable {
         }
     }
 
-    /** The body of an answer, whatever its status; empty if there is none. */
+    /** Sends a GET request and returns the response body, whatever the status; empty if the node does not respond. */
     final String body(String path) {
         try (KeptConnection connection = connect()) {
             connection.get(path);
@@ -43,7 +43,7 @@ abstract class AskedNode implements AutoCloseable {
         }
     }
 
-    /** The body of an answer with status 200. */
+    /** Sends a GET request and returns the response body. Fails the test unless the status is 200. */
     final String text(String path) {
         try (KeptConnection connection = connect()) {
             int status = connection.get(path);
@@ -60,7 +60,7 @@ abstract class AskedNode implements AutoCloseable {
         return status("/leader-check") == 200;
     }
 
-    /** Waits until an answer has that in its body. */
+    /** Polls a path until the response body contains the wanted text. */
     final void await(String path, String wanted) {
         Eventually.eventually(path, SOON, () -> body(path), body -> body.contains(wanted));
     }

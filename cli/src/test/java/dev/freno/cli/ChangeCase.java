@@ -12,16 +12,17 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * A delete, an update or a move on some related tables, as a command and as the plain statement that it stands for. The
- * same seed makes the same case.
+ * A random delete, update or move on related tables, both as arguments of {@code freno change} and as the equivalent
+ * plain SQL. The same seed generates the same case.
  *
- * <p>In the templates, {@code ~} is a number below 100, {@code ?} one below 6, and {@code ¿} one that can be larger.
- * {@code «…»} is a subquery on the table that the job changes: MySQL only accepts it within another one.
+ * <p>In the SQL templates, {@code ~} stands for a random number below 100, {@code ?} for one from 1 to 5, and {@code ¿}
+ * for one up to a quarter of the row count. {@code «…»} marks a subquery on the changed table, which MySQL accepts only
+ * inside a derived table.
  *
- * @param about what the condition reads, or where {@code {chunk}} is
- * @param tables what makes and fills the tables
- * @param plain the statements of one transaction
- * @param arguments for {@code freno change}, without the address
+ * @param about the case's category in the summary: what the condition reads, or where {@code {chunk}} is placed
+ * @param tables the statements that create and fill the tables
+ * @param plain the equivalent plain statements, which run in one transaction
+ * @param arguments the arguments of {@code freno change}, without the database address
  */
 record ChangeCase(String about, List<String> tables, List<String> plain, List<String> arguments) {
     private static final String ROW = """
@@ -94,7 +95,7 @@ record ChangeCase(String about, List<String> tables, List<String> plain, List<St
             id = id + 1000000, times = times + 1
             """;
 
-    /** {@code {chunk}} limits what is changed, and nothing depends on the rows of other chunks. */
+    /** Statements in which {@code {chunk}} restricts all changed rows, and no result depends on another chunk. */
     private static final String GOOD_PLACE = """
             update orders set times = times + 1 where {chunk}
             update orders set times = times + 1 where state = 'old' and {chunk}
@@ -150,7 +151,7 @@ record ChangeCase(String about, List<String> tables, List<String> plain, List<St
             update orders set times = times + 1 where state = $$it's$$ or total < ~ or state = $$that's$$ and {chunk}
             """;
 
-    /** What a trigger does after each row, with the event in front of it. */
+    /** Row-level triggers. Each line has the trigger's event, followed by the statement that the trigger executes. */
     private static final String TRIGGERS = """
             delete insert into audit values (old.n, old.total)
             update insert into audit values (old.n, old.total)
@@ -158,7 +159,7 @@ record ChangeCase(String about, List<String> tables, List<String> plain, List<St
             update update shops set quota = quota + 1 where id = new.shop
             """;
 
-    /** MySQL and MariaDB refuse it. */
+    /** Triggers that change their own table, which only PostgreSQL allows. */
     private static final String TRIGGERS_ON_THE_TABLE_ITSELF = """
             delete update orders set total = total + 40 where follows = old.n
             delete delete from orders where follows = old.n
@@ -181,7 +182,7 @@ record ChangeCase(String about, List<String> tables, List<String> plain, List<St
         return new Maker(server, new Random(seed)).make();
     }
 
-    /** What distinguishes its tables from those of other cases. */
+    /** Lists this case's collation, keys and triggers, for the report of a failure. */
     String specialities() {
         return Pattern.compile(
                         "collate \\S+|primary key \\([^)]{2,}\\)|foreign key .*?\\)\\w* references [^,]*|(?<=after ).*")
@@ -192,7 +193,7 @@ record ChangeCase(String about, List<String> tables, List<String> plain, List<St
                 .collect(Collectors.joining("; "));
     }
 
-    /** Takes everything that can vary from one source of chance. */
+    /** Generates a case. All choices come from one random number generator, so that a seed reproduces the case. */
     private static final class Maker {
         private final Kind server;
         private final Random random;
@@ -203,7 +204,7 @@ record ChangeCase(String about, List<String> tables, List<String> plain, List<St
             this.server = server;
             this.random = random;
             this.isPostgres = server == Kind.POSTGRESQL;
-            random.nextInt(); // that of neighbouring seeds is nearly the same
+            random.nextInt(); // Skip the first value, which is similar for adjacent seeds.
             this.rows = 50 + random.nextInt(MOST_ROWS);
         }
 
@@ -250,8 +251,9 @@ record ChangeCase(String about, List<String> tables, List<String> plain, List<St
         }
 
         /**
-         * MySQL and MariaDB carry out foreign keys while they look for further rows, and what they find then depends on
-         * the order. So all rows are found first.
+         * Builds the plain {@code DELETE}. MySQL and MariaDB apply foreign key actions while they still scan for rows,
+         * so a condition on the self-referencing column would depend on the row order. A derived table selects all rows
+         * first.
          */
         private String delete(String where) {
             return "delete from orders where "
@@ -283,7 +285,7 @@ record ChangeCase(String about, List<String> tables, List<String> plain, List<St
                     arguments);
         }
 
-        /** One of these lines, with values. */
+        /** Picks a random line of the templates, and replaces its placeholders with random values. */
         private String line(String templates) {
             List<String> lines = templates.lines().toList();
             String line = lines.get(random.nextInt(lines.size()));
@@ -333,9 +335,8 @@ record ChangeCase(String about, List<String> tables, List<String> plain, List<St
             }
             if (oneIn(3)) {
                 String does = line(TRIGGERS + (isPostgres ? TRIGGERS_ON_THE_TABLE_ITSELF : ""));
-                // MySQL and MariaDB run no trigger for rows that a foreign key deletes, so the order of the rows
-                // decides
-                // for which of them it runs.
+                // MySQL and MariaDB fire no trigger for rows that a cascade deletes. The result would then depend on
+                // the order of the deletes, so such a case gets no trigger.
                 boolean isByOrder = !isPostgres
                         && does.startsWith("delete")
                         && made.stream()
@@ -366,7 +367,7 @@ record ChangeCase(String about, List<String> tables, List<String> plain, List<St
         private List<Object> order(int n) {
             String mail = (char) ((oneIn(2) ? 'a' : 'A') + n % 3) + "" + random.nextInt(1 + rows / 2);
             return List.of(
-                    n * 7_919L % 100_003, // in another order than n
+                    n * 7_919L % 100_003, // The ids have a different order than n.
                     "'" + LocalDate.of(2020, 1, 1).plusDays(n % 40) + "'",
                     "'" + List.of("a", "A", "ä", "Z", "_", " ", "-", "ß").get(random.nextInt(8)) + n + "'",
                     n,

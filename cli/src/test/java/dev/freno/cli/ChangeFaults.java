@@ -14,8 +14,8 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /**
- * Runs {@code freno change} as a process, disturbs it at a random moment, and compares the tables with those that the
- * plain statement leaves. The moments are between the start of the process and its usual end.
+ * Runs {@code freno change} as a process, kills it or starts a second run at a random time, and compares the tables
+ * with the result of the plain statement. The random time lies within the duration of an undisturbed run.
  */
 final class ChangeFaults implements AutoCloseable {
     private static final String STORE = "main1";
@@ -25,7 +25,7 @@ final class ChangeFaults implements AutoCloseable {
 
     private static final int TRIES = 5;
 
-    /** Each row shows whether it was changed once. */
+    /** The jobs under test. After each job, the tables show whether a row was changed twice or not at all. */
     enum Work {
         ALL_ROWS(
                 List.of("update accounts set times = times + 1"),
@@ -63,16 +63,16 @@ final class ChangeFaults implements AutoCloseable {
     private final Random random;
     private final FakeFreno service = FakeFreno.ours();
 
-    /** @param directory for what the processes print */
+    /** @param directory the directory for the output files of the processes */
     ChangeFaults(TwinDatabases databases, Path directory, long seed) {
         this.databases = databases;
         this.directory = directory;
         this.random = new Random(seed);
-        InstalledProgram.command(); // the first call installs it, which takes long
+        InstalledProgram.command(); // The first call installs freno, which must not count as run time.
         hold(false);
     }
 
-    /** Whether the service lets the jobs write. */
+    /** Makes the fake freno server refuse the jobs' checks with HTTP 429, or allow them again. */
     private void hold(boolean isHeld) {
         service.checks("change", databases.storeType() + "/" + STORE, isHeld ? 429 : 200, isHeld ? 5 : 0, 1, "");
     }
@@ -107,7 +107,7 @@ final class ChangeFaults implements AutoCloseable {
                         .toArray(String[]::new));
     }
 
-    /** How long the work takes if nothing disturbs it, in nanoseconds. */
+    /** Runs a job without faults, verifies the result, and returns the job's duration in nanoseconds. */
     long undisturbed(Work work) throws SQLException {
         fill(work);
         long beganNanos = System.nanoTime();
@@ -120,9 +120,9 @@ final class ChangeFaults implements AutoCloseable {
     }
 
     /**
-     * {@code kill -9}, and the same command until it is done.
+     * Kills a job with SIGKILL at a random time, repeats the command until it succeeds, and verifies the tables.
      *
-     * @return false if the first run had reported before that it was done
+     * @return false if the first run had already finished, so that nothing was tested
      */
     boolean kill(Work work, long usualNanos) throws SQLException {
         fill(work);
@@ -147,9 +147,9 @@ final class ChangeFaults implements AutoCloseable {
     }
 
     /**
-     * The same command again, while the first is at work or held.
+     * Starts the same command a second time while the first run is working or throttled, and verifies the tables.
      *
-     * @return false if the first one was done before the second began: that one may then do the work again
+     * @return false if the first run had already finished, because the second run may then repeat the job
      */
     boolean second(Work work, long usualNanos) throws SQLException {
         fill(work);
@@ -178,7 +178,7 @@ final class ChangeFaults implements AutoCloseable {
         }
     }
 
-    /** Runs the command until one of its runs has ended with 0. */
+    /** Repeats the command until one run has exited with status 0. */
     private void finish(Work work, List<FrenoProcess> runs) {
         for (int tries = 0; runs.stream().allMatch(run -> run.awaitExit() != 0) && tries < TRIES; tries++) {
             runs.add(start(work));
@@ -191,7 +191,7 @@ final class ChangeFaults implements AutoCloseable {
         Eventually.eventually("the moment has come", () -> System.nanoTime() - beganNanos >= nanos || !job.isAlive());
     }
 
-    /** Whether the plain statement and the job have changed as much. */
+    /** Whether the job has changed as many rows as the plain statement. */
     private boolean isDone() throws SQLException {
         return sum(databases.job()) == sum(databases.plain());
     }

@@ -13,32 +13,32 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Compares {@code freno change}, row by row, with the plain statement on a copy of the tables. For one thread: it reads
- * what is printed.
+ * Compares the result of {@code freno change}, row by row, with that of the plain statement on a copy of the tables.
+ * Not thread-safe, because it redirects {@code System.out}.
  */
 final class ChangeOracle {
-    /** One that waits forever is stopped, and counts as wrong. */
+    /** Flags for small chunks and a time limit. A job that hangs is stopped, and its incomplete result is a failure. */
     private static final List<String> PACE = List.of("--chunk-time", "2ms", "--run-time", "30s");
 
     private static final String CONSTRAINT = "23";
     private static final int DIFFERENCES = 5;
 
     enum Verdict {
-        /** All tables are as after the plain statement. */
+        /** All tables have the same rows as after the plain statement. */
         SAME,
-        /** Another exit status than 0, and nothing was changed. */
+        /** The job exited with an error and changed nothing. */
         REFUSED,
         /** The plain statement breaks a constraint, and the job has failed as well. */
         BOTH_FAILED,
         /** The server does not accept the plain statement. */
         NOT_POSSIBLE,
-        /** Another exit status than 0, but rows were changed. */
+        /** The job exited with an error after it had changed rows. */
         STOPPED_HALFWAY,
-        /** Exit status 0, and other rows than after the plain statement. */
+        /** The job exited with status 0, but its result differs from that of the plain statement. */
         WRONG
     }
 
-    /** @param report what to read if it is wrong */
+    /** @param report the case, the command's output and the differing rows, for the message of a failed test */
     record Result(Verdict verdict, String report) {
         boolean isFailure() {
             return verdict == Verdict.STOPPED_HALFWAY || verdict == Verdict.WRONG;
@@ -57,7 +57,7 @@ final class ChangeOracle {
         return judge("seed " + seed, ChangeCase.of(databases.kind(), seed));
     }
 
-    /** @param name for the report */
+    /** @param name the name of the case in the report */
     Result judge(String name, ChangeCase change) throws SQLException {
         databases.fill(change.tables());
         Map<String, List<String>> before = databases.rows(databases.plain());
@@ -110,7 +110,7 @@ final class ChangeOracle {
                 .sum();
     }
 
-    /** How often there was each verdict, by what the cases were about, and why some were refused. */
+    /** Returns the number of each verdict per category of cases, and the error messages of the refused jobs. */
     String summary() {
         StringBuilder lines = new StringBuilder();
         summary.forEach((about, verdicts) -> lines.append(about + ": " + verdicts + "\n"));
@@ -118,7 +118,7 @@ final class ChangeOracle {
         return lines.toString();
     }
 
-    /** In one transaction. Returns the state and the message of an error, or an empty text. */
+    /** Runs the statements in one transaction. Returns the SQLSTATE and message of an error; empty on success. */
     private String runPlainly(List<String> statements) throws SQLException {
         Connection plain = databases.plain();
         plain.setAutoCommit(false);
@@ -134,7 +134,7 @@ final class ChangeOracle {
         }
     }
 
-    /** In this process, whose standard output the command uses. */
+    /** Runs a freno command in this JVM, and captures {@code System.out}, to which {@code freno change} prints. */
     static CommandNode.Outcome run(List<String> command) {
         PrintStream standard = System.out;
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
@@ -148,7 +148,7 @@ final class ChangeOracle {
         }
     }
 
-    /** What differs between the rows of these tables, with some examples; empty if nothing does. */
+    /** Describes the missing and unexpected rows of each table, with examples; empty if the tables are equal. */
     static String differences(Map<String, List<String>> expected, Map<String, List<String>> found) {
         StringBuilder lines = new StringBuilder();
         expected.forEach((table, rows) -> {

@@ -45,7 +45,7 @@ abstract class ChangeRunContract {
 
     @BeforeEach
     void fill() throws SQLException {
-        execute("rollback"); // of a test that has failed
+        execute("rollback"); // A failed test may have left a transaction open.
         databases.fill(List.of(
                 "create table orders (id int primary key, total int)",
                 "create table items (id int primary key, order_id int)",
@@ -81,7 +81,7 @@ abstract class ChangeRunContract {
         return kind == TwinDatabases.Kind.POSTGRESQL ? "pg_sleep(600) is not null" : "sleep(600) = 0";
     }
 
-    /** Reads the job's own table, so that the job begins with a search for its keys. */
+    /** Returns a slow condition that reads the job's own table, so that the job first collects the matching keys. */
     final String slowSearch() {
         return "total < (select * from (select avg(total) from orders) mean) and " + slow();
     }
@@ -96,7 +96,7 @@ abstract class ChangeRunContract {
                 () -> (queryLong(sleeping) > 0) == isExpected);
     }
 
-    /** The job ignored SIGTERM during its search, which then went on for up to an hour. */
+    /** Regression: the job ignored SIGTERM while it collected keys, and that query ran on for up to an hour. */
     @Test
     void sigterm_duringASlowSearch_endsItOnTheServer(@TempDir Path directory) {
         try (FrenoProcess job = change(directory, "--delete-from", "orders", "--where", slowSearch())) {
@@ -136,7 +136,7 @@ abstract class ChangeRunContract {
         awaitSleeping(false);
     }
 
-    /** Only the first statement was counted: "0 rows changed", although orders were deleted. */
+    /** Regression: only the first statement was counted, so freno printed "0 rows changed" after deleting orders. */
     @Test
     void severalStatements_areReportedForEachTable(@TempDir Path directory) {
         String items = "DELETE FROM items WHERE order_id IN (SELECT id FROM orders WHERE total < 35 AND {chunk})";
@@ -156,7 +156,7 @@ abstract class ChangeRunContract {
         assertThat(queryLong("select count(*) from orders")).isEqualTo(1);
     }
 
-    /** The job ended with status 1, because it had changed more rows than it had counted. */
+    /** Regression: the job exited with status 1 if it had changed more rows than its initial count had found. */
     @Test
     void rowsThatBeginToMatch_areNoError_andAreExplained(@TempDir Path directory) throws SQLException {
         execute(IntStream.rangeClosed(5, 300)

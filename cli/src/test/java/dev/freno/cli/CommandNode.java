@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node for all tests of commands in this JVM. Its store {@code main1} takes writes, {@code main2} refuses them, however busy the
- * machine is. Who has no token may only ask.
+ * A freno node that all command tests in this JVM share. The store {@code main1} always allows writes, and
+ * {@code main2} always refuses them, however busy the machine is. A client without a token may only send checks.
  */
 public final class CommandNode {
     private static @Nullable CommandNode shared;
@@ -26,7 +26,7 @@ public final class CommandNode {
     private final Path tokenFile;
     private final LocalNode server;
 
-    /** What a command did. */
+    /** The exit code, standard output and standard error of a command. */
     public record Outcome(int exitCode, String out, String err) {}
 
     private CommandNode(String anonymous) throws IOException {
@@ -58,7 +58,7 @@ public final class CommandNode {
                         lab.replica(1).address());
     }
 
-    /** The node, which takes writes for its one store. */
+    /** Returns the shared node. The first call starts the node, and waits until {@code main1} allows writes. */
     static synchronized CommandNode shared() {
         if (shared == null) {
             shared = start("ask");
@@ -67,9 +67,9 @@ public final class CommandNode {
     }
 
     /**
-     * One like it.
+     * Starts a separate node with the same stores as the shared node.
      *
-     * @param anonymous what somebody without a token may do
+     * @param anonymous the access level of a client without a token
      */
     static CommandNode start(String anonymous) {
         try {
@@ -96,17 +96,17 @@ public final class CommandNode {
         return tokenFile;
     }
 
-    /** Runs a command in this JVM as somebody who may operate. */
+    /** Runs a command in this JVM against this node, with a token of the access level {@code operate}. */
     Outcome operate(String... arguments) {
         return run(with(arguments, "--token-file", tokenFile.toString()));
     }
 
-    /** The same without a login. */
+    /** Runs a command in this JVM against this node, without a login. */
     Outcome run(String... arguments) {
         return runWithoutServer(with(arguments, "--server", url()));
     }
 
-    /** Options right after the command's name: what stands at the end may be for another command. */
+    /** Inserts options after the command's name, because the last arguments may belong to a child command. */
     private static String[] with(String[] arguments, String... options) {
         return Stream.of(
                         Stream.of(arguments).limit(1),

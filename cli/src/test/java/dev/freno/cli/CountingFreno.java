@@ -13,12 +13,12 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Answers checks by the name of the store, and notes which connection each came over. Thread-safe. */
+/** A fake freno server that answers checks by store name, and records each request's connection. Thread-safe. */
 public final class CountingFreno implements AutoCloseable {
     private static final String NEAR = "\"Value\":0.99,\"Threshold\":1,\"AgeMillis\":20,\"Load\":0.99";
     private static final String NO_LEADER = "{\"StatusCode\":404,\"Message\":\"No leader\",\"Reason\":\"NO_LEADER\"}";
 
-    /** What is in a permission for each store. */
+    /** The JSON fields of the HTTP 200 response, by store name. */
     private static final Map<String, String> STORES = Map.of(
             "fine",
             "\"Value\":0.01,\"Threshold\":1,\"AgeMillis\":20,\"Load\":0.01",
@@ -34,7 +34,7 @@ public final class CountingFreno implements AutoCloseable {
     private final AtomicInteger connections = new AtomicInteger();
     private final List<Question> questions = new CopyOnWriteArrayList<>();
 
-    /** @param connection counts from 1 */
+    /** @param connection the sequence number of the TCP connection, starting at 1 */
     public record Question(int connection, String path) {
         String store() {
             return path.replaceAll(".*/|[?].*", "");
@@ -56,12 +56,15 @@ public final class CountingFreno implements AutoCloseable {
         return new CountingFreno(Integer.MAX_VALUE, false);
     }
 
-    /** Closes each connection after so many answers, without a word. */
+    /** Starts a server that closes each connection after this many responses, without {@code Connection: close}. */
     public static CountingFreno closingAfter(int answers) {
         return new CountingFreno(answers, false);
     }
 
-    /** A balancer with a node behind the first connection that has lost its group, and a good one behind all others. */
+    /**
+     * Simulates a load balancer that routes the first connection to a node without a leader, and all later connections
+     * to a healthy node.
+     */
     public static CountingFreno withLostNode() {
         return new CountingFreno(Integer.MAX_VALUE, true);
     }
@@ -107,7 +110,7 @@ public final class CountingFreno implements AutoCloseable {
                 connection.getOutputStream().write(answer(question).getBytes(StandardCharsets.ISO_8859_1));
             }
         } catch (IOException closed) {
-            // by the client
+            // The client has closed the connection.
         }
     }
 

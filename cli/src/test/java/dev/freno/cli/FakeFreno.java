@@ -18,9 +18,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * A node that says what it is told to, in the words, statuses and types of a real one. Thread-safe.
+ * A fake freno node that returns configured responses, with the statuses and content types of a real node. Thread-safe.
  *
- * <p>What the original answers was written down from one that ran. Of this freno's answers there is what commands look at.
+ * <p>The responses of the original Go freno were recorded from a running instance. The responses of this freno contain
+ * only the fields that the commands read.
  */
 public final class FakeFreno implements AutoCloseable {
     private static final String JSON = "application/json";
@@ -52,13 +53,13 @@ public final class FakeFreno implements AutoCloseable {
         server.start();
     }
 
-    /** One of the original's kind, which throttles an app by itself. */
+    /** Starts a fake of the original Go freno, which has a built-in throttle for {@code abusing-app}. */
     public static FakeFreno original() {
         return new FakeFreno("").says("/throttled-apps", """
                         {"abusing-app":{"ExpireAt":"2036-12-16T21:31:19.274290178Z","Ratio":1}}""");
     }
 
-    /** One of ours. */
+    /** Starts a fake of this implementation of freno, without any rules. */
     public static FakeFreno ours() {
         return new FakeFreno(",\"Forced\":false").says("/rules", "{\"Throttles\":[],\"SkippedHosts\":[]}");
     }
@@ -67,17 +68,17 @@ public final class FakeFreno implements AutoCloseable {
         return "http://127.0.0.1:" + server.getAddress().getPort();
     }
 
-    /** The commands that it was given: method, path and query. */
+    /** Returns the method, path and query of each POST and DELETE request received. */
     public List<String> commands() {
         return commands;
     }
 
-    /** What else it was asked: path and query. */
+    /** Returns the path and query of each request received, other than POST and DELETE. */
     public List<String> questions() {
         return questions;
     }
 
-    /** With what it was asked as somebody: the values of the header. */
+    /** Returns the distinct {@code Authorization} headers received. */
     public Set<String> logins() {
         return logins;
     }
@@ -88,7 +89,7 @@ public final class FakeFreno implements AutoCloseable {
         return this;
     }
 
-    /** Before that, answers this path once with each of these bodies, and the status in it. */
+    /** Queues responses for the next requests to a path. Each body is sent once, with its {@code StatusCode}. */
     public FakeFreno saysFirst(String path, String... bodies) {
         Queue<Answer> queue = new ConcurrentLinkedQueue<>();
         for (String body : bodies) {
@@ -101,7 +102,7 @@ public final class FakeFreno implements AutoCloseable {
         return this;
     }
 
-    /** Answers checks of this app and store. */
+    /** Sets the response to checks of this app and store. */
     public FakeFreno checks(String app, String store, int status, double value, double threshold, String message) {
         answers.put("/check/" + app + "/" + store, new Answer(status, JSON, """
                 {"StatusCode":%d,"Value":%s,"Threshold":%s,"Message":"%s"}
@@ -110,7 +111,7 @@ public final class FakeFreno implements AutoCloseable {
         return this;
     }
 
-    /** Refuses commands about this app. */
+    /** Makes requests to throttle this app fail with HTTP 400. */
     public FakeFreno refuses(String app, String message) {
         answers.put(
                 "/throttle-app/" + app,
@@ -118,7 +119,7 @@ public final class FakeFreno implements AutoCloseable {
         return this;
     }
 
-    /** Refuses this question as long as nobody logs in. */
+    /** Makes all requests to this path fail with HTTP 401. */
     public FakeFreno wantsLogin(String path) {
         answers.put(
                 path,

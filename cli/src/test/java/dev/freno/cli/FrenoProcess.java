@@ -13,11 +13,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The real command in a process of its own, with the JVM options that the launcher script gives it. Its output goes to
- * files. It ends with this JVM at the latest.
+ * Runs the real {@code freno} command in a separate process, with the launcher script's JVM options. The output goes to
+ * files. A shutdown hook kills the process when the test JVM exits.
  */
 public final class FrenoProcess implements AutoCloseable {
-    /** Where the project is; tests run in the directory of their module. */
+    /** The repository's root directory. Tests run in the directory of their module. */
     public static final Path PROJECT =
             Path.of(System.getProperty("basedir", "."), "..").toAbsolutePath().normalize();
 
@@ -39,13 +39,13 @@ public final class FrenoProcess implements AutoCloseable {
     /**
      * Starts the command and returns at once.
      *
-     * @param directory where it runs and its output goes; several may share it
+     * @param directory the working directory, which also receives the output files; processes may share it
      */
     static FrenoProcess start(Path directory, String... arguments) {
         return start(List.of(), directory, arguments);
     }
 
-    /** As above, run by another command, such as {@code env}. */
+    /** Starts the command through a wrapper command, such as {@code env}. */
     static FrenoProcess start(List<String> by, Path directory, String... arguments) {
         List<String> line = new ArrayList<>(by);
         line.addAll(InstalledProgram.command());
@@ -64,7 +64,7 @@ public final class FrenoProcess implements AutoCloseable {
         }
     }
 
-    /** Waits for its end and returns the exit code. */
+    /** Waits until the process exits, and returns its exit code. */
     int awaitExit() {
         return awaitExit(LIMIT);
     }
@@ -89,17 +89,17 @@ public final class FrenoProcess implements AutoCloseable {
         return process.pid();
     }
 
-    /** SIGTERM; does not wait. */
+    /** Sends SIGTERM, without waiting for the process to exit. */
     void terminate() {
         process.destroy();
     }
 
-    /** SIGINT, as Ctrl-C sends it; does not wait. */
+    /** Sends SIGINT, as Ctrl-C does, without waiting for the process to exit. */
     void interrupt() {
         signal("INT");
     }
 
-    /** Sends a signal, for example {@code STOP}; does not wait for what it does. */
+    /** Sends a signal such as {@code STOP}, without waiting for the signal to take effect. */
     void signal(String name) {
         try {
             new ProcessBuilder("/bin/sh", "-c", "kill -s \"$1\" \"$2\"", "sh", name, Long.toString(pid()))
@@ -112,7 +112,7 @@ public final class FrenoProcess implements AutoCloseable {
         }
     }
 
-    /** SIGKILL; returns when it is gone. */
+    /** Sends SIGKILL, and waits until the process has exited. */
     void kill() {
         process.destroyForcibly();
         awaitExit();
@@ -141,7 +141,7 @@ public final class FrenoProcess implements AutoCloseable {
         return "process " + pid() + " printed:\n" + out() + "and to stderr:\n" + err();
     }
 
-    /** Of all processes that have run since the last call. */
+    /** Returns the output of all processes that have run since the previous call. */
     static String logsOfAll() {
         StringBuilder logs = new StringBuilder();
         for (FrenoProcess process : STARTED) {

@@ -19,7 +19,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A group of three, and clients whose acknowledged rules must never be lost. */
+/** A raft group of three nodes, with clients that verify that no acknowledged throttle rule is lost. */
 final class GroupFixture implements AutoCloseable {
     static final Duration SOON = AskedNode.SOON;
 
@@ -29,9 +29,9 @@ final class GroupFixture implements AutoCloseable {
     private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
 
     /**
-     * Starts nothing yet.
+     * Creates the group without starting its nodes.
      *
-     * @param stores the JSON object of the key {@code MySQL}
+     * @param stores the JSON object for the configuration key {@code Stores.MySQL}
      */
     GroupFixture(Path directory, String stores) {
         members = Stream.generate(() -> new GroupMember(directory, stores))
@@ -43,7 +43,7 @@ final class GroupFixture implements AutoCloseable {
         return members;
     }
 
-    /** Starts those that are stopped, and returns when one leads. */
+    /** Starts all stopped nodes, and waits until the group has a leader. */
     void startAll() {
         for (GroupMember member : members) {
             if (!member.isStarted()) {
@@ -64,7 +64,7 @@ final class GroupFixture implements AutoCloseable {
                 .getFirst();
     }
 
-    /** Has this one lead. */
+    /** Transfers the leadership to the given node, and waits until that node is the leader. */
     void lead(GroupMember next) {
         String config = members.getLast().config(members).toString();
         Eventually.eventually("it leads", SOON, () -> {
@@ -75,13 +75,13 @@ final class GroupFixture implements AutoCloseable {
         });
     }
 
-    /** One that does not lead. */
+    /** Returns a node that is not the leader. */
     GroupMember follower() {
         GroupMember leader = leader();
         return members.get((members.indexOf(leader) + 1) % members.size());
     }
 
-    /** One client that throttles app after app for as long as that holds. */
+    /** Starts a background client that throttles one new app after another while the condition is true. */
     CompletableFuture<Void> commandWhile(String prefix, BooleanSupplier goesOn) {
         return run(session -> {
             for (int n = 0; goesOn.getAsBoolean(); n++) {
@@ -107,7 +107,7 @@ final class GroupFixture implements AutoCloseable {
                 Thread::startVirtualThread);
     }
 
-    /** A client that repeats a command, at one node after the other, until it is acknowledged. */
+    /** A client that retries a throttle request on one node after another, until a node acknowledges it. */
     private final class Session implements AutoCloseable {
         private @Nullable KeptConnection connection;
         private int turn;
@@ -144,7 +144,7 @@ final class GroupFixture implements AutoCloseable {
         }
     }
 
-    /** Waits until all nodes list the same rules, which must be all that were acknowledged, and only those. */
+    /** Waits until every node lists exactly the throttle rules that were acknowledged. */
     void assertAllHaveAll() {
         Eventually.eventually(SOON, () -> {
             for (GroupMember member : members) {

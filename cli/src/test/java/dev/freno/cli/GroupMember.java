@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A node in a raft group. It keeps its addresses and its data while it is stopped. Not thread-safe, but for its port. */
+/** A node of a raft group, which keeps its addresses and data across restarts. Only {@link #port} is thread-safe. */
 final class GroupMember implements AutoCloseable {
     private static final String SECRET = GroupSecret.random().reveal();
 
@@ -24,17 +24,17 @@ final class GroupMember implements AutoCloseable {
     private @Nullable AskedNode running;
 
     /**
-     * Starts nothing yet.
+     * Creates the member without starting it.
      *
-     * @param directory where it makes one for all its files
-     * @param stores the JSON object of the key {@code MySQL}
+     * @param directory the parent of the directory for this node's files
+     * @param stores the JSON object for the configuration key {@code Stores.MySQL}
      */
     GroupMember(Path directory, String stores) {
         this.stores = stores;
         this.directory = directory.resolve("node-" + port);
     }
 
-    /** Its raft address, by which the group knows it. */
+    /** Returns the node's raft address, which identifies the node in the group. */
     String raft() {
         return raft;
     }
@@ -47,7 +47,7 @@ final class GroupMember implements AutoCloseable {
         return directory.resolve("raft");
     }
 
-    /** Writes the configuration that it has as one of these. */
+    /** Writes the node's configuration file, with the given members as {@code RaftNodes}. */
     Path config(List<GroupMember> group) {
         String names = group.stream().map(member -> '"' + member.raft + '"').collect(Collectors.joining(", "));
         try {
@@ -62,12 +62,12 @@ final class GroupMember implements AutoCloseable {
         }
     }
 
-    /** Starts it in this JVM, as one of these. */
+    /** Starts the node in this JVM, as a member of the given group. */
     void start(List<GroupMember> group) {
         running = LocalNode.start(config(group));
     }
 
-    /** Starts it as a process of its own, which another command runs. */
+    /** Starts the node in a separate process, through a wrapper command such as {@code env}. */
     FrenoProcess start(List<String> by, List<GroupMember> group) {
         NodeFixture node = NodeFixture.start(by, port, config(group));
         running = node;
@@ -86,7 +86,7 @@ final class GroupMember implements AutoCloseable {
         return running != null && running.status(path) == 200;
     }
 
-    /** Loses its data while it is stopped. */
+    /** Deletes the raft data directory of the stopped node. */
     void wipe() throws IOException {
         try (Stream<Path> files = Files.walk(data())) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
@@ -95,7 +95,7 @@ final class GroupMember implements AutoCloseable {
         }
     }
 
-    /** Stops it, if it runs: in order where it is in this JVM. */
+    /** Stops the node if it is running. A node in this JVM shuts down cleanly; a separate process is killed. */
     @Override
     public void close() {
         if (running != null) {

@@ -14,32 +14,33 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * The command as a package installs it, with the launcher and the archives of classes: they take most of the CPU off a start, and tests
- * start many. It is made of the jars of the build that runs the tests. Where none does, the command has the tests' own class path.
+ * Installs freno from the current build's jars as a package would, with the launcher script and the JVM's class
+ * archives. The archives save most of the CPU time of a start, and the tests start many processes. If the build has not
+ * provided jars, as in an IDE, the command runs with the tests' class path instead.
  */
 final class InstalledProgram {
-    /** What the build names the program's jar by. */
+    /** The system property in which the build passes the path of freno's jar. */
     private static final String JAR = "freno.jar";
 
     private InstalledProgram() {}
 
-    /** What runs the command in a JVM of its own, to be followed by its arguments. */
+    /** Returns the command line that starts freno in a separate JVM, without freno's arguments. */
     static List<String> command() {
-        // They live for seconds, a dozen at a time: the optimizing compiler would not pay.
+        // A dozen of these processes run at once, each for seconds, so the optimizing compiler would only waste CPU.
         String options = "-XX:TieredStopAtLevel=1";
         return System.getProperty(JAR) == null
                 ? List.of(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "@" + FrenoProcess.PROJECT.resolve("packaging/tree/lib/node.options"),
                         options,
-                        "--enable-native-access=ALL-UNNAMED", // in the manifest of the jar
+                        "--enable-native-access=ALL-UNNAMED", // The jar's manifest would set this.
                         "-cp",
                         System.getProperty("java.class.path"),
                         "dev.freno.cli.Freno")
                 : List.of("/usr/bin/env", "FRENO_JAVA_OPTS=" + options, home() + "/bin/freno");
     }
 
-    /** Where it is installed. The first of the test processes that asks does so, and waits for it. */
+    /** Returns the installation directory. The first test process to call this installs freno; the others wait. */
     static synchronized Path home() {
         Path jar = Path.of(System.getProperty(JAR));
         Path home = jar.resolveSibling("../../installed").normalize();
@@ -72,7 +73,7 @@ final class InstalledProgram {
         try {
             Files.createSymbolicLink(home.resolve("runtime"), Path.of(System.getProperty("java.home")));
         } catch (FileAlreadyExistsException e) {
-            // From the last build.
+            // The previous build has already created the link.
         }
         CommandsJar.main(new String[] {lib.toString()});
         Process training = new ProcessBuilder(lib.resolve("train").toString())

@@ -14,15 +14,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A directory of somebody who has copied the files of {@code clients} beside their jobs. For one thread. */
+/** A directory with copies of the client libraries from {@code clients}, in which tests run jobs. Not thread-safe. */
 final class JobDirectory {
-    /** Go compiles its own library first, where it has not yet. */
+    /** The time limit of {@code go build}, whose first run also compiles Go's standard library. */
     private static final Duration FIRST_BUILD = Duration.ofMinutes(5);
 
     private static final Path CLIENTS = FrenoProcess.PROJECT.resolve("clients");
 
     private final Path directory;
-    /** What Go has made, by its lines. */
+    /** The paths of the compiled Go programs, by their source code. */
     private final Map<String, String> built = new HashMap<>();
 
     JobDirectory(Path directory) throws IOException {
@@ -35,7 +35,7 @@ final class JobDirectory {
         write("freno", "#!/bin/sh\nexec " + String.join(" ", InstalledProgram.command()) + " \"$@\"\n");
     }
 
-    /** Whether a program is there that runs this language, by the name that fences in the pages have for it. */
+    /** Whether the tools for a language are installed. The language is named as in the manual's code blocks. */
     static boolean canRun(String language) {
         return switch (language) {
             case "python" -> ChildProcess.isInstalled("python3");
@@ -47,10 +47,10 @@ final class JobDirectory {
     }
 
     /**
-     * Starts a job. What it prints goes to a file, what it says on standard error is the program's log.
+     * Starts a job. Its standard output goes to a file, and its standard error is the log of the returned process.
      *
-     * @param name of its files
-     * @param environment such as {@code FRENO_URL=…}
+     * @param name the base name of the job's source and output files
+     * @param environment variable assignments such as {@code FRENO_URL=…}
      */
     ChildProcess start(String name, String language, String text, List<String> environment) throws IOException {
         List<String> command =
@@ -87,7 +87,7 @@ final class JobDirectory {
         return file.toString();
     }
 
-    /** Pages have the lines within a function. */
+    /** Wraps a Go snippet from the manual in a {@code main} function, compiles it, and returns the program's path. */
     private String build(String lines) {
         try {
             Path module = Files.createTempDirectory(directory, "go");

@@ -11,7 +11,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
-/** One HTTP/1.1 connection, used for one request after the other, that can also be abused. For one thread. */
+/** A keep-alive HTTP/1.1 connection to a local node, which can also send malformed requests. Not thread-safe. */
 final class KeptConnection implements AutoCloseable {
     private static final int LIMIT_MILLIS = 20_000;
 
@@ -32,22 +32,22 @@ final class KeptConnection implements AutoCloseable {
     }
 
     /**
-     * Asks, and waits for the whole answer.
+     * Sends a GET request, and reads the whole response.
      *
-     * @return its status
-     * @throws IOException if there is none, or none to the end
+     * @return the HTTP status
+     * @throws IOException if the response is missing or incomplete
      */
     int get(String path) throws IOException {
         send("GET " + path + " HTTP/1.1\r\nHost: localhost\r\n\r\n");
         return answer();
     }
 
-    /** Sends these characters, of one byte each, whatever they are. */
+    /** Sends the text unchanged, one byte per character, even if it is not valid HTTP. */
     void send(String text) throws IOException {
         socket.getOutputStream().write(text.getBytes(StandardCharsets.ISO_8859_1));
     }
 
-    /** Waits for the next answer and returns its status. */
+    /** Reads the next response, and returns its HTTP status. */
     int answer() throws IOException {
         String statusLine = line();
         int length = 0;
@@ -65,7 +65,7 @@ final class KeptConnection implements AutoCloseable {
         return Integer.parseInt(statusLine.split(" ", 3)[1]);
     }
 
-    /** The body of the last answer. */
+    /** Returns the body of the last response. */
     String body() {
         return body;
     }

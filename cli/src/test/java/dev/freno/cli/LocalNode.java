@@ -11,7 +11,10 @@ import dev.freno.server.config.ConfigLoader.FlagOverrides;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** A node in this JVM. It takes a tenth of the CPU that a process takes, and does for all tests that do not kill one. */
+/**
+ * A freno node in the test's JVM. It needs a tenth of the CPU time of a separate process, and suits all tests that do
+ * not kill a node.
+ */
 public final class LocalNode extends AskedNode {
     private final FrenoServer server;
 
@@ -20,7 +23,7 @@ public final class LocalNode extends AskedNode {
         this.server = server;
     }
 
-    /** Starts it by a file. */
+    /** Starts a node with the given configuration file. */
     static LocalNode start(Path config) {
         return switch (ConfigLoader.load(
                 ConfigSources.singleFile(config), FlagOverrides.NONE, Map.of(), Features.PLUGINS)) {
@@ -39,7 +42,7 @@ public final class LocalNode extends AskedNode {
         Eventually.eventually("it leads", SOON, this::leads);
     }
 
-    /** Stops it in order. */
+    /** Shuts the node down cleanly. */
     @Override
     public void close() {
         server.close();

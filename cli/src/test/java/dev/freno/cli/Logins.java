@@ -54,7 +54,7 @@ final class Logins {
         return new Database(find(argument)).verifyLogin();
     }
 
-    /** What the command prints if the login or one of the job's statements fails; empty if all succeed. */
+    /** Returns the command's error message if the login or one of the statements fails; empty if all succeed. */
     String errorOf(String argument, String... statements) {
         Database database = new Database(find(argument));
         try (Connection session = database.verifyLogin().connect()) {
@@ -68,14 +68,14 @@ final class Logins {
         }
     }
 
-    /** The first value of a query in a session of the job. */
+    /** Runs a query on a connection like the job's, and returns the first column of the first row. */
     static String query(Database database, String sql) throws SQLException {
         try (Connection session = database.connect()) {
             return Sql.queryString(session, sql);
         }
     }
 
-    /** Logs in to the primary as the node does that watches it. */
+    /** Connects to the primary in the same way as the in-process node that probes the primary. */
     static DatabaseSession nodeSession(Database database) throws ServerException {
         InstanceKey server = database.url().server();
         String json = """

@@ -3,7 +3,7 @@ package dev.freno.cli;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** Prints what the processes of a failed test have said, while their files are still there. */
+/** Prints the output of a failed test's freno processes, before JUnit deletes the temporary output files. */
 final class LogsOnFailure implements AfterTestExecutionCallback {
     @Override
     public void afterTestExecution(ExtensionContext context) {

@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A node that is started, killed and started again as a process of its own, on the same port and with the same data.
- * Not thread-safe, but for its port and its connections.
+ * A freno node in a separate process, which a test can kill and restart with the same port and data. Only the methods
+ * for the port and for HTTP requests are thread-safe.
  */
 final class NodeFixture extends AskedNode {
     static final String NO_STORES = "{\"Clusters\": {}}";
@@ -31,10 +31,10 @@ final class NodeFixture extends AskedNode {
     }
 
     /**
-     * Starts a node by any configuration and returns at once.
+     * Starts a node with an existing configuration file, and returns at once.
      *
-     * @param by what runs the command, such as {@code env}; may be empty
-     * @param port where the configuration has it listen
+     * @param by a wrapper command, such as {@code env}; may be empty
+     * @param port the {@code ListenPort} of the configuration
      */
     static NodeFixture start(List<String> by, int port, Path config) {
         return new NodeFixture(by, port, config);
@@ -45,7 +45,7 @@ final class NodeFixture extends AskedNode {
         return new NodeFixture(by, port, config(directory, port, nodeKeys, mySql));
     }
 
-    /** Writes the configuration of a group of one, with further keys of the node, each followed by a comma. */
+    /** Writes the configuration of a single-node group. Each extra JSON key in {@code nodeKeys} ends with a comma. */
     static Path config(Path directory, int port, String nodeKeys, String mySql) {
         try {
             return Files.writeString(directory.resolve("freno.conf.json"), """
@@ -60,30 +60,30 @@ final class NodeFixture extends AskedNode {
     /**
      * Starts a node and returns at once.
      *
-     * @param directory for all its files
-     * @param mySql the JSON object of the key {@code MySQL}
+     * @param directory the directory for the node's configuration, data and output
+     * @param mySql the JSON object for the configuration key {@code Stores.MySQL}
      */
     static NodeFixture start(Path directory, String mySql) {
         return start(directory, "", mySql);
     }
 
-    /** The same with further keys of the node, each followed by a comma. */
+    /** Starts a node with extra top-level configuration keys, each followed by a comma. */
     static NodeFixture start(Path directory, String nodeKeys, String mySql) {
         return start(List.of(), directory, nodeKeys, mySql);
     }
 
-    /** A node without any store: enough where only rules matter. */
+    /** Starts a node without stores, for tests that need only rules. */
     static NodeFixture start(Path directory) {
         return start(directory, NO_STORES);
     }
 
-    /** The same, and no signal is ignored, even where this JVM's parent wants it so. */
+    /** Starts a node without stores that receives SIGINT, even if the test JVM was started with SIGINT ignored. */
     static NodeFixture startWithDefaultSignals(Path directory) {
         List<String> reset = List.of("env", "--default-signal=INT");
         return start(works(reset) ? reset : List.of(), directory, "", NO_STORES);
     }
 
-    /** Old versions of {@code env} cannot do this. */
+    /** Whether a wrapper command runs successfully. Old versions of {@code env} lack {@code --default-signal}. */
     private static boolean works(List<String> by) {
         try {
             List<String> line = new ArrayList<>(by);
@@ -102,17 +102,17 @@ final class NodeFixture extends AskedNode {
         return FrenoProcess.start(by, config.resolveSibling(""), "serve", "--config", config.toString());
     }
 
-    /** After it has ended: starts it again and returns at once. */
+    /** Starts a new process after the previous one has exited, and returns at once. */
     void startAgain() {
         process = launch();
     }
 
-    /** Waits until it leads, and tells how many milliseconds after its start that was. */
+    /** Waits until the node is the leader, and returns the milliseconds since the node's start. */
     long awaitLeading() {
         return awaitOk("/leader-check");
     }
 
-    /** Waits until this is answered with 200, and tells how many milliseconds after the node's start that was. */
+    /** Waits until a path responds with HTTP 200, and returns the milliseconds since the node's start. */
     long awaitOk(String path) {
         try {
             Eventually.eventually(path, SOON, () -> !process.isAlive() || status(path) == 200);

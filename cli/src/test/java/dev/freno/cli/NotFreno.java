@@ -25,13 +25,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** What jobs can meet at freno's address, each under a path of its own. Thread-safe. */
+/**
+ * An HTTP server that simulates what a client may find at freno's address, such as a login proxy or a truncated
+ * response. Each scenario has its own URL path. Thread-safe.
+ */
 final class NotFreno implements AutoCloseable {
-    /** None of these is a permission, though the status is 200. */
+    /** Response bodies that a client must not accept as a permission to write, although the HTTP status is 200. */
     private static final List<String> FRIENDLY =
             List.of("OK", "{}", "[]", "null", "<p>\"StatusCode\":200,</p>", "{\"StatusCode\":429,\"Message\":\"\"}");
 
-    /** At its threshold, so that clients ask each time. */
+    /** A permission whose value equals the threshold, so that clients do not cache it. */
     private static final String YES =
             "{\"StatusCode\":200,\"Value\":1,\"Threshold\":1,\"Message\":\"\",\"Reason\":\"OK\"}";
 
@@ -46,12 +49,12 @@ final class NotFreno implements AutoCloseable {
     private static final String BUSY = "{\"StatusCode\":503,\"Message\":\"too many logins at once\"}";
     private static final String WRONG_LOGIN = "{\"StatusCode\":401,\"Message\":\"wrong password\"}";
 
-    /** More than clients keep in a buffer. */
+    /** The size in bytes of the truncated response, which is larger than the clients' read buffers. */
     private static final int HALF = 100_000;
 
     private static final Pattern STATUS = Pattern.compile("\\{\"StatusCode\":(\\d+).*");
 
-    /** Longer than any client waits for an answer. */
+    /** How long a job stays suspended, which is longer than any client's response timeout. */
     private static final Duration SUSPENSION = Duration.ofSeconds(12);
 
     private final Map<String, AtomicInteger> questions = new ConcurrentHashMap<>();
@@ -72,7 +75,7 @@ final class NotFreno implements AutoCloseable {
             exchange.getResponseBody().write(begun);
             exchange.getResponseBody().flush();
         });
-        // Who follows the redirect finds a permission.
+        // A client that wrongly follows the redirect receives a permission to write.
         server.createContext("/proxy", exchange -> {
             exchange.getResponseHeaders().set("Location", "/login");
             answer(exchange, 302, "");
@@ -99,46 +102,52 @@ final class NotFreno implements AutoCloseable {
             ChildProcess job = suspended(path.split("/")[2]).join();
             job.sendSignal("STOP");
             eventually(
-                    "it is suspended", () -> isSuspended(job)); // on a busy machine, a thread may still read the answer
+                    "it is suspended", () -> isSuspended(job)); // Threads may stop late on a busy machine.
             answer(exchange, YES);
             LockSupport.parkNanos(SUSPENSION.toNanos());
             job.sendSignal("CONT");
         });
-        server.setExecutor(threads); // a client that does not read keeps no other waiting
+        server.setExecutor(threads); // A client that stops reading must not block the other clients.
         server.start();
     }
 
-    /** Says 200 to everything. */
+    /** Returns a URL that always responds with HTTP 200, but never with a permission from freno. */
     String friendly() {
         return url("friendly");
     }
 
-    /** Begins to allow, and never ends. */
+    /** Returns a URL that sends the first half of a permission, and never completes the response. */
     String half() {
         return url("half");
     }
 
-    /** Sends everybody to a login page. */
+    /** Returns a URL that redirects every request to a login page. */
     String proxy() {
         return url("proxy");
     }
 
-    /** Allows, then knows no such store, is behind because of one host and another one, and allows again. */
+    /**
+     * Returns a URL that allows a write, reports an unknown store twice, reports two lagging hosts in turn, and then
+     * allows writes again.
+     */
     String changing(String job) {
         return url("changing/" + job);
     }
 
-    /** Does not look at the first login, and refuses the next ones. */
+    /** Returns a URL that responds with 503 (too many logins) once, and then with 401 (wrong password). */
     String busy(String job) {
         return url("busy/" + job);
     }
 
-    /** Refuses writes to the store {@code behind} for 17 seconds. */
+    /** Returns a URL that sends {@code Retry-After: 17}, and refuses writes to the store {@code behind}. */
     String later() {
         return url("later");
     }
 
-    /** Suspends the job, allows it to write, and is behind when the job continues. It needs {@link #suspend}. */
+    /**
+     * Returns a URL that suspends the job with SIGSTOP, sends a permission, and refuses all checks after the job
+     * resumes. The test must pass the job's process to {@link #suspend}.
+     */
     String suspending(String job) {
         return url("suspending/" + job);
     }
@@ -157,7 +166,7 @@ final class NotFreno implements AutoCloseable {
                 try {
                     return Files.readString(thread.resolve("status")).contains("State:\tT");
                 } catch (IOException e) {
-                    return true; // it has ended
+                    return true; // The thread has ended.
                 }
             });
         }

@@ -22,7 +22,7 @@ import java.util.TreeMap;
  * the other. Their account, {@code job}, has no password, so that a command can log in from within this process.
  */
 final class TwinDatabases implements AutoCloseable {
-    /** What the job leaves behind for itself. */
+    /** The name prefix of the tables that freno creates for itself, such as {@code freno_jobs}. */
     private static final String OWN_TABLES = "freno_";
 
     enum Kind {
@@ -45,7 +45,7 @@ final class TwinDatabases implements AutoCloseable {
         this.plain = connect("plain");
     }
 
-    /** Starts a server without replicas, which takes some seconds. MySQL is looked for in {@code -Dmysql.root}. */
+    /** Starts a server without replicas, which takes some seconds. {@code -Dmysql.root} locates MySQL. */
     static TwinDatabases start(Kind kind) throws SQLException {
         switch (kind) {
             case POSTGRESQL -> {
@@ -105,22 +105,22 @@ final class TwinDatabases implements AutoCloseable {
         return storeType() + "://job@" + server.address() + "/job";
     }
 
-    /** What the stores of such servers begin with. */
+    /** Returns freno's store type for this server: {@code mysql} or {@code postgresql}. */
     String storeType() {
         return kind == Kind.POSTGRESQL ? "postgresql" : "mysql";
     }
 
-    /** Of the job's database. */
+    /** Returns the connection to the database in which {@code freno change} runs. */
     Connection job() {
         return job;
     }
 
-    /** Of the database in which the plain statement runs. */
+    /** Returns the connection to the database in which the plain statement runs. */
     Connection plain() {
         return plain;
     }
 
-    /** Removes all that is in both databases, and executes the same statements in both. */
+    /** Empties both databases, and executes the same statements in both. */
     void fill(List<String> statements) throws SQLException {
         for (Connection connection : List.of(job, plain)) {
             execute(connection, clear(connection));
@@ -144,8 +144,8 @@ final class TwinDatabases implements AutoCloseable {
     }
 
     /**
-     * All rows of all tables, but for those of freno itself. Neither tables nor rows are in an order that a statement
-     * could change.
+     * Returns the rows of all tables except freno's own, by table name. The rows are sorted, so that their physical
+     * order does not affect a comparison.
      */
     Map<String, List<String>> rows(Connection connection) throws SQLException {
         Map<String, List<String>> tables = new TreeMap<>();

@@ -12,14 +12,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** A line of {@code clients/cases.md}: what a job meets, and what it has to do. */
+/** A table row of {@code clients/cases.md}: a job's settings and server response, and the expected behaviour. */
 record ClientCase(int line, Map<String, String> cells) {
     private static final Path TABLES = Path.of("../clients/cases.md");
 
-    /** Of the columns that say what the job does; the others say what it meets. */
+    /** The columns that describe the job's expected behaviour. All other columns are the inputs of the case. */
     private static final List<String> OUTCOME = List.of("job", "asks", "host", "login", "says");
 
-    /** The cases in all tables that have a column {@code job} and others besides. */
+    /** Reads the cases from all tables of the file, except for the legends, which have a column {@code meaning}. */
     static List<ClientCase> all() {
         List<ClientCase> cases = new ArrayList<>();
         List<String> columns = List.of();
@@ -73,7 +73,7 @@ record ClientCase(int line, Map<String, String> cells) {
         return cells.getOrDefault("store", "main1");
     }
 
-    /** {@code FRENO_URL} and {@code FRENO_TOKEN}, as far as they are set. */
+    /** Returns the environment variables that the case sets, such as {@code FRENO_URL} and {@code FRENO_TOKEN}. */
     Map<String, String> environment() {
         Map<String, String> environment = new HashMap<>(cells);
         environment.keySet().removeIf(name -> !name.startsWith("FRENO_"));
@@ -81,12 +81,12 @@ record ClientCase(int line, Map<String, String> cells) {
         return environment;
     }
 
-    /** What freno or somebody else says at first. */
+    /** Returns the response that the mock server sends to the job's first requests. */
     String answer() {
         return cells.getOrDefault("answer", MockFreno.PERMISSION);
     }
 
-    /** What is wrong with how a job went; empty if nothing is. */
+    /** Lists how a job's outcome, requests and output differ from this case; empty if the job behaved as expected. */
     List<String> findDifferences(String job, MockFreno mock, String text) {
         List<String> differences = new ArrayList<>();
         expect(differences, "job", job);
@@ -95,7 +95,7 @@ record ClientCase(int line, Map<String, String> cells) {
         if (cells.containsKey("FRENO_URL") && !job.equals("ends") && !cells.containsKey("answer")) {
             expect(differences, "login", mock.receivedLogins());
         }
-        // Each file has its version. packaging/set-version changes all of them.
+        // Each client file contains the version for its User-Agent header; packaging/set-version updates them all.
         String agent = UserAgent.TEXT.replaceFirst(" .*", "");
         if (!Set.of(agent, "").contains(mock.receivedUserAgents())) {
             differences.add("it is " + mock.receivedUserAgents() + " instead of " + agent);
@@ -123,7 +123,7 @@ record ClientCase(int line, Map<String, String> cells) {
         }
     }
 
-    /** What the job meets. */
+    /** Returns the line number and the inputs of the case. */
     @Override
     public String toString() {
         Map<String, String> meets = new HashMap<>(cells);

@@ -16,7 +16,7 @@ import java.util.concurrent.Executors;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A server on a free loopback port that answers all checks the same, and knows how to wait for that to change. */
+/** A fake freno on a free loopback port, which gives all checks the same response and supports long polling. */
 public final class FakeFreno implements AutoCloseable {
     public static final String OK =
             "{'StatusCode':200,'Value':0.01,'Threshold':1,'Message':'','Reason':'OK','AgeMillis':20,'Load':0.01}";
@@ -25,7 +25,7 @@ public final class FakeFreno implements AutoCloseable {
     static final String NO_LEADER =
             "{'StatusCode':404,'Value':0,'Threshold':0,'Message':'No leader','Reason':'NO_LEADER'}";
 
-    /** A question waits this much longer than it says, so that a pause of the machine does not end it. */
+    /** A long poll is held this much longer than requested, so that a stall of the machine does not end it early. */
     private static final long PATIENCE_MILLIS = 15_000;
 
     private static final Pattern WAIT = Pattern.compile("[?&]wait=(\\d+)ms");
@@ -41,7 +41,7 @@ public final class FakeFreno implements AutoCloseable {
     private final boolean waits;
     private String answer = OK;
 
-    /** What came. */
+    /** A received request: its path and query, and its {@code Authorization} and {@code User-Agent} headers. */
     public record Request(String target, String login, String agent) {
         boolean isLongPoll() {
             return WAIT.matcher(target).find();
@@ -64,7 +64,7 @@ public final class FakeFreno implements AutoCloseable {
         return new FakeFreno(true);
     }
 
-    /** One that does not know {@code wait}. */
+    /** Starts a server that ignores the {@code wait} parameter, like the original freno. */
     static FakeFreno withoutLongPolling() {
         return new FakeFreno(false);
     }
@@ -73,7 +73,10 @@ public final class FakeFreno implements AutoCloseable {
         return "http://127.0.0.1:" + server.getAddress().getPort();
     }
 
-    /** Says this from now on, with the status that is in it. Simple quotes stand for double ones; a null is no answer at all. */
+    /**
+     * Sets the JSON body of all further responses, whose {@code StatusCode} is also the HTTP status. Single quotes
+     * stand for double quotes. With an empty string, the server does not respond.
+     */
     public synchronized FakeFreno respondWith(String other) {
         answer = other;
         notifyAll();

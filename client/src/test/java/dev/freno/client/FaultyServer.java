@@ -9,7 +9,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A server that reads each request and then sends some bytes, which are not a good answer; once, or without end. */
+/** A server that reads each request and then sends an invalid response, either once or in an endless loop. */
 final class FaultyServer implements AutoCloseable {
     final AtomicInteger requests = new AtomicInteger();
     final AtomicInteger ended = new AtomicInteger();
@@ -30,17 +30,17 @@ final class FaultyServer implements AutoCloseable {
         start(this::accept);
     }
 
-    /** Sends this and closes the connection. */
+    /** Starts a server that sends the text and closes the connection. */
     static FaultyServer sendingOnce(String text) {
         return new FaultyServer(text, false, false);
     }
 
-    /** Sends this again and again. */
+    /** Starts a server that repeats the text until the client disconnects. */
     static FaultyServer sendingEndlessly(String text) {
         return new FaultyServer(text, true, false);
     }
 
-    /** Sends this, and then nothing more. */
+    /** Starts a server that sends the text, and then keeps the connection open without sending more. */
     static FaultyServer hangsAfter(String text) {
         return new FaultyServer(text, false, true);
     }
@@ -62,7 +62,7 @@ final class FaultyServer implements AutoCloseable {
                 start(() -> answer(client));
             }
         } catch (IOException closed) {
-            // The test is over.
+            // The test has closed the server socket.
         }
     }
 
@@ -78,7 +78,7 @@ final class FaultyServer implements AutoCloseable {
                 ended.incrementAndGet();
             }
         } catch (IOException gone) {
-            // The client has had enough.
+            // The client has closed the connection.
         }
     }
 
@@ -92,7 +92,7 @@ final class FaultyServer implements AutoCloseable {
         }
     }
 
-    /** The beginning of what it sends. */
+    /** Describes the server's behaviour and the first 60 bytes of its response. */
     @Override
     public String toString() {
         String text = new String(bytes, 0, Math.min(bytes.length, 60), StandardCharsets.ISO_8859_1);

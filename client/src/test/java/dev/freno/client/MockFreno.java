@@ -20,11 +20,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Whatever a job asks, and whichever server, this answers: as a case says at first, and then with a permission. */
+/** A mock server that gives a job's first requests the response of a {@link ClientCase}, and then allows writes. */
 final class MockFreno implements AutoCloseable {
     static final String PERMISSION = "200 {\"StatusCode\":200,\"Value\":0,\"Threshold\":1,\"Message\":\"\"}";
 
-    /** How often it gives the answer of the case. If a connection is closed without one, some libraries ask again. */
+    /**
+     * How many requests get the case's response before the server allows writes. Cases that close the connection need a
+     * higher count, because some HTTP libraries retry by themselves.
+     */
     private static final int REFUSALS = 2;
 
     private static final int CLOSED_CONNECTIONS = 4;
@@ -33,12 +36,12 @@ final class MockFreno implements AutoCloseable {
     private static final Pattern REDIRECT = Pattern.compile("(\\d{3}) to a permission");
     private static final Pattern WAIT = Pattern.compile("wait=(\\d+)(m?)s");
 
-    /** How long a node may take to answer. */
+    /** The clients' timeout for a response from freno. */
     private static final long TIMEOUT_MILLIS = 2000;
 
     private static final int MILLIS_PER_BYTE = 80;
 
-    /** A request, with the names of its headers in any case. */
+    /** A received request. The names of its headers are case-insensitive. */
     record ReceivedRequest(String target, TreeMap<String, String> headers) {
         String header(String name) {
             return headers.getOrDefault(name, "");
@@ -49,7 +52,7 @@ final class MockFreno implements AutoCloseable {
     private final ServerSocket server;
     private volatile String answer = PERMISSION;
 
-    /** On this port, or on a free one if it is 0. */
+    /** Listens on the given loopback port, or on a free port if the argument is 0. */
     MockFreno(int port) {
         try {
             server = new ServerSocket(port, 50, InetAddress.getLoopbackAddress());
@@ -59,7 +62,7 @@ final class MockFreno implements AutoCloseable {
         start(this::accept);
     }
 
-    /** Begins a case. The one before must be over. */
+    /** Sets the response for a new case, and clears the recorded requests. The previous case must have ended. */
     void beginCase(String other) {
         answer = other;
         questions.clear();
@@ -82,7 +85,7 @@ final class MockFreno implements AutoCloseable {
                 start(() -> serve(client));
             }
         } catch (IOException closed) {
-            // The test is over.
+            // The test has closed the server socket.
         }
     }
 
@@ -102,13 +105,13 @@ final class MockFreno implements AutoCloseable {
                 }
             }
         } catch (IOException gone) {
-            // The client has had enough.
+            // The client has closed the connection.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /** Whether the connection can be used again. */
+    /** Writes the response to a request, and returns whether the connection can stay open. */
     private boolean answer(ReceivedRequest question, OutputStream out) throws IOException, InterruptedException {
         String text = hasPermitted() || question.target().endsWith("/permission") ? PERMISSION : answer;
         byte[] permission = httpResponse(PERMISSION, "");
@@ -157,13 +160,13 @@ final class MockFreno implements AutoCloseable {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Whether the answer of the case is over. */
+    /** Whether the server has stopped sending the case's response, and has allowed a write. */
     boolean hasPermitted() {
         boolean isClosed = answer.equals("nothing") || answer.equals("half a permission");
         return questions.size() > (isClosed ? CLOSED_CONNECTIONS : REFUSALS);
     }
 
-    /** What was asked for, with the names as freno reads them. */
+    /** Returns the distinct request paths, URL-decoded as freno would decode them. */
     String requestedPaths() {
         return describeRequests(question -> path(question.target()));
     }
@@ -184,12 +187,12 @@ final class MockFreno implements AutoCloseable {
         }
     }
 
-    /** Who was asked. */
+    /** Returns the distinct {@code Host} headers received. */
     String requestedHosts() {
         return describeRequests(question -> question.header("Host").replaceFirst(":80$", ""));
     }
 
-    /** As whom. */
+    /** Returns the distinct {@code Authorization} headers received, with Basic credentials decoded. */
     String receivedLogins() {
         return describeRequests(question -> {
             String login = question.header("Authorization");

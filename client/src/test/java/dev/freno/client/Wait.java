@@ -3,7 +3,7 @@ package dev.freno.client;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/** Waits for what other threads do. */
+/** Lets a test wait until another thread has made a condition true. */
 public final class Wait {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

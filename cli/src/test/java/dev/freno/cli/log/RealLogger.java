@@ -3,11 +3,14 @@ package dev.freno.cli.log;
 import ch.qos.logback.classic.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Loggers as Logback has them. */
+/** Gives tests access to Logback's own logger objects, instead of the SLF4J interface. */
 final class RealLogger {
     private RealLogger() {}
 
-    /** Another test's thread may be setting the logging up just now, which it does under this lock; until then there are others. */
+    /**
+     * Returns the Logback logger with this name. SLF4J returns substitute loggers while another thread initializes the
+     * logging, so this method takes the lock that the initialization holds.
+     */
     static Logger of(String name) {
         synchronized (LoggerFactory.class) {
             return (Logger) LoggerFactory.getLogger(name);

@@ -24,7 +24,7 @@ abstract class BusyDatabase {
     static final DatabaseAccount JOB = new DatabaseAccount("busy_job", "secret");
     static final int CHUNK_ROWS = 100;
 
-    /** What the jobs of the current test have reported. */
+    /** The messages for the user that the current test's jobs have produced. */
     final List<String> notices = new ArrayList<>();
 
     private final List<ChangeJob> jobs = new ArrayList<>();
@@ -43,7 +43,7 @@ abstract class BusyDatabase {
     }
 
     boolean isWaitingForLock() {
-        // InnoDB refreshes its list of transactions only if nobody has read it for a moment, so it cannot be polled.
+        // InnoDB refreshes innodb_trx only after a pause between reads, so poll the process list instead.
         return server().queryLong(
                                 isPostgres()
                                         ? "SELECT COUNT(*) FROM pg_locks WHERE NOT granted"
@@ -86,12 +86,12 @@ abstract class BusyDatabase {
         }
     }
 
-    /** Counts the rows of, for example, {@code orders WHERE paid}. */
+    /** Counts the rows of a table with an optional condition, such as {@code orders WHERE paid}. */
     long countRows(String rows) throws SQLException {
         return Long.parseLong(Sql.queryString(application, "SELECT COUNT(*) FROM " + rows));
     }
 
-    /** A run of the command by an administrator. Runs of the same task are runs of one job. */
+    /** Creates a job that connects as the administrator. Jobs for the same task share one checkpoint. */
     ChangeJob run(ChangeTask task) {
         return run(task, this::connect);
     }
@@ -104,7 +104,7 @@ abstract class BusyDatabase {
         return job;
     }
 
-    /** Returns when the job has committed one chunk. */
+    /** Runs the job until it has committed one more chunk. */
     static StepResult.ChunkDone runFirstChunk(ChangeJob job) throws SQLException {
         while (true) {
             StepResult step = job.runNextStep();

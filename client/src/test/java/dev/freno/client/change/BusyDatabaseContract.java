@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Jobs on tables that an application writes to between their chunks. */
+/** Tests jobs on tables that an application changes between the jobs' chunks. */
 abstract class BusyDatabaseContract extends CheckpointContract implements KeylessTableContract, ChildRowsContract {
     @Override
     public BusyDatabase database() {
@@ -30,7 +30,7 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
                 "INSERT INTO carts SELECT n FROM numbers");
     }
 
-    /** Carts that were ordered while the job ran were deleted, and the cascade deleted their orders. */
+    /** Regression: a cart that got an order while the job ran was deleted, and the cascade deleted the order. */
     @Test
     void delete_whenARowIsInUseAgain_keepsTheRow() throws SQLException {
         createCartsAndOrders();
@@ -44,7 +44,7 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
         assertThat(countRows("carts")).isEqualTo(10);
     }
 
-    /** The SET statements were dropped, and the whole column became NULL. */
+    /** Regression: a script's SET statements were ignored, so an UPDATE set the whole column to NULL. */
     @Test
     void statements_whenASetWouldBeDropped_areRefused() throws SQLException {
         executeSql("CREATE TABLE notes (id INT PRIMARY KEY, body VARCHAR(9))", "INSERT INTO notes VALUES (1, 'old')");
@@ -59,7 +59,7 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
         assertThat(countRows("notes WHERE body = 'old'")).isOne();
     }
 
-    /** The cascade deleted the orders of the moved carts, and no table had a copy. */
+    /** Regression: moving carts to an archive deleted their orders by cascade, without a copy of the orders. */
     @Test
     void move_whenChildrenWouldBeDeleted_isRefused() throws SQLException {
         createCartsAndOrders();
@@ -75,7 +75,7 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
                 .isEqualTo(500);
     }
 
-    /** The statement waited for the cart's lock, and then went on with a snapshot that lacked the order. */
+    /** Regression: the DELETE waited for a cart's row lock, and then used a snapshot that lacked the new order. */
     @Test
     void delete_whileAChildIsBeingInserted_keepsTheRow() throws Exception {
         createCartsAndOrders();
@@ -123,7 +123,7 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
         assertThat(countRows("freno_jobs")).as("the key list is gone").isOne();
     }
 
-    /** Somebody deleted the copy that was to stay, and the job deleted the last one. */
+    /** Regression: another session deleted the duplicate that was to stay, and the job deleted the last copy. */
     @Test
     void delete_whenOthersMakeItsConditionFalse_keepsTheRowsAndShowsHowToDeleteThem() throws SQLException {
         executeSql(
@@ -156,7 +156,10 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
         assertThat(countRows("logins")).isEqualTo(before);
     }
 
-    /** SET NULL gave a reply the job's own row version, so the job deleted it although its flag had been cleared. */
+    /**
+     * Regression: ON DELETE SET NULL made a reply look as if only the job had changed it, so the job deleted the reply
+     * although another session had cleared its spam flag.
+     */
     @Test
     void delete_ofRowsThatReferToEachOther_keepsThoseThatStoppedMatching() throws SQLException {
         executeSql(
@@ -172,7 +175,7 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
         assertThat(countRows("posts")).isEqualTo(100);
     }
 
-    /** 1,000 of 20,000 rows match, and an index finds them. Some have no value in its second column. */
+    /** Creates 20,000 events, of which an index finds the 1,000 that match. The index's second column has NULLs. */
     private void createEvents() throws SQLException {
         executeSql(
                 "CREATE TABLE events (id INT PRIMARY KEY, day INT, kind INT, times INT)",
@@ -209,7 +212,7 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
         assertThat(countRows("events WHERE times > 1")).isZero();
     }
 
-    /** Rows that were done got a later place in the order of the key, and were changed again. */
+    /** Regression: when the application changed the key of processed rows, the job reached and updated them again. */
     @Test
     void update_whenOthersChangeTheStateInTheKey_changesNoRowTwice() throws SQLException {
         executeSql(
@@ -224,7 +227,7 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
         assertThat(countRows("tasks WHERE times = 1")).isEqualTo(1_000);
     }
 
-    /** The manual's own example reported 0 rows after it had deleted 432 orders. */
+    /** Regression: the manual's example with two DELETE statements reported 0 rows after deleting 432 orders. */
     @Test
     void statements_onSeveralTables_haveACountForEach() throws SQLException {
         createCartsAndOrders();
@@ -241,7 +244,7 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
         assertThat(runToEnd(run(task)).tables()).isEqualTo(counts);
     }
 
-    /** The count began later than the job, included rows behind its end, and made a correct backfill an error. */
+    /** Regression: the row count included rows inserted beyond the job's last key, so a correct backfill failed. */
     @Test
     void startCount_whileRowsAreInserted_countsWhatTheJobWillChange() throws SQLException {
         createCounters();
@@ -269,7 +272,7 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
         assertThat(countRows("carts") + countRows("old_carts")).isEqualTo(1_000);
     }
 
-    /** The two statements selected different rows, so some were in neither table, and some in both. */
+    /** Regression: the INSERT and the DELETE of a move selected different rows, so rows were lost or duplicated. */
     @Test
     void move_ofRandomRows_copiesExactlyThoseThatItDeletes() throws SQLException {
         createCounters();
@@ -283,7 +286,7 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
                 .isEqualTo(1_000);
     }
 
-    /** The generated column arrived as NULL, and 1.2345 as 1.23. */
+    /** Regression: a move archived a generated column as NULL, and rounded 1.2345 to 1.23. */
     @Test
     void move_copiesGeneratedValues_andRefusesToRound() throws SQLException {
         executeSql(
@@ -300,7 +303,7 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
         assertThat(countRows("old_prices WHERE twice = 8 AND net = 1.2345")).isOne();
     }
 
-    /** Only the cascades of the reading statement itself were compared with its condition. */
+    /** Regression: a condition was checked only against its own statement's cascades, not those of later statements. */
     @Test
     void statements_thatReadWhatALaterStatementCascadesTo_areRefused() throws SQLException {
         createCartsAndOrders();
@@ -317,7 +320,10 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
         assertThat(run(right).runNextStep()).isInstanceOf(StepResult.Ready.class);
     }
 
-    /** Functions were only examined in an {@code UPDATE}, so the count fell with each chunk, and rows were left. */
+    /**
+     * Regression: stored functions were analysed only for an {@code UPDATE}. In a {@code DELETE}, the row count that a
+     * function returned fell with each chunk, so matching rows were left.
+     */
     @Test
     void statements_whoseFunctionReadsWhatTheyDelete_areRefused() throws SQLException {
         createCounters();

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Jobs that are stopped, repeated and abandoned. No row may be changed twice, and none may be skipped silently. */
+/** Tests stopped, repeated and abandoned jobs. No row may be changed twice or skipped silently. */
 abstract class CheckpointContract extends BusyDatabase {
     static final ChangeTask INCREMENT = new ChangeTask.Update("counters", "n = n + 1", "true");
 
@@ -29,7 +29,7 @@ abstract class CheckpointContract extends BusyDatabase {
                 "CREATE TABLE counters (id INT PRIMARY KEY, n INT)", "INSERT INTO counters SELECT n, 0 FROM numbers");
     }
 
-    /** The last line said that the same command continues. That command changed the first rows a second time. */
+    /** Regression: freno advised rerunning a job without a checkpoint, and the rerun updated the first rows twice. */
     @Test
     void update_withoutTheRightToCreateACheckpoint_isRefusedUnlessItIsSafeToRepeat() throws SQLException {
         createCounters();
@@ -48,7 +48,10 @@ abstract class CheckpointContract extends BusyDatabase {
                 .isEqualTo(1_000);
     }
 
-    /** The job committed the chunks whose rows stopped matching, and was refused at the first row that did not. */
+    /**
+     * Regression: a job without a checkpoint was refused only after it had committed chunks, when it reached the first
+     * row that still matched after the update.
+     */
     @Test
     void update_withoutACheckpointAfterWhichOnlyLateRowsStillMatch_isRefusedBeforeAnyChange() throws SQLException {
         executeSql(
@@ -71,7 +74,7 @@ abstract class CheckpointContract extends BusyDatabase {
         assertThat(countRows("counters WHERE n = 1500 - id")).isEqualTo(1_000);
     }
 
-    /** The job refused to resume, and the new name that it advised changed the first rows twice. */
+    /** Regression: after a table rewrite, the job refused to resume, and the advised restart updated rows twice. */
     @Test
     void resume_afterTheTableWasRewritten_continues() throws SQLException {
         createCounters();
@@ -85,7 +88,7 @@ abstract class CheckpointContract extends BusyDatabase {
         assertThat(notices).containsOnlyOnce("Created the table freno_jobs, in which jobs keep their checkpoints.");
     }
 
-    /** The job skipped the first rows of the new load, and ended with 0. */
+    /** Regression: after TRUNCATE and a reload, the resumed job skipped the first rows and exited with status 0. */
     @Test
     void resume_afterTruncateAndANewLoad_isRefused() throws SQLException {
         createCounters();
@@ -97,7 +100,7 @@ abstract class CheckpointContract extends BusyDatabase {
                 .withMessageContainingAll("emptied and loaded again", "another name", "is above (100)");
     }
 
-    /** The job had no changed rows by which to notice the new load, skipped its first rows, and ended with 0. */
+    /** Regression: a job that had changed no rows yet did not detect a reload, and skipped the first rows. */
     @Test
     void resume_afterANewLoadBeforeAnyRowWasChanged_startsAtTheFirstRow() throws SQLException {
         createCounters();
@@ -110,7 +113,7 @@ abstract class CheckpointContract extends BusyDatabase {
         assertThat(countRows("counters WHERE n = 2")).isEqualTo(1_000);
     }
 
-    /** After a failed first write, each later try waited for another run that did not exist. */
+    /** Regression: if the first checkpoint write failed, each retry waited for a concurrent run that did not exist. */
     @Test
     void next_whicheverCommitFails_changesEachRowOnce() throws SQLException {
         createCounters();
@@ -131,7 +134,7 @@ abstract class CheckpointContract extends BusyDatabase {
         }
     }
 
-    /** Loses the connection at one commit, before or after the server has done it. */
+    /** Returns connections that break at the given commit, either before or after the server has committed. */
     private SessionSource failingAtCommit(int number, boolean isCommitted) {
         AtomicInteger commits = new AtomicInteger();
         return () -> {
@@ -156,7 +159,7 @@ abstract class CheckpointContract extends BusyDatabase {
         };
     }
 
-    /** A second run that was typed while the first one worked deleted the next 300 rows. */
+    /** Regression: a duplicate command, started while the first run was working, deleted another 300 rows. */
     @Test
     void secondRun_thatConnectsAfterTheFirstHasEnded_changesNothing() throws SQLException {
         createCounters();
@@ -174,7 +177,7 @@ abstract class CheckpointContract extends BusyDatabase {
         assertThat(countRows("counters")).isEqualTo(400);
     }
 
-    /** A date from the shell in the condition left another key list each night. */
+    /** Regression: a nightly job with the date in its condition left an abandoned key list behind each night. */
     @Test
     void keyList_ofAnAbandonedJob_isRemovedByAnotherJob() throws SQLException {
         createCounters();
@@ -193,7 +196,7 @@ abstract class CheckpointContract extends BusyDatabase {
                 .withMessageContaining("for a week");
     }
 
-    /** The next run reported the job as done, and left the key list in freno_jobs. */
+    /** Regression: the next run reported the job as done, and left the key list in freno_jobs. */
     @Test
     void keyList_ofAJobThatWasStoppedAfterItsLastChunk_isRemovedByTheNextRun() throws SQLException {
         createCounters();
@@ -214,7 +217,7 @@ abstract class CheckpointContract extends BusyDatabase {
         assertThat(countRows("counters WHERE n = 1")).isEqualTo(300);
     }
 
-    /** Ten million keys of two UUIDs ended with an OutOfMemoryError. */
+    /** Regression: a key list of ten million keys, each of two UUIDs, caused an OutOfMemoryError. */
     @Test
     void keyList_thatDoesNotFitIntoMemory_isRefusedWithAdviceThatNeedsNoList() throws SQLException {
         createCounters();
@@ -238,7 +241,7 @@ abstract class CheckpointContract extends BusyDatabase {
         }
     }
 
-    /** The old list was resumed, and the job ended with 0 although it had skipped the first rows of the new load. */
+    /** Regression: after a reload, the job resumed its old key list, skipped rows, and exited with status 0. */
     @Test
     void resume_ofADeleteWithAKeyListAfterANewLoad_isRefused() throws SQLException {
         createCounters();
@@ -265,7 +268,7 @@ abstract class CheckpointContract extends BusyDatabase {
         assertThat(countRows("counters")).isZero();
     }
 
-    /** The second run removed the keys that its own last message needed, and then looked for them forever. */
+    /** Regression: a second run deleted the keys of the skipped rows, and then hung when it tried to report them. */
     @Test
     void secondRun_ofAJobThatHasKeptRows_reportsThemToo() throws SQLException {
         createCounters();
@@ -280,7 +283,7 @@ abstract class CheckpointContract extends BusyDatabase {
         assertThat(second.skippedRowsSql()).contains("101", "300");
     }
 
-    /** Only the key was compared, so a new load with the same keys went unnoticed. */
+    /** Regression: reload detection compared only keys, so it missed a reload with the same keys and other values. */
     @Test
     void resume_ofACopyAfterALoadWithOtherValues_isRefused() throws SQLException {
         createCounters();
@@ -293,7 +296,10 @@ abstract class CheckpointContract extends BusyDatabase {
         assertThatIllegalStateException().isThrownBy(() -> runToEnd(run(task))).withMessageContaining("loaded again");
     }
 
-    /** The deleted rows of the sample were still gone, so the old list was resumed, and found nothing. */
+    /**
+     * Regression: a reload with other keys went undetected, because the sampled rows were still absent. The job resumed
+     * its old key list, and deleted nothing.
+     */
     @Test
     void resume_ofADeleteWithAKeyListAfterALoadWithOtherKeys_isRefused() throws SQLException {
         createCounters();

@@ -66,7 +66,7 @@ interface ChildRowsContract {
         assertThat(db.countRows("notes WHERE tenant IS NULL")).isEqualTo(10);
     }
 
-    /** "1 rows deleted" was one transaction with all children of the row, and nothing had mentioned them. */
+    /** Regression: "1 rows deleted" hid one large transaction that deleted all child rows, without any warning. */
     @Test
     default void children_whenCascadesReachOtherTables_areNamedBeforeTheFirstChunk() throws SQLException {
         createTenants("ON DELETE CASCADE");
@@ -142,7 +142,7 @@ interface ChildRowsContract {
         assertOnlyOpenTenantsAreLeft();
     }
 
-    /** Parts can be reached in two ways, have no key, and many of them have no serial number to refer to. */
+    /** Two foreign keys lead to the table {@code parts}, which has no primary key and a nullable referenced column. */
     @Test
     default void childrenFirst_whenKeysAreNullableAndPathsMeet_deletesEachRowOnce() throws SQLException {
         BusyDatabase db = database();
@@ -179,7 +179,7 @@ interface ChildRowsContract {
         assertOnlyOpenTenantsAreLeft();
     }
 
-    /** Such a tenant would stop matching when a part of its family is gone, and would keep the rest. */
+    /** With these conditions, a tenant would stop matching once some child rows are gone, and stay half deleted. */
     @Test
     default void childrenFirst_whenTheConditionNeedsTheChildren_refuses() throws SQLException {
         createTenants("");
@@ -231,8 +231,8 @@ interface ChildRowsContract {
     }
 
     /**
-     * The first trigger failed the job when the protected tenant had lost most of its family. The second one counted
-     * no orders, and the third one found no orders to hand over, because the job had deleted them.
+     * Regression: the first trigger failed the job after most of the protected tenant's child rows were deleted. The
+     * other two triggers found no orders to count or to reassign, because the job had already deleted the orders.
      */
     @ParameterizedTest
     @ValueSource(
@@ -278,7 +278,7 @@ interface ChildRowsContract {
         }
     }
 
-    /** Only the direct replies were counted, and nothing warned of the transaction with all 1,000 rows. */
+    /** Regression: only direct replies were counted, so there was no warning about a cascade to all 1,000 rows. */
     @Test
     default void children_whenATableCascadesToItself_areReportedAsNotAllCounted() throws SQLException {
         BusyDatabase db = database();

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 interface KeylessTableContract {
     BusyDatabase database();
 
-    /** The nullable key comes first by name and by length, but would leave out the rows with NULL. */
+    /** The nullable unique key is shorter and first by name, but chunking by it would skip the rows with NULL. */
     @Test
     default void keyless_whenAUniqueKeyIsNotNull_updatesEachRowOnceAlongThatKey() throws SQLException {
         BusyDatabase db = database();
@@ -49,7 +49,7 @@ interface KeylessTableContract {
         }
     }
 
-    /** Runs a job with a stop after each few chunks, and returns the most rows that one transaction has removed. */
+    /** Runs a job, restarting it every few chunks, and returns the most rows that one transaction has deleted. */
     private long largestTransaction(ChangeTask task) throws SQLException {
         BusyDatabase db = database();
         long largest = 0;
@@ -113,7 +113,7 @@ interface KeylessTableContract {
         assertThat(db.countRows("old_samples WHERE ASCII(kind) = 97")).isEqualTo(500);
     }
 
-    /** On PostgreSQL, the new version of an updated row lies behind the last page that the job knows of. */
+    /** On PostgreSQL, an UPDATE can move a row beyond the page that was the table's last when the job started. */
     @Test
     default void keyless_whenOthersMoveRowsOutOfItsWay_deletesThemAtTheEnd() throws SQLException {
         BusyDatabase db = database();
@@ -171,7 +171,10 @@ interface KeylessTableContract {
         assertThat(db.countRows("old_samples")).isZero();
     }
 
-    /** A new row took the place of a row that had moved. The count was right, so the job ended without that row. */
+    /**
+     * Regression: a new row took the index position of an updated row. The number of deleted rows was as expected, so
+     * the job finished without deleting the updated row.
+     */
     @Test
     default void keyless_whenAnotherRowReplacesAListedRow_deletesBoth() throws SQLException {
         BusyDatabase db = database();

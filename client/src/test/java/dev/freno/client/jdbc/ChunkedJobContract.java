@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /**
- * Big changes to real tables. What counts is that each row is changed once, whatever its key is and whatever breaks.
+ * Tests {@link ChunkedJob} on real tables. Each row must be changed exactly once, for any key and after any failure.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class ChunkedJobContract {
@@ -33,22 +33,25 @@ abstract class ChunkedJobContract {
 
     private FakeFreno freno;
 
-    /** Connects as somebody who may do everything. */
+    /** Connects as the database administrator. */
     abstract Connection open() throws SQLException;
 
     /** Connects to the schema {@code chunked}. */
     abstract Connection connect() throws SQLException;
 
-    /** Makes the table {@code t} with keys from 0, three apart, and {@code times}, which is 0. */
+    /** Creates the table {@code t} with the ids 0, 3, 6, …, and with the counter column {@code times} set to 0. */
     abstract void fillTable(int rows) throws SQLException;
 
-    /** Ends a connection to the schema, if there is one; one that updates {@code t} if that is asked for. */
+    /**
+     * Kills one connection to the schema, and returns whether there was one. If {@code working} is true, only a
+     * connection that is updating {@code t} qualifies.
+     */
     abstract boolean killConnection(boolean working) throws SQLException;
 
-    /** A statement that has a session wait next to nothing for a lock. */
+    /** Returns a statement that sets the session's lock timeout to a very short time. */
     abstract String shortLockTimeoutStatement();
 
-    /** How many transactions are open there. */
+    /** Counts the open transactions on the test database. */
     abstract long countOpenTransactions() throws SQLException;
 
     @BeforeAll
@@ -87,7 +90,7 @@ abstract class ChunkedJobContract {
         }
     }
 
-    /** One that remembers no permission. */
+    /** Returns a throttler with a new client, which has no cached permission from an earlier test. */
     Throttler throttler() {
         return Freno.at(freno.address()).withTimeout(Duration.ofMinutes(1)).throttler("archiver", "mysql/main1");
     }
@@ -147,7 +150,7 @@ abstract class ChunkedJobContract {
         assertEachRowWasChangedOnce(10_000);
     }
 
-    /** Whether there was such a connection; it may end by itself before it is killed. */
+    /** Returns whether a connection was killed. The connection may close by itself before the kill arrives. */
     private boolean tryToKillConnection(boolean working) {
         try {
             return killConnection(working);
@@ -167,7 +170,7 @@ abstract class ChunkedJobContract {
         assertEachRowWasChangedOnce(5000);
     }
 
-    /** Of a table that was just filled with so many rows. */
+    /** Runs an update on the freshly filled table {@code t}, and asserts that each of its rows is changed once. */
     void assertChangesEachRowOnce(int rows) throws Exception {
         Progress done = job().run(ONCE_MORE);
 
@@ -194,13 +197,13 @@ abstract class ChunkedJobContract {
                 task -> new Thread(task).start());
     }
 
-    /** Makes the table {@code t} with three times as many rows, and no gap between their keys. */
+    /** Creates the table {@code t} with three times the given number of rows, and with consecutive ids. */
     private void fillGaps(int rows) throws SQLException {
         fillTable(rows);
         execute("INSERT INTO chunked.t (id) SELECT id + 1 FROM chunked.t UNION ALL SELECT id + 2 FROM chunked.t");
     }
 
-    /** Most ends of chunks are guessed here, some of them in the gap. */
+    /** With dense keys, the job computes most chunk boundaries without a query, and some of them fall into the gap. */
     @Test
     void run_whenKeysHaveFewGaps_changesEachRowOnce() throws Exception {
         fillGaps(10_000);
@@ -215,7 +218,7 @@ abstract class ChunkedJobContract {
                 .isEqualTo("0 0");
     }
 
-    /** A job gave up after a minute in which another session kept a row. */
+    /** Regression: a job gave up after another session had held a row lock for a minute. */
     @Test
     void run_whileARowIsLocked_waitsForItHoweverOftenThatFails() throws Exception {
         fillTable(1000);
@@ -265,7 +268,7 @@ abstract class ChunkedJobContract {
                 .isNotEmpty();
     }
 
-    /** Has the database count the rows of {@code t}. */
+    /** Updates the optimizer statistics of the table {@code t}. */
     abstract void analyze() throws SQLException;
 
     @Test
@@ -284,7 +287,7 @@ abstract class ChunkedJobContract {
         assertThat(queryLong("SELECT COUNT(*) FROM chunked.t")).isEqualTo(1500);
     }
 
-    /** In a join with a table that has a column of the same name, the key was ambiguous, and could not be named. */
+    /** Regression: the key column was ambiguous in a join, and {@code {chunk}} could not take a table alias. */
     @Test
     void run_ofAJoin_takesTheAliasOfTheTable() throws Exception {
         fillTable(2_000);
@@ -297,7 +300,10 @@ abstract class ChunkedJobContract {
         assertThat(queryLong("SELECT COUNT(DISTINCT id) FROM chunked.old")).isEqualTo(2_000);
     }
 
-    /** On MySQL and MariaDB, a row that became old enough between the two statements was deleted without a copy. */
+    /**
+     * Regression: on MySQL and MariaDB, the clock advanced between the two statements of a move, so a row that had just
+     * become old enough was deleted without a copy.
+     */
     @Test
     void run_ofTwoStatements_givesThemTheSameTime() throws Exception {
         fillTable(500);
@@ -353,7 +359,7 @@ abstract class ChunkedJobContract {
         assertThat(queryLong("SELECT COUNT(*) FROM chunked.t")).isEqualTo(10);
     }
 
-    /** It changed the whole table in one transaction, as often as there are chunks. */
+    /** Regression: each chunk of such a statement changed the whole table in one transaction. */
     @Test
     void run_ofAStatementThatLeavesItsChunk_changesNothing() throws SQLException {
         fillTable(5000);
@@ -368,7 +374,7 @@ abstract class ChunkedJobContract {
         assertThat(queryLong("SELECT MAX(times) FROM chunked.t")).isZero();
     }
 
-    /** Names that need quotes are not known in bare SQL; they ended in a syntax error. */
+    /** Regression: a table name that needs quotes caused a syntax error. */
     void assertWorksOn(String name, String quoted) throws Exception {
         execute("CREATE TABLE " + quoted + " AS SELECT * FROM chunked.t");
         try {
@@ -402,7 +408,7 @@ abstract class ChunkedJobContract {
         assertThat(job().withName("x").run(ONCE_MORE).finished()).isTrue();
     }
 
-    /** The job deleted the last copy of a row after somebody had deleted the copy that was to stay. */
+    /** Regression: the job deleted the last copy of a row after another session had deleted the copy to be kept. */
     @Test
     void run_whenItCannotTellWhetherRowsStillMatch_keepsThemAndFails() throws Exception {
         fillTable(600);

@@ -24,8 +24,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What a real server answers about statements: which of them do the same in chunks as at once, and which conditions
- * each row can be judged by alone.
+ * Tests the planner against a real server: which statements have the same result in chunks as in one transaction, and
+ * which conditions can be evaluated for each row independently.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class StatementsContract {
@@ -79,7 +79,7 @@ abstract class StatementsContract {
         }
     }
 
-    /** What statements mean to a job along a table. */
+    /** Plans a job that runs the statements in chunks of the given table. */
     ChangePlan planOf(@Nullable String table, String... statements) throws SQLException {
         return planOf(new ChangeTask.Statements(table, List.of(statements)));
     }
@@ -132,7 +132,7 @@ abstract class StatementsContract {
         assertAccepted("orders", statement);
     }
 
-    /** Such a statement changed rows outside of its chunk, or all of them. */
+    /** Regression: these statements changed rows outside of their chunk, or even all rows. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -158,8 +158,8 @@ abstract class StatementsContract {
     }
 
     /**
-     * Results for a chunk were written as if they were those for the whole table: sums were those of the last chunk,
-     * and half of the duplicates stayed.
+     * Regression: aggregates were computed per chunk instead of for the whole table, so sums covered only the last
+     * chunk, and half of the duplicates stayed.
      */
     @ParameterizedTest
     @ValueSource(
@@ -177,7 +177,7 @@ abstract class StatementsContract {
         assertThatIllegalArgumentException().isThrownBy(() -> planOf("orders", statement));
     }
 
-    /** A chunk of 5,000 rows deleted 1,000, and the job went on behind all of them. */
+    /** Regression: with a LIMIT, a chunk of 5,000 rows deleted only 1,000, and the job skipped the other 4,000. */
     @Test
     void check_ofALimit_refuses() {
         assertRefused(
@@ -209,8 +209,8 @@ abstract class StatementsContract {
     }
 
     /**
-     * The job went along the keys of one table, skipped all rows of another one behind its last key, and reported that
-     * all was done.
+     * Regression: the job took its key ranges from one table and applied them to another. It skipped all rows beyond
+     * the first table's last key, and reported success.
      */
     @Test
     void check_whenTheChunkIsOfAnotherTable_namesIt() {
@@ -233,7 +233,7 @@ abstract class StatementsContract {
                 "DELETE FROM orders WHERE created < '2021-01-01' AND {chunk}");
     }
 
-    /** Rows were changed again after each move of their key: 21 times instead of once. */
+    /** Regression: an UPDATE that increased the key met the same rows in later chunks, and changed them 21 times. */
     @Test
     void check_ofAnUpdateOfTheKey_refuses() {
         assertRefused(
@@ -241,7 +241,7 @@ abstract class StatementsContract {
         assertAccepted("orders", "UPDATE orders SET total = id WHERE {chunk}");
     }
 
-    /** Users got 10 points for each order instead of once, since their orders were in several chunks. */
+    /** Regression: users whose orders were in several chunks got their 10 points several times instead of once. */
     void assertChangesEachRowOnce(String byOrder) {
         assertRefused("rows of users can be in several chunks of orders: use --table users", "orders", byOrder);
         assertAccepted(
@@ -253,7 +253,7 @@ abstract class StatementsContract {
                 "UPDATE users SET points = points + 10 WHERE id IN (SELECT customer FROM orders WHERE {chunk})");
     }
 
-    /** The key was ambiguous in a join, and could not be named. */
+    /** Regression: the key column was ambiguous in a join, and {@code {chunk}} could not take a table alias. */
     @Test
     void check_ofAnAmbiguousKey_asksForTheAlias() {
         String copy = "INSERT INTO archive (id) SELECT a.id FROM orders a JOIN orders b ON b.id = a.id WHERE ";
@@ -263,7 +263,7 @@ abstract class StatementsContract {
         assertAccepted("orders", copy + "a.{chunk}");
     }
 
-    /** Rows with random keys were copied several times. */
+    /** Regression: a copy into the same table copied its own new rows again if their random keys lay ahead. */
     @Test
     void check_ofACopyIntoTheSameTable_refuses() {
         assertRefused(
@@ -272,7 +272,7 @@ abstract class StatementsContract {
                 "INSERT INTO orders (id) SELECT id + 5 FROM orders WHERE {chunk}");
     }
 
-    /** A user with orders in several chunks was copied several times. */
+    /** Regression: a user with orders in several chunks was copied several times. */
     @Test
     void check_ofACopyThatAFilterLimits_refusesWhatRepeatsIt() {
         assertRefused(
@@ -295,7 +295,7 @@ abstract class StatementsContract {
                 "DELETE FROM orders WHERE paid AND {chunk}");
     }
 
-    /** Rows of the other table were left out if the join had none for them. */
+    /** Regression: with the chunked table on the nullable side of an outer join, unmatched rows were skipped. */
     @Test
     void check_ofAnOuterJoinOfTheTable_refuses() {
         String copy =
@@ -304,7 +304,7 @@ abstract class StatementsContract {
         assertAccepted("users", copy + "u.{chunk}");
     }
 
-    /** Rows at the ends of chunks were left out. */
+    /** Regression: with {@code {chunk}} on both sides of a join, pairs of rows from different chunks were skipped. */
     @Test
     void check_ofChunksOfTwoTables_refuses() {
         assertRefused(
@@ -313,7 +313,7 @@ abstract class StatementsContract {
                 "INSERT INTO archive SELECT a.* FROM orders a JOIN orders b ON b.total = a.total WHERE a.{chunk} AND b.{chunk}");
     }
 
-    /** Rows that the second statement selected by chance or by a later time were deleted without a copy. */
+    /** Regression: with a random or time-dependent condition, the DELETE removed rows that were not copied. */
     @Test
     void check_ofTwoStatementsThatSelectOtherRows_refuses() {
         for (String chance : volatileConditions()) {
@@ -334,10 +334,10 @@ abstract class StatementsContract {
                 "DELETE FROM orders WHERE created < CURRENT_DATE AND {chunk}");
     }
 
-    /** Conditions that may be another one in the next statement. */
+    /** Returns conditions whose result can differ between two statements of one transaction. */
     abstract List<String> volatileConditions();
 
-    /** Why the rows of a condition are noted first. */
+    /** Returns why a delete with this condition must collect the matching keys first; empty if it need not. */
     String keyListReason(String table, String condition) throws SQLException {
         return planOf(new ChangeTask.Delete(table, condition, null)).keyListReason();
     }
@@ -366,8 +366,8 @@ abstract class StatementsContract {
     }
 
     /**
-     * Each chunk changed what the next one saw: the whole table was deleted instead of its oldest rows, or half of the
-     * duplicates stayed.
+     * Regression: each chunk changed the data that the next chunk's condition read. The job deleted the whole table
+     * instead of its oldest rows, or left half of the duplicates.
      */
     @ParameterizedTest
     @CsvSource(
@@ -389,7 +389,7 @@ abstract class StatementsContract {
         assertThat(keyListReason(table, condition)).contains(reason);
     }
 
-    /** A statement deleted more rows than the same condition alone, since each chunk changed what the next one saw. */
+    /** Regression: a DELETE with a table alias got no key list, and deleted more rows than the plain statement. */
     @Test
     void reason_ofAStatementWithAnAlias_isThatOfItsCondition() throws SQLException {
         assertThat(planOf(null, "DELETE FROM orders o WHERE o.total < (SELECT AVG(total) FROM orders) AND o.{chunk}")
@@ -400,7 +400,7 @@ abstract class StatementsContract {
                 .isEmpty();
     }
 
-    /** Rows were judged by what the chunks before had left. */
+    /** Regression: a DELETE with a self-join evaluated its condition on the rows that earlier chunks had left. */
     void assertDeletesWhatAJoinFinds(String keepNewest) throws SQLException {
         execute("INSERT INTO logged VALUES (1, 7), (2, 7), (3, 8), (4, 7)");
         ChangePlan work = planOf(null, keepNewest);
@@ -419,7 +419,7 @@ abstract class StatementsContract {
         execute("DELETE FROM logged");
     }
 
-    /** New values were those that the chunks before had left. */
+    /** Regression: the SET clause computed its values from rows that earlier chunks had already updated. */
     @Test
     void work_whoseNewValuesDependOnTheOrder_isRefused() throws SQLException {
         for (String set : List.of(
@@ -442,7 +442,7 @@ abstract class StatementsContract {
                 .isEmpty();
     }
 
-    /** The statement ended in the comment, and {@code {chunk}} in a text was replaced. */
+    /** Regression: a trailing comment hid the rest of the statement, and {@code {chunk}} was replaced in strings. */
     @Test
     void condition_canBePutBetweenParentheses() throws SQLException {
         assertThat("(" + SqlTemplate.validateCondition(connection, "state = '{chunk}' -- old ones") + ")")
@@ -457,7 +457,7 @@ abstract class StatementsContract {
         return StatementCheck.changedTable(SqlTemplate.of(connection, statement));
     }
 
-    /** Comments and modifiers were treated as the name of the table, and a table in a list kept its comma. */
+    /** Regression: comments and modifiers were taken for the table name, and a name in a list kept its comma. */
     @Test
     void changedTable_isAsTheStatementNamesIt() throws SQLException {
         assertThat(changedTable("DELETE FROM orders WHERE {chunk}")).isEqualTo("orders");
@@ -470,7 +470,7 @@ abstract class StatementsContract {
                 .withMessageContaining("--table is missing");
     }
 
-    /** The cascade lowered the count that the condition read, and later rows were left. */
+    /** Regression: a cascade lowered the row count that the condition read, so later rows were not deleted. */
     @Test
     void check_ofSeveralDeletesThatReadWhatTheirCascadesDelete_refuses() {
         String first = "DELETE FROM totals WHERE customer IN (SELECT id FROM users WHERE {chunk})";

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs SQL as people paste it, and compares all tables with what the database leaves when it executes the same SQL. */
+/** Runs SQL scripts as users paste them, and compares all tables with the result of executing the SQL directly. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class ScriptContract {
     private static final List<String> TABLES = List.of("orders", "items", "old_orders", "totals");
@@ -89,7 +89,7 @@ abstract class ScriptContract {
         return contents.toString();
     }
 
-    /** The contents after plain statements, which are rolled back. */
+    /** Returns the contents of all tables after executing the statements directly, and then rolls back. */
     private String contentsAfter(String... statements) throws SQLException {
         String before = contents();
         connection.setAutoCommit(false);
@@ -173,7 +173,7 @@ abstract class ScriptContract {
         return refusal;
     }
 
-    /** The advice runs as it is printed, and has the result of the statements that the user meant. */
+    /** Asserts that the input is refused, and that the suggested rewrite has the result that the user intended. */
     void assertAdviceWorks(ChangeTask input, String cause, String meant) throws SQLException {
         SqlRefusedException refusal = refusalOf(input);
         assertThat(refusal).hasMessageContaining(cause);
@@ -236,7 +236,7 @@ abstract class ScriptContract {
                 "UPDATE items SET price = price + 1 WHERE id > 9");
     }
 
-    /** The names of their jobs follow from the input, so that jobs of earlier releases resume. */
+    /** A checkpoint's name is derived from the input, so a rewrite would keep jobs of older releases from resuming. */
     @Test
     void optionsAndStatementsWithChunk_reachTheEngineUnchanged() throws SQLException {
         for (ChangeTask input : List.of(
@@ -315,7 +315,7 @@ abstract class ScriptContract {
         assertThat(contents()).isNotEqualTo(expected);
         run(scriptTask(script));
         assertThat(contents()).isEqualTo(expected);
-        assertSameAsPlain(script); // once it has finished, the same script is new work
+        assertSameAsPlain(script); // After the script has finished, running it again starts a new job.
     }
 
     @Test
@@ -357,7 +357,7 @@ abstract class ScriptContract {
         }
     }
 
-    /** Creates 20,000 events, of which each refers to an order twice: by an index, and without one. */
+    /** Creates 20,000 events, each with two order ids: one in an indexed column, and one in an unindexed column. */
     void createEvents(String analyze) throws SQLException {
         executeSql(
                 "CREATE TABLE events (id INT PRIMARY KEY, indexed INT, unindexed INT)",

@@ -14,13 +14,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Detects MySQL and MariaDB failovers from GTID sets, because these databases have no timeline. Replication channels
  * alone are not enough: a new primary may keep its channel to the old one, and an old primary may come back writable.
  *
  * <p>A server can have replaced another one only if it receives nothing from a primary, shares a history with the other
- * server, and has written transactions that the other server lacks.
+ * server, and has transactions that the other server lacks. Usually these must have been written on the server itself.
  */
 record FailoverDetector(ClusterServers store) {
     /**
@@ -103,7 +104,8 @@ record FailoverDetector(ClusterServers store) {
         for (ObservedServer other : store.servers().values()) {
             if (other.hasUniqueServerId()
                     && !other.hasConnectedChannel()
-                    && other.writeHistory().lacksTransactions(localTransactions)
+                    && (other.writeHistory().lacksTransactions(localTransactions)
+                            || lacksInheritedTransactions(other, server))
                     && (hasChannelTo(server, other) || haveCommonHistory(other, server))) {
                 switch (classifyFailoverOrSplitBrain(server, other)) {
                     case REPLACED -> replaced.add(other.address());
@@ -121,6 +123,22 @@ record FailoverDetector(ClusterServers store) {
     }
 
     /**
+     * Returns whether a writable server without a source lacks any transaction of a second primary, wherever that
+     * transaction was written. After failovers from A to B and from B to C, only B's transactions show that A is out of
+     * date, until somebody writes to C.
+     */
+    private boolean lacksInheritedTransactions(ObservedServer server, ObservedServer primary) {
+        return isWritableWithoutSource(server)
+                && isWritableWithoutSource(primary)
+                && server.writeHistory().lacksTransactions(lastPositionOf(primary))
+                && !store.directReplicasOf(primary).isEmpty();
+    }
+
+    private static boolean isWritableWithoutSource(ObservedServer server) {
+        return server.acceptsWrites() && server.replicationChannels().isEmpty();
+    }
+
+    /**
      * Returns whether a server's own transactions may have been written while it was a primary, rather than all being
      * errant transactions on a replica.
      */
@@ -133,7 +151,7 @@ record FailoverDetector(ClusterServers store) {
 
     /**
      * Decides whether a server has replaced another server as the primary, competes with it in a split brain, or
-     * neither. The other server lacks transactions that originated on the first one.
+     * neither. The other server lacks transactions of the first one.
      */
     private Relation classifyFailoverOrSplitBrain(ObservedServer server, ObservedServer other) {
         boolean hasAllOfOther = server.writeHistory().containsTransactions(lastPositionOf(other));
@@ -182,7 +200,9 @@ record FailoverDetector(ClusterServers store) {
                     isListedOrHasReplicas(server) ? wroteAsPrimary || wroteRecently(server, other) : wroteLast;
             return hasAllOfOther || mayBePrimary ? Relation.RIVAL : Relation.NONE;
         }
-        return !hasAllOfOther && areBothWriting(server, other) ? Relation.RIVAL : relationByRecency;
+        return !hasAllOfOther && (areBothWriting(server, other) || areBothIdlePrimaries(server, other))
+                ? Relation.RIVAL
+                : relationByRecency;
     }
 
     /**
@@ -217,6 +237,17 @@ record FailoverDetector(ClusterServers store) {
                 && !other.writeHistory().wroteAfterFailureOf(one.writeHistory())
                 && isListedOrHasReplicas(one)
                 && isListedOrHasReplicas(other);
+    }
+
+    /**
+     * Returns whether two servers each have replicas and no source, and freno has seen no write on either, as just after
+     * its start. Nothing then shows which of the two was promoted last.
+     */
+    private boolean areBothIdlePrimaries(ObservedServer one, ObservedServer other) {
+        return Stream.of(one, other)
+                .allMatch(server -> isWritableWithoutSource(server)
+                        && server.writeHistory().lastWriteNanos() == ReplicationChannelHistory.NEVER
+                        && !store.directReplicasOf(server).isEmpty());
     }
 
     /** Returns whether a server wrote last, or less than three seconds before the last write of the other server. */

@@ -1,5 +1,6 @@
 package dev.freno.server.stores.topology;
 
+import dev.freno.core.position.ReplicationPosition;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.stores.topology.FailoverDetector.PromotionEvidence;
 import java.util.HashMap;
@@ -86,7 +87,11 @@ final class PrimaryConflictFinder {
     }
 
     private PrimaryConflict splitBrainConflict(ObservedServer claimant, ObservedServer other) {
-        String evidence = other.address() + " accepts writes, but lacks transactions that were written on "
+        ReplicationPosition position = claimant.writeHistory().position();
+        boolean lacksLocalWrites = position != null
+                && other.writeHistory().lacksTransactions(position.transactionsWrittenBy(claimant.serverId()));
+        String evidence = other.address() + " accepts writes, but lacks transactions that were "
+                + (lacksLocalWrites ? "written on " : "replicated to ")
                 + claimant.address()
                 + (store.isDownstreamOf(claimant, other) && !claimant.hasConnectedChannel()
                         ? ", whose replication has stopped"

@@ -1,0 +1,92 @@
+package dev.freno.server.stores;
+
+import static dev.freno.server.stores.topology.ReplicationSituation.SPLIT_BRAIN;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.freno.server.stores.ScriptedCluster.Flavor;
+import dev.freno.server.stores.ScriptedCluster.ScriptedDatabase;
+import dev.freno.server.stores.ScriptedCluster.Variant;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Overlapping incidents after which either of two servers may be the primary, so that freno must refuse checks until an
+ * operator chooses one. At first, {@code primary} feeds the read-only replicas {@code first} and {@code second}. The
+ * servers are idle, because a steady stream of writes would show which one is the primary.
+ */
+@ParameterizedClass
+@MethodSource("variants")
+class AmbiguousPrimaryTest {
+    private final Variant variant;
+    private final ScriptedCluster cluster;
+    private final ScriptedDatabase primary;
+    private final ScriptedDatabase first;
+    private final ScriptedDatabase second;
+
+    AmbiguousPrimaryTest(Variant variant) {
+        this.variant = variant;
+        cluster = new ScriptedCluster(variant);
+        primary = cluster.addServer().becomeWritablePrimary().write();
+        first = cluster.addServer().changeSource(primary);
+        second = cluster.addServer().changeSource(primary);
+    }
+
+    static List<Variant> variants() {
+        return SituationsTest.variants().stream()
+                .filter(variant -> !variant.isBusy())
+                .toList();
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    /** The newest primary had no transactions of its own, so the two primaries passed for two separate clusters. */
+    @Test
+    void twoFailovers_whenTheFirstPrimaryReturnsWritableWithAReplica_refusesUntilBothAreSkipped() {
+        ScriptedDatabase third = cluster.addServer().changeSource(primary);
+        ScriptedDatabase stranded = cluster.addServer().changeSource(primary);
+        cluster.startWatching(primary, second, third, stranded);
+        primary.shutDown();
+        first.resetReplicaAll().becomeWritablePrimary().write();
+        second.changeSource(first);
+        third.changeSource(first);
+        cluster.advanceMillis(2_500);
+        first.shutDown();
+        second.resetReplicaAll().becomeWritablePrimary();
+        third.changeSource(second);
+        cluster.advanceMillis(2_500);
+        primary.start();
+        cluster.interruptFreno();
+        cluster.expectStillRefused();
+        // Without a restart, freno still remembers the writes on the second primary.
+        cluster.expectTwoPossiblePrimaries(SPLIT_BRAIN, primary, cluster.isRestarted() ? second : first);
+        cluster.skipHost(primary);
+        cluster.expectRefused();
+        cluster.skipHost(stranded);
+        cluster.expectAllowed();
+    }
+
+    /** After a restart of freno, neither server had the most recent write, so they passed for two separate clusters. */
+    @Test
+    void failoverWithALostTransaction_whenTheOldPrimaryReturnsWritableWithAReplica_refuses() {
+        assumeTrue(variant.flavor() == Flavor.MYSQL, "MariaDB's GTIDs do not show that diverged servers are related");
+        ScriptedDatabase stranded = cluster.addServer().changeSource(primary);
+        cluster.startWatching(primary, first, second, stranded);
+        primary.write().shutDown();
+        cluster.advanceMillis(1_500);
+        first.resetReplicaAll().becomeWritablePrimary().write();
+        second.changeSource(first);
+        cluster.advanceMillis(2_500);
+        primary.start();
+        cluster.interruptFreno();
+        cluster.expectStillRefused();
+        cluster.skipHost(primary);
+        cluster.skipHost(stranded);
+        cluster.expectAllowed();
+    }
+}

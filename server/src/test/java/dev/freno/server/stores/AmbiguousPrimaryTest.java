@@ -1,6 +1,8 @@
 package dev.freno.server.stores;
 
+import static dev.freno.server.stores.topology.ReplicationSituation.CHANNEL_NOT_RESET;
 import static dev.freno.server.stores.topology.ReplicationSituation.SPLIT_BRAIN;
+import static dev.freno.server.stores.topology.ReplicationSituation.UNCONFIRMED_PROMOTION;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.freno.server.stores.ScriptedCluster.Flavor;
@@ -88,5 +90,52 @@ class AmbiguousPrimaryTest {
         cluster.skipHost(primary);
         cluster.skipHost(stranded);
         cluster.expectAllowed();
+    }
+
+    /** Pointing a replica at the relay passed for a promotion, and the primary's last transaction counted as lost. */
+    @Test
+    void unfinishedSwitchover_whenAReplicaIsPointedAtAWritableRelay_refusesUntilThePrimaryIsSkipped() {
+        ScriptedDatabase third = cluster.addServer().changeSource(primary);
+        cluster.startWatching(first, second, third);
+        List.of(first, second, third).forEach(replica -> replica.stallApplier(true));
+        primary.write().setReadOnly(true);
+        cluster.advanceMillis(1_500);
+        primary.shutDown();
+        cluster.advanceMillis(1_500);
+        second.changeSource(first.setReadOnly(false).startHeartbeat()).stallApplier(false);
+        cluster.expectStillRefused();
+        cluster.expectTwoPossiblePrimaries(UNCONFIRMED_PROMOTION, primary, first);
+        third.changeSource(first).stallApplier(false);
+        cluster.expectStillRefused();
+        cluster.skipHost(primary);
+        cluster.expectAllowed();
+    }
+
+    @Test
+    void finishedSwitchover_whenTheOldPrimaryGetsAnErrantTransaction_allows() {
+        cluster.startWatching(first, second);
+        primary.write().setReadOnly(true);
+        cluster.advanceMillis(1_500);
+        first.stopReplica().becomeWritablePrimary();
+        second.changeSource(first);
+        cluster.expectAllowed(CHANNEL_NOT_RESET);
+        primary.write();
+        cluster.expectAllowed(CHANNEL_NOT_RESET);
+    }
+
+    @Test
+    void finishedFailover_whenTheOldPrimaryReturnsReadOnlyWithALostTransaction_allows() {
+        cluster.startWatching(first, second);
+        first.stopReplica();
+        second.stopReplica();
+        primary.write();
+        cluster.advanceMillis(1_500);
+        primary.shutDown();
+        cluster.advanceMillis(1_500);
+        first.becomeWritablePrimary();
+        second.changeSource(first);
+        cluster.expectAllowed(CHANNEL_NOT_RESET);
+        primary.setReadOnly(true).start();
+        cluster.expectAllowed(CHANNEL_NOT_RESET);
     }
 }

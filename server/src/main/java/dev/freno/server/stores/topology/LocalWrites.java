@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param transactions the GTIDs with the server's own id; null before the first probe
  * @param errant the part of these GTIDs that the server had while it replicated from a writable primary; null for none
+ * @param beforeReadOnly the part of these GTIDs that the server had when freno saw {@code read_only} being switched on,
+ *     as at the start of a switchover; null if freno has not seen that, or the server has since become writable or a
+ *     replica
  * @param lastWriteNanos when freno last saw a write that is not known to be errant
  * @param kind the server's role during the writes that freno saw
  * @param needsReadOnlyCheck whether the replication status showed a write, and a position probe has yet to read
@@ -19,12 +22,13 @@ import org.jspecify.annotations.Nullable;
 public record LocalWrites(
         @Nullable ReplicationPosition transactions,
         @Nullable ReplicationPosition errant,
+        @Nullable ReplicationPosition beforeReadOnly,
         long lastWriteNanos,
         WriteRole kind,
         boolean needsReadOnlyCheck,
         boolean wroteAsReplica) {
     static final LocalWrites NONE =
-            new LocalWrites(null, null, ReplicationChannelHistory.NEVER, WriteRole.NOT_SEEN, false, false);
+            new LocalWrites(null, null, null, ReplicationChannelHistory.NEVER, WriteRole.NOT_SEEN, false, false);
 
     /** The role that a server had when transactions were written on it. */
     public enum WriteRole {
@@ -70,12 +74,17 @@ public record LocalWrites(
      */
     LocalWrites recordProbe(
             ReplicationPosition latest, ProbeContext probe, boolean isFirstOnConnection, long probedNanos) {
+        return recordWrites(latest, probe, isFirstOnConnection, probedNanos).recordReadOnly(probe, isFirstOnConnection);
+    }
+
+    private LocalWrites recordWrites(
+            ReplicationPosition latest, ProbeContext probe, boolean isFirstOnConnection, long probedNanos) {
         boolean isComparable = transactions != null && transactions.getClass() == latest.getClass();
         boolean hasNewWrites = transactions != null && isComparable && !transactions.contains(latest);
         ReplicationPosition all = isComparable && !hasNewWrites ? transactions : latest;
         if (probe.isReplicating()) {
             WriteRole asReplica = hasNewWrites || kind == WriteRole.ERRANT ? WriteRole.ERRANT : WriteRole.NOT_SEEN;
-            return new LocalWrites(all, all, lastWriteNanos, asReplica, false, wroteAsReplica || hasNewWrites);
+            return new LocalWrites(all, all, null, lastWriteNanos, asReplica, false, wroteAsReplica || hasNewWrites);
         }
         if (!hasNewWrites && !(needsReadOnlyCheck && probe.isReadOnly() != null)) {
             return copyWith(all, lastWriteNanos, kind, needsReadOnlyCheck);
@@ -101,9 +110,25 @@ public record LocalWrites(
                 : copyWith(all, lastWriteNanos, WriteRole.ERRANT, false);
     }
 
+    private LocalWrites recordReadOnly(ProbeContext probe, boolean isFirstOnConnection) {
+        if (probe.isReadOnly() == null || probe.isReplicating()) {
+            return this;
+        }
+        if (!probe.isReadOnly()) {
+            return new LocalWrites(
+                    transactions, errant, null, lastWriteNanos, kind, needsReadOnlyCheck, wroteAsReplica);
+        }
+        // A primary that comes back read-only after an outage has not begun a switchover.
+        boolean wasSwitchedOn = Boolean.FALSE.equals(probe.wasReadOnly()) && !isFirstOnConnection;
+        return wasSwitchedOn
+                ? new LocalWrites(
+                        transactions, errant, transactions, lastWriteNanos, kind, needsReadOnlyCheck, wroteAsReplica)
+                : this;
+    }
+
     private LocalWrites copyWith(
             @Nullable ReplicationPosition all, long writeNanos, WriteRole latestKind, boolean isUnchecked) {
-        return new LocalWrites(all, errant, writeNanos, latestKind, isUnchecked, wroteAsReplica);
+        return new LocalWrites(all, errant, beforeReadOnly, writeNanos, latestKind, isUnchecked, wroteAsReplica);
     }
 
     /**
@@ -121,7 +146,7 @@ public record LocalWrites(
      * Returns this record without the server's old GTIDs, because the binary log was reset and GTIDs start at 1 again.
      */
     LocalWrites recordBinlogReset() {
-        return new LocalWrites(null, null, lastWriteNanos, kind, false, wroteAsReplica);
+        return new LocalWrites(null, null, null, lastWriteNanos, kind, false, wroteAsReplica);
     }
 
     /**

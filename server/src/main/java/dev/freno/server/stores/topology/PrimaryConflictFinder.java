@@ -38,7 +38,10 @@ final class PrimaryConflictFinder {
         new TreeMap<>(claims).forEach(finder::addCompetingWriters);
         if (store.configuredPrimary() == null) {
             for (ObservedServer server : new TreeMap<>(store.servers()).values()) {
-                finder.addUnconfirmedPromotion(server, writableRelays.contains(server.address()));
+                finder.addUnconfirmedPromotion(
+                        server,
+                        claims.getOrDefault(server.address(), PromotionEvidence.NONE),
+                        writableRelays.contains(server.address()));
             }
         }
         return Map.copyOf(finder.conflicts);
@@ -103,11 +106,12 @@ final class PrimaryConflictFinder {
      * Records a conflict for a server that acts as a primary but still has a replication channel to a source that is
      * down or read-only, if nothing proves that the server was promoted.
      */
-    private void addUnconfirmedPromotion(ObservedServer server, boolean isWritableRelay) {
+    private void addUnconfirmedPromotion(ObservedServer server, PromotionEvidence claim, boolean isWritableRelay) {
         if (!server.isMySqlWithoutGaleraOrGroup()
                 || !server.acceptsWrites()
                 || server.replicationChannels().isEmpty()
-                || roles.isPrimaryWithoutLag(server.address())
+                || (roles.isPrimaryWithoutLag(server.address())
+                        && (claim.hasAbandonedChannels() || !isBehindDemotedSource(server)))
                 || store.isSkipped(server)
                 || !new UnusedChannelDetector(store).hasNoActiveSource(server)) {
             return;
@@ -125,6 +129,18 @@ final class PrimaryConflictFinder {
                     new PrimaryConflict(
                             ReplicationSituation.UNCONFIRMED_PROMOTION, server.address(), source, evidence));
         }
+    }
+
+    /**
+     * Returns whether a server lacks the last transactions of a replication source that was made read-only. Such a server
+     * can have the role of a primary merely because it writes a heartbeat that a stopped replica lacks.
+     */
+    private boolean isBehindDemotedSource(ObservedServer server) {
+        return server.replicationChannels().stream()
+                .map(channel -> store.findByAddress(channel.address()))
+                .anyMatch(source -> source != null
+                        && !store.isSkipped(source)
+                        && server.writeHistory().lacksWritesBeforeDemotionOf(source.writeHistory()));
     }
 
     private void addConflictForSubtree(ObservedServer top, PrimaryConflict conflict) {

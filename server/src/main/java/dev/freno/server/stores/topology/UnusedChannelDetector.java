@@ -125,7 +125,8 @@ record UnusedChannelDetector(ClusterServers store) {
     /**
      * Returns whether freno has observed a step of a switchover: an operator reset the server's replication channel, or
      * pointed a replica at the server. The step counts only if it came after the channel had stopped and after the last
-     * write on the channel's source.
+     * write on the channel's source. A repointed replica proves nothing while the server has yet to catch up with a
+     * source that was made read-only, because the server may be a relay.
      */
     private static boolean wasSwitchoverObserved(
             SourceChannel channel, ObservedServer server, ObservedServer source, List<ObservedServer> replicas) {
@@ -135,8 +136,9 @@ record UnusedChannelDetector(ClusterServers store) {
                 ? Math.max(ReplicationChannelHistory.NEVER, sourceActiveNanos - STATUS_DELAY_NANOS)
                 : sourceActiveNanos;
         return (!channel.wasStarted() && server.channelHistory().changedNanos() > earliestNanos)
-                || replicas.stream()
-                        .anyMatch(replica -> replica.channelHistory().repointedNanos() > earliestNanos);
+                || (!server.writeHistory().lacksWritesBeforeDemotionOf(source.writeHistory())
+                        && replicas.stream()
+                                .anyMatch(replica -> replica.channelHistory().repointedNanos() > earliestNanos));
     }
 
     /**

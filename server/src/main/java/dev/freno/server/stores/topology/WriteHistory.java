@@ -141,6 +141,15 @@ public record WriteHistory(
                 && !containsTransactions(transactions);
     }
 
+    /**
+     * Returns whether freno saw another server being made read-only, and this server lacks transactions that had been
+     * written there by then. A switchover to this server would have waited for these transactions.
+     */
+    boolean lacksWritesBeforeDemotionOf(WriteHistory demoted) {
+        ReplicationPosition written = demoted.localWrites.beforeReadOnly();
+        return written != null && lacksTransactions(written);
+    }
+
     boolean becameUnreachableAfter(long nanos) {
         return unreachableNanos != NEVER_LOST && unreachableNanos > nanos;
     }

@@ -138,4 +138,26 @@ class AmbiguousPrimaryTest {
         primary.setReadOnly(true).start();
         cluster.expectAllowed(CHANNEL_NOT_RESET);
     }
+
+    /** One stray write made the old primary the only primary, although it lacked the writes of the new one. */
+    @Test
+    void splitBrain_whenTheNewPrimaryIsMadeReadOnlyAndTheOldOneWrites_refusesUntilOneIsSkipped() {
+        ScriptedDatabase third = cluster.addServer().changeSource(primary);
+        cluster.startWatching(primary, first, second, third);
+        primary.shutDown();
+        cluster.advanceMillis(1_500);
+        first.stopReplica().becomeWritablePrimary().write();
+        second.changeSource(first);
+        cluster.advanceMillis(1_500);
+        primary.start();
+        cluster.advanceMillis(2_500);
+        first.setReadOnly(true);
+        cluster.advanceMillis(1_500);
+        primary.write();
+        cluster.expectStillRefused();
+        cluster.expectTwoPossiblePrimaries(SPLIT_BRAIN, primary, first);
+        cluster.skipHost(first);
+        cluster.skipHost(second);
+        cluster.expectAllowed();
+    }
 }

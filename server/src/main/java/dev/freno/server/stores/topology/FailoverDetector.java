@@ -172,8 +172,11 @@ record FailoverDetector(ClusterServers store) {
             return Relation.NONE;
         }
         if (!server.isConnected() || server.isKnownReadOnly()) {
-            return wasPromotedAfter(other, server)
-                    ? Relation.NONE
+            if (wasPromotedAfter(other, server)) {
+                return Relation.NONE;
+            }
+            return relationByRecency == Relation.NONE && isSwitchoverUnfinished(server, other)
+                    ? Relation.RIVAL
                     : splitBrainIfBehindSource(server, other, hasAllOfOther, relationByRecency);
         }
         if (store.isConfiguredPrimary(server)) {
@@ -203,6 +206,21 @@ record FailoverDetector(ClusterServers store) {
         return !hasAllOfOther && (areBothWriting(server, other) || areBothIdlePrimaries(server, other))
                 ? Relation.RIVAL
                 : relationByRecency;
+    }
+
+    /**
+     * Returns whether a server was made read-only and has not been given a new source, while the writable server lacks
+     * its last transactions. A write on the writable server does not prove a switchover then: it may be a stray write on
+     * an old primary. If the writable server replicates from the read-only one, {@link PrimaryConflictFinder} reports an
+     * unconfirmed promotion instead.
+     */
+    private boolean isSwitchoverUnfinished(ObservedServer demoted, ObservedServer writable) {
+        return demoted.isConnected()
+                && writable.writeHistory().lacksWritesBeforeDemotionOf(demoted.writeHistory())
+                && demoted.channelHistory().repointedNanos()
+                        <= demoted.writeHistory().lastWriteNanos()
+                && !store.isDownstreamOf(writable, demoted)
+                && isListedOrHasReplicas(demoted);
     }
 
     /**

@@ -160,4 +160,35 @@ class AmbiguousPrimaryTest {
         cluster.skipHost(second);
         cluster.expectAllowed();
     }
+
+    /** The promoted server passed for a stopped replica, because all of its own transactions had been errant. */
+    @Test
+    void promotionOfAReplicaWithAnErrantTransaction_whenTheOldPrimaryReturnsWritable_refusesUntilItReplicates() {
+        cluster.startWatching(primary, first);
+        first.write();
+        cluster.advanceMillis(2_500);
+        primary.switchOffMachine();
+        cluster.advanceMillis(1_500);
+        first.stopReplica().becomeWritablePrimary();
+        cluster.advanceMillis(2_500);
+        primary.start();
+        cluster.interruptFreno();
+        cluster.expectStillRefused();
+        cluster.expectTwoPossiblePrimaries(SPLIT_BRAIN, primary, first);
+        first.startReplica();
+        cluster.expectAllowed();
+    }
+
+    @Test
+    void restartOfThePrimary_whileAReadOnlyReplicaWithAnErrantTransactionIsStopped_allows() {
+        cluster.startWatching(primary, first);
+        first.write();
+        cluster.advanceMillis(2_500);
+        first.stopReplica();
+        primary.shutDown();
+        cluster.advanceMillis(2_500);
+        primary.start();
+        cluster.interruptFreno();
+        cluster.expectAllowed();
+    }
 }

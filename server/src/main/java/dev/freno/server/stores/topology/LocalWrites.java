@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * with {@code read_only} on. So what matters is the server's role at the time of the write.
  *
  * @param transactions the GTIDs with the server's own id; null before the first probe
- * @param errant the part of these GTIDs that the server had while it replicated from a writable primary; null for none
+ * @param errant the part of these GTIDs that the server had while it replicated from a writable primary; null for
+ *     none, or if the server may have been promoted since
  * @param beforeReadOnly the part of these GTIDs that the server had when freno saw {@code read_only} being switched on,
  *     as at the start of a switchover; null if freno has not seen that, or the server has since become writable or a
  *     replica
@@ -115,8 +116,11 @@ public record LocalWrites(
             return this;
         }
         if (!probe.isReadOnly()) {
+            // A server that accepts writes while its primary does not may have been promoted. Its errant transactions
+            // are then transactions of the primary, which all other servers need.
+            ReplicationPosition stillErrant = probe.hasWritablePrimary() ? errant : null;
             return new LocalWrites(
-                    transactions, errant, null, lastWriteNanos, kind, needsReadOnlyCheck, wroteAsReplica);
+                    transactions, stillErrant, null, lastWriteNanos, kind, needsReadOnlyCheck, wroteAsReplica);
         }
         // A primary that comes back read-only after an outage has not begun a switchover.
         boolean wasSwitchedOn = Boolean.FALSE.equals(probe.wasReadOnly()) && !isFirstOnConnection;

@@ -133,6 +133,12 @@ public interface ObservedServer {
         return refusesConnections() && clusterView() != null;
     }
 
+    /** Returns whether the server has transactions that were written on it, errant or not. */
+    default boolean hasLocalWrites() {
+        ReplicationPosition position = writeHistory().position();
+        return position != null && position.hasTransactionsOf(serverId());
+    }
+
     /** Returns whether the server has transactions that were written on it, and that are not known to be errant. */
     default boolean hasNonErrantLocalWrites() {
         ReplicationPosition position = writeHistory().position();

@@ -387,7 +387,7 @@ public final class Topology {
                     || writes.mayHaveWrittenAsPrimary()
                     || extraServers.contains(server.address())
                     || (isRelay && hasSeenLocalWrites(server))
-                    || (!server.hasConnectedChannel() && (isRelay || server.hasNonErrantLocalWrites()))) {
+                    || (!server.hasConnectedChannel() && (isRelay || server.hasLocalWrites()))) {
                 probed.add(server.address());
             }
         }

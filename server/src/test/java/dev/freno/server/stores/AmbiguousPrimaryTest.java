@@ -191,4 +191,23 @@ class AmbiguousPrimaryTest {
         cluster.interruptFreno();
         cluster.expectAllowed();
     }
+
+    /** Moving a second replica below the relay passed for a promotion, although the relay was behind. */
+    @Test
+    void crashOfThePrimary_whenAReplicaIsPointedAtALaggingHeartbeatRelay_refusesUntilThePrimaryIsSkipped() {
+        ScriptedDatabase third = cluster.addServer().changeSource(primary);
+        second.changeSource(first.setReadOnly(false).startHeartbeat());
+        cluster.startWatching(first, second, third);
+        first.stallApplier(true);
+        third.stallApplier(true);
+        primary.write();
+        cluster.advanceMillis(1_500);
+        primary.shutDown();
+        cluster.advanceMillis(1_500);
+        third.changeSource(first).stallApplier(false);
+        cluster.expectStillRefused();
+        cluster.expectTwoPossiblePrimaries(UNCONFIRMED_PROMOTION, primary, first);
+        cluster.skipHost(primary);
+        cluster.expectAllowed();
+    }
 }

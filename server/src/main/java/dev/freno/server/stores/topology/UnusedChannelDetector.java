@@ -125,8 +125,7 @@ record UnusedChannelDetector(ClusterServers store) {
     /**
      * Returns whether freno has observed a step of a switchover: an operator reset the server's replication channel, or
      * pointed a replica at the server. The step counts only if it came after the channel had stopped and after the last
-     * write on the channel's source. A repointed replica proves nothing while the server has yet to catch up with a
-     * source that was made read-only, because the server may be a relay.
+     * write on the channel's source.
      */
     private static boolean wasSwitchoverObserved(
             SourceChannel channel, ObservedServer server, ObservedServer source, List<ObservedServer> replicas) {
@@ -136,9 +135,26 @@ record UnusedChannelDetector(ClusterServers store) {
                 ? Math.max(ReplicationChannelHistory.NEVER, sourceActiveNanos - STATUS_DELAY_NANOS)
                 : sourceActiveNanos;
         return (!channel.wasStarted() && server.channelHistory().changedNanos() > earliestNanos)
-                || (!server.writeHistory().lacksWritesBeforeDemotionOf(source.writeHistory())
+                || (!mayBeLaggingRelay(server, source)
                         && replicas.stream()
                                 .anyMatch(replica -> replica.channelHistory().repointedNanos() > earliestNanos));
+    }
+
+    /**
+     * Returns whether a server may be a relay that is behind its source, so that pointing a replica at the server does not
+     * show a promotion. A switchover would have waited for the transactions of a read-only source. After a crash,
+     * transactions can be lost, so the server is suspected only if it was already written to as a replica.
+     */
+    private static boolean mayBeLaggingRelay(ObservedServer server, ObservedServer source) {
+        return source.isKnownReadOnly()
+                ? server.writeHistory().lacksWritesBeforeDemotionOf(source.writeHistory())
+                : server.writeHistory().localWrites().wroteAsReplica() && lacksLocalWritesOf(server, source);
+    }
+
+    private static boolean lacksLocalWritesOf(ObservedServer server, ObservedServer source) {
+        ReplicationPosition position = source.writeHistory().position();
+        return position != null
+                && server.writeHistory().lacksTransactions(position.transactionsWrittenBy(source.serverId()));
     }
 
     /**
@@ -149,9 +165,7 @@ record UnusedChannelDetector(ClusterServers store) {
         if (source.replicationStatus() == null) {
             return false;
         }
-        ReplicationPosition position = source.writeHistory().position();
-        boolean hasUnreplicatedWrites = position != null
-                && server.writeHistory().lacksTransactions(position.transactionsWrittenBy(source.serverId()));
+        boolean hasUnreplicatedWrites = lacksLocalWritesOf(server, source);
         if (source.isKnownReadOnly()) {
             return hasUnreplicatedWrites && source.writeHistory().localWrites().mayHaveWrittenAsPrimary();
         }

@@ -418,6 +418,21 @@ class SituationsTest {
         cluster.expectAllowed(ERRANT_TRANSACTION);
     }
 
+    /** Each outage of the passive server counted as a write on the idle primary, until freno reported a binlog reset. */
+    @Test
+    void errantTransaction_whileThePassivePrimaryComesAndGoes_isNoBinlogReset() {
+        primary.changeSource(first.write());
+        second.write();
+        cluster.startWatching(second);
+        cluster.interruptFreno();
+        for (int outage = 0; outage < 2; outage++) {
+            first.shutDown();
+            cluster.expectAllowed();
+            first.start();
+            cluster.expectAllowed();
+        }
+    }
+
     /** A nightly backup stops the replication and flushes tables. */
     @Test
     void errantTransaction_onAStoppedReplica_doesNotPromoteIt() {

@@ -20,6 +20,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,11 +58,11 @@ public final class ReplicaLagCalculator {
      *
      * @param applied the replica's position when the observation began
      * @param sinceNanos when the replica had that position
-     * @param written the primary's latest position, without transactions that it replicated from other primaries
+     * @param primaryPosition the primary's latest position
      * @param primaryAdvances how often the primary's position has advanced since
      */
     private record BinlogResetCheck(
-            ReplicationPosition applied, long sinceNanos, ReplicationPosition written, int primaryAdvances) {
+            ReplicationPosition applied, long sinceNanos, ReplicationPosition primaryPosition, int primaryAdvances) {
         /**
          * How often the primary's position may advance while the replica is already ahead of it, before a binlog reset
          * is suspected. A semi-synchronous replica can have a transaction before its primary reports that transaction.
@@ -70,19 +71,23 @@ public final class ReplicaLagCalculator {
 
         private static final long TOLERANCE_NANOS = Duration.ofSeconds(1).toNanos();
 
+        /**
+         * @param selectWritten removes the transactions that the primary replicated from other primaries. It is applied
+         *     to the previous position, too, so that a change in the number of primaries does not count as an advance
+         */
         static BinlogResetCheck update(
                 @Nullable BinlogResetCheck before,
                 ReplicationPosition applied,
-                ReplicationPosition written,
+                ReplicationPosition primaryPosition,
+                UnaryOperator<ReplicationPosition> selectWritten,
                 long nowNanos) {
+            ReplicationPosition written = selectWritten.apply(primaryPosition);
             if (before == null || !before.applied.contains(written) || !applied.contains(before.applied)) {
-                return new BinlogResetCheck(applied, nowNanos, written, 0);
+                return new BinlogResetCheck(applied, nowNanos, primaryPosition, 0);
             }
+            boolean hasAdvanced = applied.needsChangesBetween(selectWritten.apply(before.primaryPosition), written);
             return new BinlogResetCheck(
-                    before.applied,
-                    before.sinceNanos,
-                    written,
-                    before.primaryAdvances + (applied.needsChangesBetween(before.written, written) ? 1 : 0));
+                    before.applied, before.sinceNanos, primaryPosition, before.primaryAdvances + (hasAdvanced ? 1 : 0));
         }
 
         boolean showsBinlogReset(PositionHistory primary) {
@@ -235,13 +240,16 @@ public final class ReplicaLagCalculator {
         ReplicationRoles roles = replica.roles();
         // If the store has one primary, use that primary's whole GTID set and not only the GTIDs with its server_uuid:
         // Group Replication writes under the group's UUID.
-        ReplicationPosition written = Set.copyOf(roles.primaries().values()).size() == 1
-                ? clock.newestPosition()
-                : clock.newestPosition().transactionsWrittenBy(roles.primaries().getOrDefault(primary, ""));
+        UnaryOperator<ReplicationPosition> selectWritten =
+                Set.copyOf(roles.primaries().values()).size() == 1
+                        ? UnaryOperator.identity()
+                        : position ->
+                                position.transactionsWrittenBy(roles.primaries().getOrDefault(primary, ""));
         return resetChecks
                 .compute(
                         List.of(replica.server(), primary),
-                        (pair, before) -> BinlogResetCheck.update(before, applied, written, nowNanos))
+                        (pair, before) -> BinlogResetCheck.update(
+                                before, applied, clock.newestPosition(), selectWritten, nowNanos))
                 .showsBinlogReset(clock);
     }
 

@@ -29,7 +29,7 @@ public interface ExtraCommand extends Callable<Integer> {
     }
 
     /** The placeholder for {@code freno demo} or {@code freno bench} if the demo package is not installed. */
-    @Command(description = "Is installed apart; call it to see how.")
+    @Command(description = "Not installed; run it to see how to add it.")
     final class NotInstalledCommand implements ExtraCommand {
         @Spec
         private CommandSpec spec;

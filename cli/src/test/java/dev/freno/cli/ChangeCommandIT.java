@@ -119,7 +119,7 @@ class ChangeCommandIT {
             assertThat(job.awaitExit()).isEqualTo(1);
             assertThat(job.err())
                     .contains(
-                            "2 replicas, and 'job' may not ask which: GRANT ",
+                            "2 replicas, and 'job' lacks the privilege to list replicas: GRANT ",
                             "Nothing was changed",
                             "--ignore-replicas");
         }

@@ -91,8 +91,8 @@ class DocumentedOutputTest {
                 DocumentedOutputTest::whatIf),
         CONFIG_CHECK(
                 "migrating.md",
-                "note: freno-new.conf.json: DefaultThrottleTTLMinutes: throttles without a time end after an hour; in the"
-                        + " original they stay, as here with 0",
+                "note: freno-new.conf.json: DefaultThrottleTTLMinutes: throttles without a TTL"
+                        + " expire after an hour; in the original they never expire. Set 0 to keep that",
                 DocumentedOutputTest::configCheck),
         COMPARE(
                 "migrating.md",

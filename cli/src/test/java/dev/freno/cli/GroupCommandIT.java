@@ -84,7 +84,7 @@ final class GroupCommandIT {
                 1, "group", "status", "--config", group.getFirst().config(group).toString());
 
         assertThat(status.out()).contains(group.get(2).raft(), "unreachable");
-        assertThat(status.err()).contains("no node of the group can be reached");
+        assertThat(status.err()).contains("no node that has the group's data can be reached");
     }
 
     @Test

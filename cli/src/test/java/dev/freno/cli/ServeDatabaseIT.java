@@ -111,10 +111,10 @@ class ServeDatabaseIT {
                     .contains("http://127.0.0.1:" + port + "/check/APP/mysql/shop");
 
             // The account may not list the replicas, until the printed statement has been run.
-            awaitOutput(node, "may not ask which");
+            awaitOutput(node, "lacks the privilege to list replicas");
             awaitRefusal("mysql/shop", "unlisted-replicas");
             awaitAnswer("/explain/job/mysql/shop", "GRANT");
-            lab.primary().execute(statementAfter(node.out(), "may not ask which"));
+            lab.primary().execute(statementAfter(node.out(), "lacks the privilege to list replicas"));
             awaitOutput(node, "Watching replica " + first.address() + ", limit 2 s of lag");
             awaitAllowed("mysql/shop");
 

@@ -52,8 +52,8 @@ final class WaitReasons {
             case "busy" -> DisplayFormat.formatWithOneDecimal(value) + " sessions are at work on " + host;
             case "slots" ->
                 "the replication slot " + host + " keeps " + DisplayFormat.formatPercent(value)
-                        + " of what it may keep of the log";
-            case "archiver" -> DisplayFormat.valueWithUnit(value, "B") + " of the log wait to be archived";
+                        + " of its WAL limit";
+            case "archiver" -> DisplayFormat.valueWithUnit(value, "B") + " of WAL is waiting to be archived";
             default -> host + " is " + DisplayFormat.valueWithUnit(value, "s") + " behind";
         };
     }

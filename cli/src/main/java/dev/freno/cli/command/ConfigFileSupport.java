@@ -91,7 +91,7 @@ public final class ConfigFileSupport {
                         && Files.exists(SERVICE_ENVIRONMENT)
                         && !Files.isReadable(SERVICE_ENVIRONMENT)) {
                     out.println("note: only root can read the service's variables in " + SERVICE_ENVIRONMENT
-                            + ": sudo helps");
+                            + ": run this command with sudo");
                 }
                 yield null;
             }

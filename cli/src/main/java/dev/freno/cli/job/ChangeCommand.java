@@ -147,7 +147,7 @@ public final class ChangeCommand extends FrenoCommand {
     @Option(
             names = "--max-busy",
             paramLabel = "N",
-            description = "Wait while more sessions of the primary are at work than this.")
+            description = "Wait while the primary has more active sessions than this.")
     private @Nullable Double maxBusy;
 
     @Option(
@@ -161,13 +161,14 @@ public final class ChangeCommand extends FrenoCommand {
             paramLabel = "TIME",
             defaultValue = "500ms",
             description =
-                    "Give way if a chunk waits longer for a lock (default: ${DEFAULT-VALUE}; MySQL and MariaDB wait at least 1s).")
+                    "Retry a chunk that waits longer for a lock (default: ${DEFAULT-VALUE}; MySQL"
+                            + " and MariaDB wait at least 1s).")
     private Duration lockTimeout = Duration.ofMillis(500);
 
     @Option(
             names = "--name",
             paramLabel = "NAME",
-            description = "Name under which the job continues after a stop (default: made from the work).")
+            description = "Name under which the job continues after a stop (default: derived from the SQL).")
     private @Nullable String name;
 
     @Option(
@@ -176,14 +177,15 @@ public final class ChangeCommand extends FrenoCommand {
             description = "Ask this freno service instead of watching the replicas.")
     private @Nullable String service;
 
-    @Option(names = "--store", paramLabel = "STORE", description = "Store to ask about there, for example main1.")
+    @Option(names = "--store", paramLabel = "STORE", description = "With --freno: the store to check,"
+            + " for example main1.")
     private @Nullable String store;
 
     @Option(
             names = "--app",
             paramLabel = "APP",
             defaultValue = "change",
-            description = "Name of the job there (default: ${DEFAULT-VALUE}).")
+            description = "With --freno: the job's app name (default: ${DEFAULT-VALUE}).")
     private String app = "change";
 
     @Parameters(
@@ -311,7 +313,7 @@ public final class ChangeCommand extends FrenoCommand {
         String changed = deleteFrom == null ? update : deleteFrom;
         if (!statements.isEmpty() || file != null || table != null || (deleteFrom != null && update != null)) {
             throw new IllegalArgumentException(
-                    "use one of --delete-from, --update and a statement; --table is only for that");
+                    "use one of --delete-from, --update and a statement; --table is only for a statement");
         }
         if (where == null) {
             throw new IllegalArgumentException("--where is missing: which rows of " + changed + " are to be "

@@ -167,7 +167,7 @@ final class CheckComparison {
                 return "the thresholds differ";
             }
             if (Math.abs(ours.value() - theirs.value()) > MAX_VALUE_DEVIATION * ours.threshold()) {
-                return "the values differ: other hosts, or another query";
+                return "the values differ: the nodes probe different hosts, or use different queries";
             }
         }
         if (here.status() == there.status()) {

@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
         },
         customSynopsis = "${COMMAND-FULL-NAME} --with URL [OPTIONS]",
         exitCodeList = {
-            "0:the answers are the same, except for moments",
+            "0:the answers are the same, except for brief differences",
             "1:the answers differ",
             "2:wrong arguments, or a login is missing",
             "3:one node does not answer"
@@ -89,7 +89,7 @@ public final class CompareCommand extends NodeCommand {
                     EXIT_USAGE,
                     ConnectionFlags.removeCredentialsFromUrl(otherUrl)
                             + " does not lead its group, and refuses all checks for that. "
-                            + (leader.isEmpty() ? "Nobody leads it now" : leader + " leads it"));
+                            + (leader.isEmpty() ? "The group has no leader now" : leader + " leads it"));
         }
         List<ListedRule> otherRules = ListedRule.fetchAll(other, isOriginal);
         List<ListedRule> ownRules = ListedRule.fetchAll(node, false);
@@ -118,7 +118,7 @@ public final class CompareCommand extends NodeCommand {
 
     @Override
     protected String adviceIfUnreachable() {
-        return ". --with and --server name the two";
+        return ". Set the addresses of the two nodes with --with and --server";
     }
 
     /**
@@ -212,14 +212,14 @@ public final class CompareCommand extends NodeCommand {
                 + answers + "."
                 + (checked.stream().anyMatch(comparison -> comparison.wasBehind)
                         ? ""
-                        : " No store was behind: compare them while one is, too."));
+                        : " No store was behind: repeat the comparison while a store lags."));
         if (!lasting.isEmpty()) {
             out().println();
             printDifferences(lasting, "DIFFERED FOR", "WHY");
         }
         if (!momentary.isEmpty()) {
             out().println();
-            out().println("For moments, because one saw it before the other:");
+            out().println("Brief differences, because one node saw a change before the other:");
             printDifferences(momentary, "AT MOST FOR", "HOW OFTEN");
         }
         if (differentRules > 0) {

@@ -63,7 +63,7 @@ public final class ImportRulesCommand extends NodeCommand {
 
     @Override
     protected String adviceIfUnreachable() {
-        return ". --from and --server name the two";
+        return ". Set the addresses of the two nodes with --from and --server";
     }
 
     private String buildRequest(ImportDecision step) {

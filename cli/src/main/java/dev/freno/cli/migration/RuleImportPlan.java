@@ -88,7 +88,7 @@ record RuleImportPlan(boolean isOriginal, boolean replaces, long now) {
         for (ListedRule rule : there) {
             if (rule.isFromAlert()) {
                 steps.add(new ImportDecision(
-                        rule, ImportOutcome.LEFT_OUT, "no: an alert holds it: Alertmanager has to tell this freno"));
+                        rule, ImportOutcome.LEFT_OUT, "no: set by an alert; point Alertmanager at this freno"));
                 continue;
             }
             ListedRule twin = strictest.getOrDefault(rule.identityKey(), rule);
@@ -142,11 +142,11 @@ record RuleImportPlan(boolean isOriginal, boolean replaces, long now) {
     private @Nullable String reasonNotToImport(ListedRule rule) {
         String store = rule.store();
         if (rule.expiryMillis() == ListedRule.UNPARSABLE_EXPIRY) {
-            return "its end cannot be read";
+            return "its expiry time cannot be parsed";
         } else if (!rule.isPermanent() && remainingMinutes(rule) < 1) {
             return "ends within a minute";
         } else if (rule.isHost()) {
-            return rule.isPermanent() ? "no host is skipped for ever here" : null;
+            return rule.isPermanent() ? "this freno cannot skip a host permanently" : null;
         } else if (rule.ratio() < 0 || rule.ratio() > 1) {
             return "its ratio is " + DisplayFormat.formatNumber(rule.ratio());
         } else if (AppName.isInternal(rule.name())) {
@@ -156,7 +156,7 @@ record RuleImportPlan(boolean isOriginal, boolean replaces, long now) {
         } else if (isOriginal && rule.name().equals(BUILT_IN)) {
             return "the original sets it at each start";
         } else if (isOriginal && AppName.normalize(rule.name()).equals(AppName.ALL)) {
-            return "there it is an app of that name, here it would be every app";
+            return "in the original this name is one app, here it would mean all apps";
         }
         return null;
     }

@@ -142,7 +142,7 @@ public final class AccessCommand extends CommandGroup {
                 file.write();
                 printToStderr(done);
                 printToStderr(
-                        "Written to " + path + ".\nA node that has it as its AccessFile goes by it within seconds.");
+                        "Written to " + path + ".\nA node with this AccessFile applies the change within seconds.");
                 if (isNew) {
                     printToStderr(makeReadableForNode(path, flags));
                 }

@@ -154,7 +154,8 @@ public final class ConfigCommand extends CommandGroup {
             @Option(
                             names = "--connect",
                             description =
-                                    "Also log in to the servers of all stores, and ask what a node would ask. Takes up to 10 seconds.")
+                                    "Also log in to the servers of all stores, and run a node's probes. Takes"
+                                            + " up to 10 seconds.")
                     boolean connect,
             @Mixin HelpFlag helpFlag)
             throws InterruptedException {
@@ -168,7 +169,8 @@ public final class ConfigCommand extends CommandGroup {
             if (!ServiceUser.isRoot()
                     && result instanceof ConfigResult.Invalid invalid
                     && invalid.problems().stream().anyMatch(ConfigProblem::isPermissionDenied)) {
-                out().println("note: 'sudo " + programName() + " config check' judges as the node's user would");
+                out().println("note: 'sudo " + programName() + " config check' checks with the permissions of"
+                        + " the node's user");
             }
             return EXIT_FAILED;
         }
@@ -264,7 +266,8 @@ public final class ConfigCommand extends CommandGroup {
             description = {
                 "Apply a changed configuration to the node on this machine.",
                 "Run it as the user of the node or, with the package, as root.",
-                "Exit code 0: it is applied, but for keys that are said to need a restart; 1: it is refused, with the reason, or the result is unknown."
+                "Exit code 0: it is applied, except for the listed keys that need a restart; 1:"
+                        + " it is refused, with the reason, or the result is unknown."
             })
     int reload(
             @Mixin ConfigFileArgument config,
@@ -332,7 +335,8 @@ public final class ConfigCommand extends CommandGroup {
             List<String> refused = after.refused();
             if (!refused.isEmpty()) {
                 throw new IOException(
-                        "the node has refused it, and goes on as before:\n  " + String.join("\n  ", refused));
+                        "the node has refused the configuration, and keeps the previous"
+                                + " one:\n  " + String.join("\n  ", refused));
             }
             out().println("reloaded by process " + process + ", whose log tells what has changed");
             String later = ReloadMessages.describePendingRestart(after);
@@ -386,7 +390,8 @@ public final class ConfigCommand extends CommandGroup {
             }
         }
         throw new IOException("the node has not reloaded within " + RELOAD_LIMIT.toSeconds()
-                + " s: see its log. One that was started with nohup reads only changed files, by itself");
+                + " s: see its log. A node started with nohup ignores SIGHUP, but reloads by"
+                + " itself when a file changes");
     }
 
     /**
@@ -416,7 +421,7 @@ public final class ConfigCommand extends CommandGroup {
             case 200 -> answer.fields();
             case 401, 403 ->
                 throw new IOException(
-                        "the node wants to know who asks: run this as root or as the node's user, or set $"
+                        "the node requires a login: run this as root or as the node's user, or set $"
                                 + ConnectionFlags.TOKEN + " to a token that may observe");
             default -> throw new IOException("the node answers: " + answer.message());
         };

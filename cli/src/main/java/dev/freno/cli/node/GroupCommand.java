@@ -89,7 +89,7 @@ public final class GroupCommand extends CommandGroup {
             description = {
                 "Add a node to the group.",
                 "Start the node first, with RaftNodes naming it and all members. It catches up before it votes.",
-                "Exit code 0: it is a member; 1: it is not, or not for sure."
+                "Exit code 0: it is a member; 1: it is not, or the result is unknown."
             })
     int add(
             @Parameters(paramLabel = LABEL, description = "Raft address of the node.") String address,
@@ -105,7 +105,8 @@ public final class GroupCommand extends CommandGroup {
             description = {
                 "Remove a member.",
                 "It may be down if a majority still runs. If it leads, another node takes over first.",
-                "Exit code 0: it is no longer a member; 1: it was none before, or still is or may be one."
+                "Exit code 0: it is no longer a member; 1: it was not a member, or its removal"
+                        + " failed or is unconfirmed."
             })
     int remove(
             @Parameters(paramLabel = LABEL, description = "Raft address of the member.") String address,

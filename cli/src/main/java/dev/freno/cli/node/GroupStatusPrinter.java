@@ -121,7 +121,7 @@ public final class GroupStatusPrinter {
                     + " and remove");
         }
         if (group.members().isEmpty()) {
-            err.println("error: no node of the group can be reached that has its data");
+            err.println("error: no node that has the group's data can be reached");
         } else if (group.findLeader() == null) {
             err.println("error: the group has no leader");
         }

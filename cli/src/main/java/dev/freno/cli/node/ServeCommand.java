@@ -196,7 +196,7 @@ public final class ServeCommand extends FrenoCommand {
             ServiceUser self = ServiceUser.of(Path.of("/proc/self"));
             boolean isWholeFile = forbidden.place().path().isEmpty();
             return self == null || !isWholeFile
-                    ? "note: 'sudo " + programName() + " config check' names the commands that mend this"
+                    ? "note: 'sudo " + programName() + " config check' prints the commands that fix this"
                     : "note: as root: "
                             + ServiceUser.makeReadable(
                                     self.group().getName(),

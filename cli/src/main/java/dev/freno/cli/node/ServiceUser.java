@@ -271,7 +271,7 @@ record ServiceUser(UserPrincipal user, GroupPrincipal group) {
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         try {
             if (process.waitFor() != 0 && output.isEmpty()) {
-                throw new IOException("cannot look as user " + user.getName());
+                throw new IOException("cannot check file permissions as user " + user.getName());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

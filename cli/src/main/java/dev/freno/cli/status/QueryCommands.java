@@ -167,7 +167,8 @@ public final class QueryCommands {
                     .filter(missing -> !missing.why().equals(MissingTimeRange.NOT_RECORDED))
                     .map(missing -> missing.node() + " " + missing.why())
                     .distinct()
-                    .forEach(gap -> err().println("warning: " + gap + ": apps may have been held for less"));
+                    .forEach(gap -> err().println("warning: " + gap + ": the times for which apps were held"
+                            + " may be too high"));
         }
 
         private static void printHosts(List<NodeStatus.DisplayedStore> stores, PrintWriter out) {
@@ -247,7 +248,7 @@ public final class QueryCommands {
             }
             for (MissingTimeRange missing : response.missing()) {
                 err().println("warning: " + missing.node() + " " + missing.why()
-                        + ": events that only it knows are missing");
+                        + ": events recorded only by that node are missing");
             }
         }
     }
@@ -291,7 +292,7 @@ public final class QueryCommands {
             }
             for (MissingTimeRange missing : unreachable) {
                 err().println("warning: " + missing.node() + " " + missing.why()
-                        + ": checks that only it has answered are missing");
+                        + ": checks answered by that node are missing");
             }
         }
 

@@ -64,7 +64,7 @@ public final class WhatIfCommand extends NodeCommand.SingleRequestCommand {
 
     @Option(
             names = "--suggest",
-            description = "Try the lowest one that was kept for 99 %% of the time in which the value was not 0.")
+            description = "Try the 99th percentile of the recorded values above 0 as the threshold.")
     private boolean shouldSuggest;
 
     @Option(names = "--since", paramLabel = "TIME", description = "How far to look back, such as 6h (default: 24h).")
@@ -124,7 +124,7 @@ public final class WhatIfCommand extends NodeCommand.SingleRequestCommand {
             throw new ParameterException(
                     spec.commandLine(),
                     "nothing above 0 is recorded of " + (metric == null ? store : metric + " on " + store)
-                            + " in this time, so there is nothing to go by");
+                            + " in this period, so freno cannot suggest a threshold");
         }
         values.sort(null);
         double percentile = values.get((int) Math.ceil(PERCENTILE * values.size()) - 1);
@@ -161,7 +161,8 @@ public final class WhatIfCommand extends NodeCommand.SingleRequestCommand {
                     + DisplayFormat.localTime(DisplayFormat.parseEpochMillis(recordedFrom)) + ".");
         }
         for (MissingTimeRange missing : result.missing()) {
-            err().println("warning: " + missing.node() + " " + missing.why() + ": what only it knows is missing");
+            err().println("warning: " + missing.node() + " " + missing.why() + ": history recorded only by that"
+                    + " node is missing");
         }
     }
 

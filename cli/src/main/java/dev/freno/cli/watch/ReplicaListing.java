@@ -111,7 +111,7 @@ record ReplicaListing(ListingOutcome outcome, List<ListedReplica> replicas, Stri
                     count.isEmpty() ? ListingOutcome.MAYBE_REPLICAS : ListingOutcome.REFUSED,
                     List.of(),
                     (count.isEmpty() ? "may have replicas" : "has " + Replicas.formatCount(Integer.parseInt(count)))
-                            + ", and '" + database.url().user() + "' may not ask which: "
+                            + ", and '" + database.url().user() + "' lacks the privilege to list replicas: "
                             + database.grantStatement(source, Privilege.LIST_REPLICAS));
         }
     }

@@ -111,11 +111,11 @@ public final class ServerRoles {
         }
         if (sources == null && isReplicating(connection)) {
             throw new IOException(server + " is a replica: write to its primary. '"
-                    + database.url().user() + "' may not ask which one that is");
+                    + database.url().user() + "' lacks the privilege to see which server that is");
         }
         if (!Sql.queryString(connection, "SELECT @@global.read_only").matches("0|OFF")) {
             throw new IOException(
-                    server + " is read-only, so it is no primary. SET GLOBAL read_only = OFF makes it one");
+                    server + " is read-only. If it is the primary, run SET GLOBAL read_only = OFF");
         }
     }
 

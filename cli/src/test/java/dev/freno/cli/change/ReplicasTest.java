@@ -34,7 +34,7 @@ class ReplicasTest {
         Replicas joined = Replicas.matchByServerId(
                 Set.of("2", "3", "4"), 0, Map.of(DB2, "2", DB3, "3"), List.of("db4 (refused)"));
         assertThat(joined.hasNewUnwatchableReplica(before)).isTrue();
-        Replicas unlisted = Replicas.ofListingFailure("has a replica, and 'job' may not ask which");
+        Replicas unlisted = Replicas.ofListingFailure("has a replica, and 'job' lacks the privilege to list replicas");
         assertThat(unlisted.hasNewUnwatchableReplica(Replicas.ofWatchableReplicas(List.of(), List.of())))
                 .isTrue();
         Replicas down = Replicas.matchByServerId(Set.of("2", "3"), 0, Map.of(DB2, "2"), List.of("db3 (refused)"));

@@ -86,7 +86,7 @@ class ServerRolesIT {
                 () -> lab.replica(0).queryLong("select count(*) from mysql.user where user = 'job'") == 1);
         assertThatIOException()
                 .isThrownBy(() -> require(database("job:secret", lab.replica(0)), List.of()))
-                .withMessageContaining("'job' may not ask which one that is");
+                .withMessageContaining("'job' lacks the privilege to see which server that is");
         require(database("job:secret", lab.primary()), List.of(), lab.replica(0));
     }
 

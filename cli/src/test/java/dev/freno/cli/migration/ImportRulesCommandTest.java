@@ -60,7 +60,8 @@ class ImportRulesCommandTest {
         assertThat(outcome.out().lines())
                 .startsWith("3 rules taken over from " + original.url() + ".")
                 .anyMatch(
-                        line -> line.matches("all .* no: there it is an app of that name, here it would be every app"));
+                        line -> line.matches("all .* no: in the original this name is one app, here it"
+                                + " would mean all apps"));
     }
 
     /** The alert's rule was taken over for good, and hid that of the operator. */
@@ -79,7 +80,7 @@ class ImportRulesCommandTest {
                     .containsExactly(
                             "POST /throttle-app/archiver?ttlMinutes=0&ratio=0.4&reason=index",
                             "POST /skip-host/db9?ttlMinutes=90&reason=rebuilt");
-            assertThat(outcome.out()).startsWith("2 rules taken over").contains("no: an alert holds it");
+            assertThat(outcome.out()).startsWith("2 rules taken over").contains("no: set by an alert");
         }
     }
 

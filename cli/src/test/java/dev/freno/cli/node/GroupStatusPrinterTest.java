@@ -89,6 +89,6 @@ final class GroupStatusPrinterTest {
         assertThat(print(new RaftGroupReport(List.of(C), Map.of(C, SILENT), null)))
                 .isFalse();
 
-        assertThat(err.toString()).contains("no node of the group can be reached");
+        assertThat(err.toString()).contains("no node that has the group's data can be reached");
     }
 }

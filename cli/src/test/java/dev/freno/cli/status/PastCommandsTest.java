@@ -40,10 +40,10 @@ class PastCommandsTest {
                 .says("/events", "{\"Events\": [], " + missing + "}")) {
             assertThat(CommandNode.runWithoutServer("status", "--server", node.url())
                             .err())
-                    .contains("n3:10008 does not answer the group: apps may have been held for less");
+                    .contains("n3:10008 does not answer the group: the times for which apps were held may be too high");
             assertThat(CommandNode.runWithoutServer("recent", "--server", node.url())
                             .err())
-                    .contains("n3:10008 does not answer the group: checks that only it has answered are missing");
+                    .contains("n3:10008 does not answer the group: checks answered by that node are missing");
         }
     }
 

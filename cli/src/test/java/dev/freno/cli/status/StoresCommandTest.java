@@ -64,7 +64,7 @@ class StoresCommandTest {
                              {"Node": "b:1", "From": "z", "To": "z", "Why": "cannot be asked"}]}""")) {
             assertThat(CommandNode.runWithoutServer("stores", "--server", node.url())
                             .err())
-                    .isEqualTo("warning: b:1 cannot be asked: apps may have been held for less\n");
+                    .isEqualTo("warning: b:1 cannot be asked: the times for which apps were held may be too high\n");
         }
     }
 }

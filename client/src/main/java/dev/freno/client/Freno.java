@@ -100,7 +100,7 @@ public final class Freno {
     /** Returns a client that waits this long for a node's response before trying another node. The default is 2 s. */
     public Freno withTimeout(Duration time) {
         if (time.isNegative() || time.isZero()) {
-            throw new IllegalArgumentException("no time to answer: " + time);
+            throw new IllegalArgumentException("the timeout must be positive: " + time);
         }
         return new Freno(settings.withTimeout(time));
     }
@@ -111,7 +111,7 @@ public final class Freno {
      */
     public Freno withFailOpenAfter(Duration time) {
         if (time.isNegative()) {
-            throw new IllegalArgumentException("no time to wait: " + time);
+            throw new IllegalArgumentException("the time before failing open must not be negative: " + time);
         }
         return new Freno(settings.withFailOpenAfter(time));
     }

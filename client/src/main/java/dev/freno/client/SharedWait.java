@@ -156,7 +156,7 @@ final class SharedWait {
     private void onRequestFailed(Throwable failure) {
         if (!hasEnded()) {
             releaseWaiters(Optional.empty());
-            LOG.log(Level.WARNING, checkRequest.app() + " asks again: a question to freno failed", failure);
+            LOG.log(Level.WARNING, checkRequest.app() + " retries: a request to freno failed", failure);
         }
     }
 

@@ -80,7 +80,7 @@ public final class Throttler {
      */
     public Throttler withLongestWait(Duration longestWait) {
         if (longestWait.isNegative() || longestWait.compareTo(FOREVER) > 0) {
-            throw new IllegalArgumentException("no time to wait: " + longestWait);
+            throw new IllegalArgumentException("the longest wait is negative or too long: " + longestWait);
         }
         return with(new Options(options.lowPriority(), options.paced(), longestWait));
     }
@@ -152,7 +152,7 @@ public final class Throttler {
     public <T, E extends Exception> void forEachChunk(Iterable<? extends T> items, int size, Chunk<T, E> work)
             throws InterruptedException, E {
         if (size < 1) {
-            throw new IllegalArgumentException("a chunk has an item at least: " + size);
+            throw new IllegalArgumentException("the chunk size must be at least 1: " + size);
         }
         List<T> chunk = new ArrayList<>();
         for (T item : items) {

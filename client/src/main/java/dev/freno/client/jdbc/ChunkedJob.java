@@ -85,7 +85,7 @@ public final class ChunkedJob {
      */
     public ChunkedJob withChunkTime(Duration other) {
         if (other.isNegative() || other.isZero()) {
-            throw new IllegalArgumentException("no time for a chunk: " + other);
+            throw new IllegalArgumentException("the chunk time must be positive: " + other);
         }
         return new ChunkedJob(table, connections, throttler, name, other, listener);
     }
@@ -136,7 +136,8 @@ public final class ChunkedJob {
                 } else if (step instanceof StepResult.Ready ready && ready.isDone()) {
                     LOG.log(
                             Level.INFO,
-                            "{0} was done before, so nothing is changed now. A job that comes back needs a name with the date, or none",
+                            "{0} was done before, so nothing is changed now. A recurring job needs a name"
+                                    + " with the date, or no name",
                             job);
                     Progress nothing =
                             new Progress(job, 0, 0, 0, 0, "", Duration.ofNanos(System.nanoTime() - began), true);
@@ -189,7 +190,7 @@ public final class ChunkedJob {
     private static IllegalStateException skippedRowsException(String job, long rows, String statement) {
         String reason = statement.isEmpty()
                 ? "a trigger or row level security keeps them"
-                : "they no longer match, and others have written to the tables that the condition reads."
+                : "they no longer match, and other sessions have written to the tables that the condition reads."
                         + " Look at them. This changes them all the same: " + statement;
         return new IllegalStateException(job + " is finished, but has left out " + rows + " of its rows: " + reason);
     }

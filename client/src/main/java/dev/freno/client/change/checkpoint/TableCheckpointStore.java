@@ -81,8 +81,8 @@ public final class TableCheckpointStore implements CheckpointStore {
             String storedWork = result.getString("work");
             boolean isOld = storedWork.equals(work);
             if (!isOld && !storedWork.equals(CheckpointFormat.VERSION + work)) {
-                throw new IllegalStateException("the job '" + name + "' has done other work before, give this one"
-                        + " another name: " + storedWork.replace(CheckpointFormat.VERSION, ""));
+                throw new IllegalStateException("the job '" + name + "' has a checkpoint for different SQL, so give"
+                        + " this job another name: " + storedWork.replace(CheckpointFormat.VERSION, ""));
             }
             Row row = readRow(result);
             Checkpoint checkpoint = CheckpointFormat.decode(row);
@@ -164,7 +164,7 @@ public final class TableCheckpointStore implements CheckpointStore {
 
     private static SQLTransientException concurrentRunException(@Nullable SQLException cause) {
         return new SQLTransientException(
-                "another run of this job is at work, too", SqlFailure.SERIALIZATION_FAILURE, cause);
+                "another process is running the same job", SqlFailure.SERIALIZATION_FAILURE, cause);
     }
 
     /**

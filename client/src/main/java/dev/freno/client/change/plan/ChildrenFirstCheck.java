@@ -65,7 +65,7 @@ final class ChildrenFirstCheck {
                     + " has no primary key, by which freno could find a parent again. Add one first");
         }
         if (rows.analysis().isNondeterministic()) {
-            throw refusalException("the condition depends on chance");
+            throw refusalException("the condition is not deterministic");
         }
         return rows;
     }

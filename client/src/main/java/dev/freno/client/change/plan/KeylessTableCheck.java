@@ -64,14 +64,14 @@ final class KeylessTableCheck {
         }
         if (!plan.keyListReason().isEmpty()) {
             throw refusalException(
-                    "freno cannot list the rows that match, which it must because " + plan.keyListReason(),
+                    "freno cannot list the rows that match, which is needed because " + plan.keyListReason(),
                     ADD_KEY_ADVICE);
         }
         if (matching.analysis().readsOwnTable() || matching.analysis().isNondeterministic()) {
             String cause =
-                    matching.analysis().isNondeterministic() ? "depends on chance" : "reads the table a second time";
+                    matching.analysis().isNondeterministic() ? "is not deterministic" : "reads the table a second time";
             throw refusalException(
-                    "freno cannot list the rows that match, which it must because the condition " + cause,
+                    "freno cannot list the rows that match, which is needed because the condition " + cause,
                     ADD_KEY_ADVICE);
         }
         MoveConstraints move = matching.move();

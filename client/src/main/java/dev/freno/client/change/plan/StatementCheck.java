@@ -62,7 +62,8 @@ final class StatementCheck {
                 .map(TableReference::table)
                 .collect(Collectors.toSet());
         if (changed.size() != 1) {
-            throw new IllegalArgumentException("--table is missing: along which table does this go? " + statement);
+            throw new IllegalArgumentException("--table is missing: which table should be split into"
+                    + " chunks? " + statement);
         }
         return changed.iterator().next();
     }
@@ -124,8 +125,8 @@ final class StatementCheck {
         overlap.check();
         if (volatileStatements > 1) {
             throw new IllegalArgumentException(
-                    "chance or the clock can select other rows in the next statement. Write now()"
-                            + " for the time. For others, first note in a column which rows are meant");
+                    "a volatile function, such as random() or a clock, can select other rows in the"
+                            + " next statement. Write now() for the time. Otherwise, first mark the rows in a column");
         }
         return rows;
     }
@@ -246,7 +247,8 @@ final class StatementCheck {
                     .anyMatch(i ->
                             statement.isTokenAt(i, "FULL") || statement.isTokenAt(i, i < place ? "LEFT" : "RIGHT"))) {
                 throw refusalException(
-                        statement, "write JOIN, since rows that have none in " + table + " would be in no chunk");
+                        statement, "write an inner JOIN, since rows without a"
+                                + " match in " + table + " would be in no chunk");
             }
         }
         return chunkedReferences;
@@ -293,7 +295,8 @@ final class StatementCheck {
                         .anyMatch(i -> isInFilterSubquery(
                                 statement, statement.tokens.get(i).group()))) {
             throw refusalException(
-                    statement, "a row can be copied once for each chunk of " + table + ". Write its own {chunk}");
+                    statement, "a row can be copied once for each chunk of " + table + ". Write a {chunk} for the"
+                            + " table that is copied");
         }
     }
 

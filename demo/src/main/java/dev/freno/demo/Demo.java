@@ -62,13 +62,13 @@ final class Demo {
             Freno freno = Freno.at(url);
             scenario.describeThresholds().forEach(terminal::printLine);
             terminal.printLine("Watch it in a browser: " + url + "/");
-            printTitle("1. The job asks nobody, and works as fast as it can.");
+            printTitle("1. Without freno: the job writes as fast as it can.");
             DemoJobRun.Result without =
                     new DemoJobRun(scenario, freno, new DemoProgressView(terminal, scenario, node, null), false).run();
             printResult(without, scenario);
             printTitle(String.format(
                     Locale.ROOT,
-                    "2. The job asks freno before every %,d rows, and waits when it is told to.",
+                    "2. With freno: the job checks before every %,d rows, and waits if refused.",
                     scenario.chunk));
             DemoProgressView view = new DemoProgressView(terminal, scenario, node, without.lags());
             DemoJobRun.Result asking = new DemoJobRun(scenario, freno, view, true).run();
@@ -87,7 +87,7 @@ final class Demo {
     /** Demonstrates {@code freno change}, which purges rows with one command and needs no freno service. */
     private void demonstratePurge(DemoScenario scenario) throws IOException {
         ChangeTask.Delete work = scenario.purgeTask();
-        printTitle("And a job as one command. It finds the replicas and watches them itself:");
+        printTitle("freno change needs no service. It finds the replicas and watches their lag:");
         terminal.printLine("$ freno change --database " + scenario.databaseUrl() + " \\");
         terminal.printLine("    --delete-from " + work.table() + " --where '" + work.where() + "'");
         Duration limit = Duration.ofMillis((long) (THRESHOLD * 1e3));
@@ -131,7 +131,7 @@ final class Demo {
         terminal.printLine("");
         terminal.printLine(
                 String.format("%-16s %9s %10s %12s %10s", "the job ran", "rows", "time", "worst lag", "waited")
-                        + (results.getFirst().rest().isEmpty() ? "" : "  the reader"));
+                        + (results.getFirst().rest().isEmpty() ? "" : "  the consumer"));
         for (DemoJobRun.Result result : results) {
             terminal.printLine(String.format(
                             Locale.ROOT,
@@ -152,8 +152,8 @@ final class Demo {
         DatabaseServer first = scenario.lab.replica(0);
         List.of(
                         "",
-                        "Everything keeps running until Ctrl-C: two jobs ask and write, and each minute",
-                        scenario.replica + " 2 stands still for a while.",
+                        "Everything keeps running until Ctrl-C: two jobs check and write, and each minute",
+                        scenario.replica + " 2 stalls for a while.",
                         "Watch it, throttle a job, or skip the " + scenario.replica + ": " + url + "/",
                         "Or try, in another terminal:",
                         "  export FRENO_URL=" + url,

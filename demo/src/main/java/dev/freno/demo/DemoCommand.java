@@ -18,18 +18,19 @@ import picocli.CommandLine.Option;
             "asking, then asking freno before each chunk."
         })
 public final class DemoCommand implements ExtraCommand {
-    @Option(names = "--port", description = "Where freno serves; another if it is taken (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--port", description = "HTTP port of freno; a free port is used if it is taken (default:"
+            + " ${DEFAULT-VALUE}).")
     private int port = 9777;
 
     @Option(
             names = "--postgresql",
-            description = "Show it with PostgreSQL: a standby is slow, and a reader of changes stands still.")
+            description = "Use PostgreSQL: a standby is slow, and a replication slot's consumer stops.")
     private boolean postgresql;
 
     @Option(names = "--keep", description = "At the end leave everything running, until Ctrl-C.")
     private boolean keep;
 
-    @Option(names = "--plain", description = "Plain lines, also on a terminal.")
+    @Option(names = "--plain", description = "Print plain lines, even on a terminal.")
     private boolean plain;
 
     @Mixin

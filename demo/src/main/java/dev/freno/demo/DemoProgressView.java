@@ -103,7 +103,7 @@ final class DemoProgressView {
                 scenario.rows));
         facts.forEach(fact -> lines.add("  %-9s  ".formatted(fact.name())
                 + terminal.colourize(fact.isFine() ? Colour.GREEN : Colour.RED, fact.text())));
-        lines.add("  freno      " + (before == null ? "is not asked; it would say: " : "says: ") + fetchExplanation());
+        lines.add("  freno      " + (before == null ? "is not used; it would say: " : "says: ") + fetchExplanation());
         return lines;
     }
 

@@ -32,7 +32,7 @@ final class MariaDbScenario extends DemoScenario {
     @Override
     List<String> describeThresholds() {
         return List.of(
-                "freno knows the addresses of both replicas, and an account. It lets jobs write",
+                "freno is configured with both replicas and an account. It lets jobs write",
                 "while no replica is more than " + Demo.THRESHOLD + " s behind the primary.");
     }
 

@@ -57,8 +57,8 @@ final class PostgresScenario extends DemoScenario {
 
     static PostgresScenario open(Terminal terminal) throws SQLException {
         terminal.printLine("A job deletes 340,000 rows from PostgreSQL. Meanwhile a standby is slow, and");
-        terminal.printLine("then the reader of changes, which feeds Kafka or a search index, is away.");
-        terminal.printLine("PostgreSQL keeps its log for that reader, but only up to a limit.");
+        terminal.printLine("then the consumer of a logical replication slot, such as Debezium, disconnects.");
+        terminal.printLine("PostgreSQL retains WAL for the slot, but only up to max_slot_wal_keep_size.");
         terminal.printLine("Starting a primary with two standbys, and freno, on this machine …");
         // Small WAL segments let the replication slot exceed max_slot_wal_keep_size within seconds.
         return new PostgresScenario(PostgresCluster.start(TestClusterConfig.ofReplicas(2)
@@ -92,8 +92,8 @@ final class PostgresScenario extends DemoScenario {
     @Override
     List<String> describeThresholds() {
         return List.of(
-                "freno knows the addresses of the servers, and an account. It lets jobs write",
-                "while no standby is more than " + Demo.THRESHOLD + " s behind, and less than half of that limit",
+                "freno is configured with the servers and an account. It lets jobs write",
+                "while no standby is more than " + Demo.THRESHOLD + " s behind, and less than half of the WAL limit",
                 "is used.");
     }
 
@@ -112,7 +112,7 @@ final class PostgresScenario extends DemoScenario {
         return List.of(
                 slowLinkFault(6),
                 new ScheduledFault(
-                        "the reader is away", 7, 14, this::disconnectSlotConsumer, this::connectSlotConsumer));
+                        "consumer offline", 7, 14, this::disconnectSlotConsumer, this::connectSlotConsumer));
     }
 
     @Override
@@ -178,7 +178,7 @@ final class PostgresScenario extends DemoScenario {
                 : " of " + Math.round((state.retainedWalBytes() + state.safeWalSize()) / MEGABYTE);
         String kept = Math.round(state.retainedWalBytes() / MEGABYTE) + limit + " MB";
         return List.of(new StatusLine(
-                "unread", !state.isSlotLost(), state.isSlotLost() ? "LOST" : kept + (reader == null ? ", away" : "")));
+                "unread", !state.isSlotLost(), state.isSlotLost() ? "LOST" : kept + (reader == null ? ", offline" : "")));
     }
 
     @Override
@@ -189,10 +189,11 @@ final class PostgresScenario extends DemoScenario {
                 Eventually.DEFAULT_TIMEOUT,
                 () -> servers.primary().execute("SELECT pg_drop_replication_slot('" + SLOT + "')"));
         if (error.isEmpty()) {
-            return List.of("missed nothing", "The reader of changes came back, and went on where it had been.");
+            return List.of("missed nothing", "The slot's consumer reconnected, and resumed where it had stopped.");
         }
         List<String> lines =
-                new ArrayList<>(List.of("lost changes", "The reader of changes came back, and PostgreSQL told it:"));
+                new ArrayList<>(List.of("lost changes", "The slot's consumer reconnected, and got this error"
+                        + " from PostgreSQL:"));
         error.lines().forEach(line -> lines.add("  " + line.strip()));
         return lines;
     }

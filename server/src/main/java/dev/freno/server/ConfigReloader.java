@@ -145,7 +145,7 @@ public final class ConfigReloader implements AutoCloseable {
         List<String> missing = existingFiles.stream()
                 .filter(file -> !file.toFile().exists())
                 .map(file ->
-                        file + ": no such file, but it was there. If it is gone on purpose, run freno config reload")
+                        file + ": the file has disappeared. If it was removed on purpose, run freno config reload")
                 .toList();
         if (!missing.isEmpty() && (!isRequested || missing.size() == existingFiles.size())) {
             rejectReload(missing, now, isRequested);

@@ -265,7 +265,8 @@ public final class FrenoServer implements AutoCloseable {
                     "local access",
                     new LocalAccessFile(config.web().localUrl(port), access.localToken()).write(directory));
         } catch (IOException e) {
-            LOG.info("commands on this machine need a login where others do: {}", e.toString());
+            LOG.info("cannot write the local access file, so local commands must log in like remote"
+                    + " ones: {}", e.toString());
         }
     }
 

@@ -118,7 +118,7 @@ class ConfigReloaderTest {
         pollFiles();
         pollFiles();
         assertThat(applied).isEmpty();
-        assertThat(reload.status().errors()).singleElement().asString().contains("no such file, but it was there");
+        assertThat(reload.status().errors()).singleElement().asString().contains("the file has disappeared");
         Files.move(away, file);
         pollFiles();
         assertThat(reload.status().errors()).isEmpty();

@@ -7,13 +7,13 @@ public enum NewHostExclusionReason {
      * The new host is not counted yet, because the metric is read only from the primary, and the primary has not been
      * identified.
      */
-    PRIMARY("is only asked if it is the primary, which is not known yet"),
+    PRIMARY("is probed only if it is the primary, which is not known yet"),
     FIRST_READING("waits for its first reading"),
     /**
      * The newly added host does not affect checks yet, because it is given a grace period to catch up, and has not
      * fallen below the threshold so far.
      */
-    GRACE("is not within the threshold yet, and has a grace");
+    GRACE("is not within the threshold yet, and is in its grace period");
 
     private final String text;
 

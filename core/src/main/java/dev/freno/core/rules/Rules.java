@@ -414,7 +414,8 @@ public final class Rules {
         return added.blocksAppOnAllStores() || count < MAX_THROTTLES - reservedForFullThrottles
                 ? null
                 : "there are already " + count + " throttle rules: the last " + reservedForFullThrottles
-                        + " places are for those that stop an app wholly, on all stores and with a ratio of 1";
+                        + " places are reserved for throttles that stop an app completely, on all stores"
+                        + " and with a ratio of 1";
     }
 
     private static <T> T valueOrDefault(@Nullable T given, T otherwise) {

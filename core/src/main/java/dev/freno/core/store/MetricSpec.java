@@ -84,7 +84,7 @@ public record MetricSpec(
             throw new IllegalArgumentException("freshness must be positive, not " + freshnessNanos + " ns");
         }
         if (foresight && measure != MetricUnitKind.AGE) {
-            throw new IllegalArgumentException("only of an age it can be told where it goes, not of " + name);
+            throw new IllegalArgumentException("foresight needs a metric that is an age, not " + name);
         }
     }
 

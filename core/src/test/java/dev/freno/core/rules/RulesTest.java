@@ -334,7 +334,7 @@ class RulesTest {
         }
         Rules crowded = Rules.of(many);
         assertThat(crowded.applyCommand(throttle("b", null, 0.9, null)).refusal())
-                .contains("9000", "1000", "wholly");
+                .contains("9000", "1000", "completely");
         assertThat(crowded.applyCommand(throttle("b", "s", 1.0, null)).refusal())
                 .isNotNull();
         assertThat(crowded.applyCommand(throttle("app0", null, 0.5, null)).refusal())

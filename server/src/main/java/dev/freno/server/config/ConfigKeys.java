@@ -187,7 +187,7 @@ public final class ConfigKeys {
 
     private static final String UNPROTECTED = "unknown key, which protects nothing: did you mean ";
 
-    private static final String RISK = "unknown key, without which writes could be allowed that should not be: ";
+    private static final String RISK = "unknown key, and ignoring it could allow writes that should be refused: ";
 
     /**
      * Matches key names that resemble a safety setting, such as a threshold. In a store's configuration, an unknown key
@@ -378,7 +378,8 @@ public final class ConfigKeys {
         if (isStoreSection && key.equals("proxysqlcapacitysettings")) {
             context.reportError(
                     place,
-                    "is not known, nor to the original any more: to spare a primary, give a cluster MetricQuery"
+                    "is not supported, and the original has removed it: to protect a primary, give"
+                            + " a cluster MetricQuery"
                             + " \"threads-running\" and Ask \"primary\", and name it in RequiredClusters");
             return;
         }

@@ -169,7 +169,7 @@ public sealed interface GroupSettings {
             if (nodes.size() > 1
                     && NodeConfig.isWildcardAddress(InstanceKey.parse(bind, 1).host())) {
                 String why =
-                        "' is every interface of a machine: a group of several nodes needs the address at which the"
+                        "' is a wildcard address: a group of several nodes needs the address at which the"
                                 + " others reach this one";
                 root.reportError("RaftBind", "'" + bind + why);
             }

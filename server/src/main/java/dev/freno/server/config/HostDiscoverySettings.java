@@ -223,8 +223,8 @@ public sealed interface HostDiscoverySettings {
             if (settings.hasNonEmptyValue("GRPCAddress")) {
                 if (!isInsecure) {
                     String why =
-                            "must be true where GRPCAddress is set: freno asks vtctld without TLS, and takes whoever"
-                                    + " answers for it";
+                            "must be true where GRPCAddress is set: freno connects to vtctld without TLS,"
+                                    + " and cannot verify its identity";
                     settings.reportError("GRPCInsecure", why);
                 }
                 if (settings.hasNonEmptyValue("API")) {

@@ -31,12 +31,12 @@ public record HttpMetricSettings(
         boolean isPrometheus = !metric.subsection("Prometheus").keyNames().isEmpty();
         ConfigSection section = isPrometheus ? metric.subsection("Prometheus") : json;
         if (isPrometheus && !json.keyNames().isEmpty()) {
-            json.reportError("a metric is asked of Prometheus or of another program, not of both");
+            json.reportError("a metric can have Prometheus or Json, but not both");
         }
         URI url = section.readRequiredString("URL", "required", Urls.PLACEHOLDER, Urls::parseHttpUrl);
         Secret token = section.readSecret("Token");
         if (!token.isValidHeaderValue()) {
-            section.reportError("Token", "has characters that no header can have");
+            section.reportError("Token", "has characters that are not allowed in an HTTP header");
         }
         if (!isPrometheus) {
             return new HttpMetricSettings(

@@ -93,7 +93,8 @@ public final class MigrationNotes {
             if (!clusters.isEmpty()) {
                 clusterDefaults.reportWarning(
                         "Clusters",
-                        "a cluster without a host that counts refuses writes; in the original since 2026 it allows them, unless"
+                        "a cluster without usable hosts refuses writes; in the original since 2026 it"
+                                + " allows them, unless"
                                 + " FailOnNoHosts is set");
             }
             clusters.forEach(cluster -> addClusterNotes(cluster, clusterDefaults));
@@ -131,7 +132,8 @@ public final class MigrationNotes {
         if (root.findValue("DefaultThrottleTTLMinutes") == null) {
             root.reportWarning(
                     "DefaultThrottleTTLMinutes",
-                    "throttles without a time end after an hour; in the original they stay, as here with 0");
+                    "throttles without a TTL expire after an hour; in the original they never"
+                            + " expire. Set 0 to keep that");
         }
         warnIfKeyIsSet(
                 root,
@@ -155,7 +157,8 @@ public final class MigrationNotes {
             if (cluster.findValue(key) != null
                     && !cluster.hasNonEmptyValue(key)
                     && clusterDefaults.hasNonEmptyValue(key)) {
-                cluster.reportWarning(key, "counts as it stands; in the original it means what Stores.MySQL says");
+                cluster.reportWarning(key, "an empty value or 0 is used as written; the original inherits the value"
+                        + " of Stores.MySQL instead");
             }
         }
         if (cluster.hasNonEmptyValue("StaticHostsSettings")) {
@@ -167,13 +170,14 @@ public final class MigrationNotes {
         if (!cluster.hasNonEmptyValue("MetricQuery") && !clusterDefaults.hasNonEmptyValue("MetricQuery")) {
             cluster.reportWarning(
                     "MetricQuery",
-                    "is not set: the lag is told by the primary's position, and a host that has lost its replication has"
-                            + " writes refused; in the original its lag is 0");
+                    "is not set: the lag is measured against the primary's position, and writes are"
+                            + " refused if a host has lost its replication; in the original its lag is 0");
         }
         warnIfKeyIsSet(
                 cluster,
                 "RecoveryDurationMillis",
-                "holds only a cluster that was seen to refuse; the original holds each one after a start, too");
+                "applies only after a cluster has refused writes; the original also applies it"
+                        + " to every cluster after a start");
         warnIfKeyIsSet(
                 cluster,
                 "HAProxySettings",

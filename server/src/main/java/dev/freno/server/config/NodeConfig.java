@@ -114,7 +114,7 @@ public record NodeConfig(
     private static InstanceKey requireReachableAddress(InstanceKey address) {
         if (isWildcardAddress(address.host())) {
             throw new IllegalArgumentException(
-                    "'" + address + "' is where to listen on all interfaces, and nothing that other nodes can reach");
+                    "'" + address + "' is a wildcard address, to which other nodes cannot connect");
         }
         return address;
     }
@@ -125,7 +125,8 @@ public record NodeConfig(
 
     private static String parseHostWithoutPort(String text) {
         if (!InstanceKey.parse(text, 1).host().equals(text)) {
-            throw new IllegalArgumentException("'" + text + "' is not a host name alone: it counts with any port");
+            throw new IllegalArgumentException("'" + text + "' must be a host name without a port: the name is"
+                    + " accepted with any port");
         }
         return text.toLowerCase(Locale.ROOT);
     }
@@ -157,8 +158,8 @@ public record NodeConfig(
     public @Nullable String openAccessWarning(AccessLevel anonymous) {
         return anonymous.compareTo(AccessLevel.OPERATE) < 0 || GroupSettings.isLoopbackAddress(web.host())
                 ? null
-                : "everybody who reaches this node may throttle apps and skip hosts: \"Anonymous\": \"ask\" in the"
-                        + " configuration ends that";
+                : "everybody who reaches this node may throttle apps and skip hosts:"
+                        + " \"Anonymous\": \"ask\" in the configuration prevents that";
     }
 
     /**

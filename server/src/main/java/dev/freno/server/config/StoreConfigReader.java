@@ -171,7 +171,7 @@ final class StoreConfigReader {
             Objects.requireNonNull(clusters.get(name))
                     .reportError(
                             REQUIRED,
-                            "a circle, in which no cluster could be fine first: "
+                            "circular dependency between clusters: "
                                     + String.join(" requires ", path.subList(before, path.size())));
         } else if (!visited.contains(name)) {
             required.getOrDefault(name, List.of()).forEach(next -> findDependencyCycle(next, path, visited));
@@ -209,11 +209,11 @@ final class StoreConfigReader {
         List<MetricSpec> specs = new ArrayList<>(readMetrics(store, metrics, probe, settings::metricDefaults));
         specs.addAll(readMetrics(store, httpMetrics, probe, place -> HTTP_METRIC_DEFAULTS));
         if (!specs.isEmpty() && specs.stream().allMatch(MetricSpec::watchOnly)) {
-            store.reportWarning("Metrics", "none of them can refuse writes, so freno allows all: see Watch");
+            store.reportWarning("Metrics", "all metrics are only watched (see Watch), so no value can refuse writes");
         }
         if (!store.readBoolean("FailOnNoHosts")) {
             store.reportWarning(
-                    "FailOnNoHosts", "makes no difference: without a host that counts, writes are always refused");
+                    "FailOnNoHosts", "makes no difference: a cluster without usable hosts always refuses writes");
         }
         List<String> ignored = readIgnoredHosts(store);
         StoreConfig.HttpCheck httpCheck = readHttpCheck(store);
@@ -334,7 +334,8 @@ final class StoreConfigReader {
         boolean foresight = metric.readBoolean("Foresight");
         if (foresight && !isAge && metric.hasOwnValue("Foresight")) {
             metric.reportWarning(
-                    "Foresight", "has no effect on " + name + ": only of an age it can be told where it goes");
+                    "Foresight", "has no effect on " + name + ": freno can predict only a metric that is an age,"
+                            + " such as the lag");
         }
         double threshold = readThreshold(metric, defaults, isFirst);
         if (isAge && threshold < MIN_REACHABLE_LAG_SECONDS && metric.hasOwnOrInheritedValue("ThrottleThreshold")) {
@@ -359,7 +360,7 @@ final class StoreConfigReader {
     private static ProbeTarget readProbeTargets(String name, ConfigSection metric, MetricDefaults defaults) {
         ProbeTarget ask = metric.findValue("Ask") == null ? defaults.ask() : metric.readEnum("Ask", ProbeTarget.class);
         if (defaults.ask() != ProbeTarget.ALL && ask != defaults.ask()) {
-            metric.reportWarning("Ask", "has no effect on " + name + ", which only some servers can tell");
+            metric.reportWarning("Ask", "has no effect on " + name + ", which can be measured only on certain servers");
             return defaults.ask();
         }
         boolean isLag = defaults.measure() == MetricUnitKind.AGE || defaults.measure() == MetricUnitKind.SECONDS;
@@ -367,7 +368,7 @@ final class StoreConfigReader {
             metric.reportWarning(
                     "Ask",
                     "has no effect on " + name
-                            + ": a metric in seconds asks only the primary if it has an Ask of its own");
+                            + ": a metric in seconds does not inherit the value primary; set Ask in the metric itself");
             return defaults.ask();
         }
         return ask;
@@ -438,7 +439,7 @@ final class StoreConfigReader {
                 && !metrics.isEmpty()
                 && metrics.getFirst().watchOnly()) {
             store.reportWarning(
-                    "RecoveryDurationMillis", "has no effect: it goes by the first metric, which is only watched");
+                    "RecoveryDurationMillis", "has no effect: recovery uses the first metric, which is only watched");
         } else if (duration.isZero() && isGiven) {
             store.reportWarning("RecoveryThreshold", "has no effect without RecoveryDurationMillis");
         } else if (isGiven && metrics.size() > 1 && !metrics.getFirst().measuresAgeOfLastWrite()) {

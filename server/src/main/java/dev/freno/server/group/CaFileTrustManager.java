@@ -40,7 +40,7 @@ public final class CaFileTrustManager extends X509ExtendedTrustManager {
             String why = String.valueOf(unusable.getMessage());
             if (!why.equals(lastLoggedError)) {
                 lastLoggedError = why;
-                LOG.warn("{}: the authorities from before count until that is put right", why);
+                LOG.warn("{}: the previous CA certificates stay in use until that is fixed", why);
             }
         }
         return lastValid;

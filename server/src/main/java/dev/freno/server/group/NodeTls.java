@@ -101,7 +101,7 @@ public final class NodeTls {
                 String why = String.valueOf(unusable.getMessage());
                 if (!why.equals(lastLoggedError)) {
                     lastLoggedError = why;
-                    LOG.warn("{}: other nodes see the certificate from before, until that is put right", why);
+                    LOG.warn("{}: this node keeps using its previous certificate until that is fixed", why);
                 }
             }
             return lastValid;

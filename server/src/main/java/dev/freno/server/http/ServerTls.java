@@ -99,10 +99,10 @@ final class ServerTls {
         loadedStamps = polledStamps;
         try {
             ServerSSLOptions changed = loadOptions();
-            LOG.info("clients see the certificate in {} as it is now", settings.certificate());
+            LOG.info("loaded the changed certificate in {}", settings.certificate());
             return changed;
         } catch (PemException e) {
-            LOG.error("clients see the certificate as it was, because the new one cannot be used: {}", e.getMessage());
+            LOG.error("the previous certificate stays in use, because the new one cannot be used: {}", e.getMessage());
             return null;
         }
     }

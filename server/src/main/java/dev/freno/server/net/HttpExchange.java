@@ -116,7 +116,7 @@ public final class HttpExchange {
         } else if (budget.tryReserve(chunk.length())) {
             body.appendBuffer(chunk);
         } else {
-            cancel("one of too many long answers: too large together with the others under way");
+            cancel("too many large responses at once: together they exceed the memory limit");
         }
     }
 

@@ -143,7 +143,7 @@ final class DnsLookup {
                 end = targets.get(end);
                 if (++aliases > MAX_ALIASES) {
                     throw new FetchException(servers.describe() + ", asked for " + Type.string(type) + " of " + fullName
-                            + ", gave more than " + MAX_ALIASES + " aliases, one for the other");
+                            + ", gave more than " + MAX_ALIASES + " aliases in a chain");
                 }
             }
             if (answer.getHeader().getRcode() == Rcode.NXDOMAIN) {
@@ -198,7 +198,7 @@ final class DnsLookup {
         }
         int code = answer.getHeader().getRcode();
         if (!answer.getHeader().getFlag(Flags.QR)) {
-            throw new IOException("gave back the question");
+            throw new IOException("sent a query instead of a response");
         }
         if (answer.getHeader().getFlag(Flags.TC)) {
             throw new IOException("gave a truncated answer, also over TCP");

@@ -85,14 +85,14 @@ final class ProxyResponseCache<T> {
         try {
             latest = new TimestampedResponse<>(query.fetch(limit), fetchStartedNanos);
             if (outage.recordSuccess()) {
-                LOG.info("{} tells its servers again", proxy);
+                LOG.info("{} lists its servers again", proxy);
             }
         } catch (FetchException failed) {
             latest = null;
             failure = String.valueOf(failed.getMessage());
             // An interrupt means that freno is shutting down, so do not log the failure as an outage.
             if (!Thread.currentThread().isInterrupted() && outage.recordFailure()) {
-                LOG.warn("{} does not tell its servers: {}", proxy, failure);
+                LOG.warn("{} does not list its servers: {}", proxy, failure);
             }
         }
         endedNanos = moments.now().nanos();

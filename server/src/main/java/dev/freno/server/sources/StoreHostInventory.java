@@ -277,7 +277,8 @@ public final class StoreHostInventory {
         }
         members = members.dropUnreachableHosts(probeStatus, nowNanos);
         boolean isExpired = failure != null && nowNanos - confirmed >= MAX_AGE.toNanos();
-        String why = isExpired ? failure + "; for an hour, so that its hosts prove nothing any more" : failure;
+        String why = isExpired ? failure + "; discovery has failed for an hour, so the list of hosts has"
+                + " expired" : failure;
         String warnings = Stream.of(warning, members.describeKeptHosts())
                 .filter(text -> text != null)
                 .collect(Collectors.joining("; "));

@@ -97,7 +97,8 @@ record HostReportBuilder(StoreConfig config, ProbedServers servers, ProbeInterva
                 && !servers.listedHosts().contains(host);
         String next = describeNextLogin(host, now);
         return deniesLogin
-                ? "if it never will, set Watch for the metrics of the primary" + (next == null ? "" : "; " + next)
+                ? "if freno cannot get access, set Watch for the metrics of the"
+                        + " primary" + (next == null ? "" : "; " + next)
                 : next;
     }
 

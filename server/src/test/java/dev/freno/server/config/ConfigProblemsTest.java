@@ -70,12 +70,10 @@ class ConfigProblemsTest {
                 Arguments.of("\"ListenPort\":\"80\"", "ListenPort: expected an integer, found \"80\""),
                 Arguments.of(
                         "\"HttpAdvertise\":\"0.0.0.0:80\"",
-                        "HttpAdvertise: '0.0.0.0:80' is where to listen on all interfaces, and nothing that other nodes"
-                                + " can reach"),
+                        "HttpAdvertise: '0.0.0.0:80' is a wildcard address, to which other nodes cannot connect"),
                 Arguments.of(
                         "\"HttpAdvertise\":\"::\"",
-                        "HttpAdvertise: '[::]:8087' is where to listen on all interfaces, and nothing that other nodes"
-                                + " can reach"),
+                        "HttpAdvertise: '[::]:8087' is a wildcard address, to which other nodes cannot connect"),
                 Arguments.of("\"DataCenter\":7", "DataCenter: expected a string, found 7"),
                 Arguments.of("\"EnableProfiling\":1", "EnableProfiling: expected true or false, found 1"),
                 Arguments.of("\"RaftNodes\":\"a:1\"", "RaftNodes: expected a list of strings, found \"a:1\""),

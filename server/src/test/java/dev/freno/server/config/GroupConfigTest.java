@@ -70,7 +70,7 @@ class GroupConfigTest {
         assertThat(fixture.problems("{\"RaftInsecure\":true,\"RaftDataDir\":\"/d\",\"RaftBind\":\"0.0.0.0:1\","
                         + "\"RaftNodes\":[\"0.0.0.0:1\",\"b:1\",\"c:1\"]}"))
                 .containsExactly(
-                        "freno.json:1: RaftBind: '0.0.0.0:1' is every interface of a machine: a group of several"
+                        "freno.json:1: RaftBind: '0.0.0.0:1' is a wildcard address: a group of several"
                                 + " nodes needs the address at which the others reach this one");
     }
 

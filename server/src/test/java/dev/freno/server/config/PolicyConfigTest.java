@@ -85,12 +85,12 @@ class PolicyConfigTest {
         assertThat(fixture.problems(clusters("", Map.of("a", requires("b")))))
                 .containsExactly("freno.json:1: Stores.MySQL.Clusters.a.RequiredClusters[0]: there is no cluster 'b'");
         assertThat(fixture.problems(clusters("", Map.of("a", requires("a")))))
-                .containsExactly("freno.json:1: Stores.MySQL.Clusters.a.RequiredClusters: a circle, in which no cluster"
-                        + " could be fine first: a requires a");
+                .containsExactly("freno.json:1: Stores.MySQL.Clusters.a.RequiredClusters: circular dependency"
+                        + " between clusters: a requires a");
         assertThat(fixture.problems(
                         clusters("", Map.of("a", requires("b"), "b", requires("c", "d"), "c", requires("b"), "d", ""))))
-                .containsExactly("freno.json:1: Stores.MySQL.Clusters.b.RequiredClusters: a circle, in which no cluster"
-                        + " could be fine first: b requires c requires b");
+                .containsExactly("freno.json:1: Stores.MySQL.Clusters.b.RequiredClusters: circular dependency"
+                        + " between clusters: b requires c requires b");
     }
 
     @Test
@@ -144,8 +144,8 @@ class PolicyConfigTest {
     @Test
     void load_whenNoHostsAreToBeFine_saysThatTheyAreNot() {
         assertThat(fixture.warnings(fixture.load(configWithCluster("\"FailOnNoHosts\":false"))))
-                .containsExactly("freno.json:1: Stores.MySQL.Clusters.c.FailOnNoHosts: makes no difference: without a"
-                        + " host that counts, writes are always refused");
+                .containsExactly("freno.json:1: Stores.MySQL.Clusters.c.FailOnNoHosts: makes no difference: a"
+                        + " cluster without usable hosts always refuses writes");
     }
 
     /** Whoever wrote it takes the cluster for guarded. */

@@ -189,7 +189,8 @@ class ControlContractTest {
         node.group.outcome = () -> CompletableFuture.failedFuture(new AssertionError("proposed"));
         Response refused = node.get("/throttle-app/b/ratio/0.5");
         assertThat(refused.status()).isEqualTo(400);
-        assertThat(refused.body()).contains("the last 1000 places are for those that stop an app wholly");
+        assertThat(refused.body()).contains("the last 1000 places are reserved for throttles that stop"
+                + " an app completely");
     }
 
     /** The 101st command waited until another had ended, without a limit. */

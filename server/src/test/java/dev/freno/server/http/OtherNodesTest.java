@@ -156,7 +156,7 @@ class OtherNodesTest {
         List<PeerReply> answers = ask();
         isSilent(answers.getFirst(), "does not answer");
         isSilent(answers.get(1), "refused");
-        isSilent(answers.get(2), "has not said");
+        isSilent(answers.get(2), "has not reported");
         isTold(answers.getLast(), well.get("/group").body());
     }
 
@@ -217,7 +217,7 @@ class OtherNodesTest {
             assertThat(answers)
                     .filteredOn(Failed.class::isInstance)
                     .singleElement()
-                    .satisfies(silent -> isSilent(silent, "too many long answers"));
+                    .satisfies(silent -> isSilent(silent, "too many large responses"));
         }
     }
 
@@ -231,7 +231,7 @@ class OtherNodesTest {
         for (int round = 0; round < 2; round++) {
             List<PeerReply> answers = onLoop(() -> others.queryNodes(question(), member -> true));
             answers.subList(0, 3).forEach(answer -> isSilent(answer, "does not answer"));
-            isSilent(answers.getLast(), "too many questions");
+            isSilent(answers.getLast(), "too many requests");
         }
         assertThat(hangs.requests).hasSize(6);
     }

@@ -252,7 +252,7 @@ class HttpFetcherTest {
             assertThatThrownBy(() -> await(page))
                     .cause()
                     .satisfies(failure -> refused.addAndGet(
-                            String.valueOf(failure.getMessage()).contains("together with the other") ? 1 : 0));
+                            String.valueOf(failure.getMessage()).contains("too many large responses") ? 1 : 0));
             assertThat(fetcher.bufferedBytes()).isLessThanOrEqualTo(HttpFetcher.MAX_BYTES_UNDER_WAY);
         }
         assertThat(refused.get()).isPositive();

@@ -273,7 +273,7 @@ class DnsLookupTest {
             message[2] ^= (byte) (question.overTcp() ? 0x82 : 0);
             return List.of(message);
         });
-        assertFails(server.asOnlyNameServer(), "db.example", ONLY_A, "gave back the question");
+        assertFails(server.asOnlyNameServer(), "db.example", ONLY_A, "sent a query instead of a response");
     }
 
     @Test

@@ -255,7 +255,7 @@ class HaProxyDiscoveryTest extends HostDiscoverySourceContract {
                     .toList();
             assertThat(lines).hasSize(2);
             assertThat(lines.getFirst()).contains("WARN", "HTTP status 500");
-            assertThat(lines.getLast()).contains("INFO", "tells its servers again");
+            assertThat(lines.getLast()).contains("INFO", "lists its servers again");
         }
     }
 

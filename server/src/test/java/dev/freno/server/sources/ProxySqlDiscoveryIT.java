@@ -173,8 +173,8 @@ class ProxySqlDiscoveryIT extends HostDiscoverySourceContract {
                     .hasSize(2)
                     .first()
                     .asString()
-                    .contains("WARN", key(first) + " does not tell its servers");
-            assertThat(log.lines().getLast()).isEqualTo("INFO ProxySQL at " + key(first) + " tells its servers again");
+                    .contains("WARN", key(first) + " does not list its servers");
+            assertThat(log.lines().getLast()).isEqualTo("INFO ProxySQL at " + key(first) + " lists its servers again");
         }
     }
 

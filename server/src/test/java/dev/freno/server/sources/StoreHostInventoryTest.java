@@ -317,7 +317,7 @@ class StoreHostInventoryTest {
         inventory.refreshIfDue(60 * MINUTE);
         assertThat(heard).containsExactly(List.of(ONE), List.of());
         assertThat(inventory.state().failure())
-                .isEqualTo("404 page not found; for an hour, so that its hosts prove nothing any more");
+                .isEqualTo("404 page not found; discovery has failed for an hour, so the list of hosts has expired");
         fetches.remove().run();
         answers(61 * MINUTE, ONE);
         assertThat(heard).containsExactly(List.of(ONE), List.of(), List.of(ONE));

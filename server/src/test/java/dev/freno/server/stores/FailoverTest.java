@@ -724,7 +724,8 @@ class FailoverTest extends ThreeServerFixture {
         assertThat(store.live.hostReadings(0))
                 .extracting(HostReading::status)
                 .containsExactly(HostStatus.PRIMARY, HostStatus.COUNTED, HostStatus.PRIMARY);
-        assertThat(store.live.hostReadings(0).getLast().reading()).asString().contains("another is not measured");
+        assertThat(store.live.hostReadings(0).getLast().reading()).asString().contains("the lag between them"
+                + " is not measured");
     }
 
     /** The defect: after an upgrade of the primary, freno said of an old standby only that it follows no server. */
@@ -916,7 +917,7 @@ class FailoverTest extends ThreeServerFixture {
         store.listHosts(primary, one.replicatingFrom()).advanceTime(Duration.ofSeconds(3));
         assertThat(store.allowsWrites()).isFalse();
         assertThat(((MetricAggregate.Failed) lagAggregate()).failure().detail())
-                .startsWith("several servers say that they lead");
+                .startsWith("several servers report that they are the primary");
     }
 
     /** The reason was said to be a primary that does not count bytes, with the advice to create an account there. */

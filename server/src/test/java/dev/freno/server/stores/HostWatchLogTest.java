@@ -46,7 +46,7 @@ class HostWatchLogTest {
             assertThat(log.lines())
                     .hasSize(2)
                     .last()
-                    .isEqualTo("INFO the lag of mysql/main is told by the primary's position again");
+                    .isEqualTo("INFO the lag of mysql/main is measured against the primary's position again");
         }
     }
 

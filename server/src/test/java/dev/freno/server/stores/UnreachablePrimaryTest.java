@@ -265,7 +265,7 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
         primary.refuses = ScriptedServer.failure(ProbeFailureKind.AUTH, ReconnectPolicy.SOON);
         store.advanceTime(Duration.ofSeconds(2));
         assertThat(store.allowsWrites())
-                .as("it is there, and does not let freno in")
+                .as("it is running, and refuses freno's login")
                 .isTrue();
 
         restart();
@@ -378,7 +378,8 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
         assertThat(store.allowsWrites()).isFalse();
         assertThat(((MetricAggregate.Failed) lagAggregate()).failure().detail())
                 .endsWith(
-                        "follows it; db:4 may, but does not let freno in: set Primary to the server that takes writes");
+                        "replicates from it; db:4 may do so, but refuses freno's login: set Primary to"
+                                + " the server that takes writes");
     }
 
     /** freno had a way to the standbys only, and the advice was to create an account that was there. */
@@ -398,6 +399,6 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
                         .getFirst()
                         .reading())
                 .asString()
-                .contains("access denied; if it never will, set Watch for the metrics of the primary");
+                .contains("access denied; if freno cannot get access, set Watch for the metrics of the primary");
     }
 }

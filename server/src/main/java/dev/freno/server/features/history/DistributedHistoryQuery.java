@@ -80,7 +80,7 @@ record DistributedHistoryQuery(
             throws RequestRejectedException {
         if (call.context().isClosedOrAnswered()) {
             throw RequestRejectedException.withStatus(
-                    HttpResponseStatus.SERVICE_UNAVAILABLE, "nobody waits for the answer any more");
+                    HttpResponseStatus.SERVICE_UNAVAILABLE, "the client no longer waits for the answer");
         }
         // Send absolute timestamps to the other nodes. Their clocks differ, so a relative time such as "one hour ago"
         // would select a different range on each node.

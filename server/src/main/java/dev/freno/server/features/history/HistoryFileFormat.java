@@ -124,12 +124,12 @@ final class HistoryFileFormat {
         }
         int length = in.readInt();
         if (length < 0 || length > MAX_HEADER_BYTES) {
-            throw new IOException("its head is said to have " + length + " bytes");
+            throw new IOException("its header has an invalid length of " + length + " bytes");
         }
         int expectedSum = in.readInt();
         byte[] headBytes = in.readNBytes(length);
         if (headBytes.length < length || checksum(headBytes) != expectedSum) {
-            throw new IOException("its head is damaged");
+            throw new IOException("its header is damaged");
         }
 
         DictionaryInputStream head = new DictionaryInputStream(new ByteArrayInputStream(headBytes));

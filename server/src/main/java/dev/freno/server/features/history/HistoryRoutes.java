@@ -214,7 +214,7 @@ public final class HistoryRoutes {
         if (isLong && !longQueryPermits.tryAcquire()) {
             throw RequestRejectedException.withStatus(
                     HttpResponseStatus.SERVICE_UNAVAILABLE,
-                    MAX_LONG_QUERIES + " others ask about long times now: ask again soon, or about "
+                    MAX_LONG_QUERIES + " other queries of long periods are running: retry soon, or query "
                             + MAX_SHORT_RANGE.toHours() + " hours at most");
         }
         try {

@@ -158,7 +158,7 @@ public final class HistorySegment {
                 out.write(series);
             }
         } catch (IOException e) {
-            throw new IllegalStateException("there is no disk here", e);
+            throw new IllegalStateException("writing to memory failed", e);
         } finally {
             deflater.end();
         }
@@ -177,7 +177,7 @@ public final class HistorySegment {
                 || in.readLong() != expected.fromMillis()
                 || in.readInt() != (int) expected.stepMillis()
                 || in.readInt() != expected.count()) {
-            throw new IOException("it is no answer to this question");
+            throw new IOException("the response does not match the query");
         }
         HistorySegment segment = new HistorySegment(
                 expected, readTimeRanges(in), readTimeRanges(in), seriesLimitForQueryResult(expected));

@@ -292,7 +292,7 @@ final class EventJournal implements AutoCloseable {
     EventSearchResult findEvents(EventQuery query) {
         try {
             if (!filesAreRead.await(LOAD_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.warn("what happened before this start is not known yet");
+                LOG.warn("the events from before this start are not loaded yet");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -273,7 +273,8 @@ public final class StoreJsonRenderer {
         DiscoveryStatus inventory = report.inventory();
         Long confirmed = inventory.confirmedAtNanos();
         if (inventory.isFailing() && confirmed != null && now.nanos() - confirmed > OLD_INVENTORY_NANOS) {
-            return "its hosts were last named " + EventText.formatDuration(Duration.ofNanos(now.nanos() - confirmed))
+            return "its host discovery last"
+                    + " succeeded " + EventText.formatDuration(Duration.ofNanos(now.nanos() - confirmed))
                     + " ago: " + inventory.failure();
         }
         List<MetricReading> readings = report.hosts().stream()
@@ -299,9 +300,9 @@ public final class StoreJsonRenderer {
         return switch (failure) {
             case CONNECT -> "cannot be reached";
             case TIMEOUT -> "does not answer in time";
-            case AUTH -> "does not let freno in";
-            case LOGIN_METHOD -> "wants a login method that freno does not use";
-            case BARRED -> "bars freno after too many connection errors";
+            case AUTH -> "denies access to freno";
+            case LOGIN_METHOD -> "requires a login method that freno does not use";
+            case BARRED -> "blocks freno after too many connection errors";
             case QUERY -> "cannot answer the query";
             case PARSE -> "gives no usable number";
             case NO_DATA -> "has no data";

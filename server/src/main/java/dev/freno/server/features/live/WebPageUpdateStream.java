@@ -360,7 +360,7 @@ final class WebPageUpdateStream {
         long now = node.moments().now().nanos();
         if (!closed && (failedNanos == null || now - failedNanos >= FAILURE_LOG_NANOS)) {
             failedNanos = now;
-            LOG.error("Event streams have no news because of a bug in freno (logged once a minute at most)", failure);
+            LOG.error("Event streams get no updates because of a bug in freno (logged once a minute at most)", failure);
         }
     }
 

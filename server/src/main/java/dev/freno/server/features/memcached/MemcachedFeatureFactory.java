@@ -44,8 +44,8 @@ public final class MemcachedFeatureFactory implements FeatureFactory {
         NodeConfig config = node.parts().config();
         MemcacheSettings settings = config.featureSettings(MemcacheSettings.class);
         if (!settings.servers().isEmpty() && config.stores().stream().anyMatch(DormancySettings::canBecomeDormant)) {
-            LOG.warn("DormantProbeMillis: who reads from memcached does not ask freno, and finds no fresh value of a"
-                    + " store that nobody else asks about");
+            LOG.warn("DormantProbeMillis: reading from memcached does not wake a dormant store, so"
+                    + " clients find no fresh value there unless another client checks the store");
         }
         return new MemcachePublisher(
                 settings,

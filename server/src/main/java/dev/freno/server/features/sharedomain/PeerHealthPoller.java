@@ -193,7 +193,7 @@ final class PeerHealthPoller implements AutoCloseable {
         unhealthy.stream()
                 .filter(store -> !latest.containsKey(store))
                 .filter(store -> logRateLimit.tryAcquire())
-                .forEach(store -> LOG.info("share domain: nobody calls {} unhealthy any more", store));
+                .forEach(store -> LOG.info("share domain: no other leader reports {} as unhealthy any more", store));
         unhealthy = latest.keySet();
     }
 
@@ -247,7 +247,7 @@ final class PeerHealthPoller implements AutoCloseable {
     private static PeerHealthReport parseHealthReport(FetchedResponse page) throws FetchException {
         if (page.status() == LOGIN_NEEDED) {
             throw new FetchException(
-                    "it answers nobody without a login: it needs this node's GroupSecret, or \"Anonymous\":"
+                    "it requires a login: it needs this node's GroupSecret, or \"Anonymous\":"
                             + " \"ask\"");
         }
         if (page.status() != OK) {
@@ -265,7 +265,7 @@ final class PeerHealthPoller implements AutoCloseable {
             peer.tls = !peer.tls;
         } else if (logRateLimit.tryAcquire()) {
             LOG.warn(
-                    "share domain: {} gives no report: {}. Its last one counts for {} s; then it stops nobody",
+                    "share domain: {} gives no report: {}. Its last report applies for {} s, and is then ignored",
                     sanitizeForLog(peer.name),
                     why,
                     PeerStoreHealth.REPORT_LIFETIME.toSeconds());

@@ -65,7 +65,7 @@ record WebhookSettings(
         }
         Secret token = section.readSecret("Token");
         if (!token.isValidHeaderValue()) {
-            section.reportError("Token", "has characters that no header can have");
+            section.reportError("Token", "has characters that are not allowed in an HTTP header");
         }
         if (!token.reveal().isEmpty()) {
             headers.put("authorization", new Secret("Bearer " + token.reveal()));

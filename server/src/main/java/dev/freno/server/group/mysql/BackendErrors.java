@@ -88,7 +88,8 @@ final class BackendErrors {
             }
             if (needsOperator) {
                 LOG.error(
-                        "{}: {}. This lasts until the schema or the account is mended: `freno schema` prints the tables. {}",
+                        "{}: {}. This lasts until the schema or the account is fixed: `freno schema`"
+                                + " prints the tables. {}",
                         failureMessage,
                         describeError(e),
                         consequence);

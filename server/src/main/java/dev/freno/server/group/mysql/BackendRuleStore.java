@@ -143,13 +143,13 @@ final class BackendRuleStore {
         }
         if (isTooMany && tooMany.recordFailure()) {
             LOG.error(
-                    "the backend holds more than {} throttles, {} skipped hosts or {} exemptions: those last by name are not"
-                            + " in force",
+                    "the backend holds more than {} throttles, {} skipped hosts or {} exemptions:"
+                            + " the excess rules, last in the order of names, are not in force",
                     Rules.MAX_THROTTLES,
                     Rules.MAX_SKIPPED_HOSTS,
                     Rules.MAX_EXEMPTIONS);
         } else if (!isTooMany && tooMany.recordSuccess()) {
-            LOG.info("the backend holds no more rules than are kept: all are in force again");
+            LOG.info("the number of rules in the backend is within the limits: all are in force again");
         }
         updateRulesAndNotify(Rules.of(loaded));
         return rules;
@@ -259,7 +259,7 @@ final class BackendRuleStore {
             return "an app's name holds no slash: '" + name + "'";
         }
         return command instanceof RuleCommand.SkipHost skip && skip.expiry().isPermanent()
-                ? "a host is skipped until an instant, not for ever"
+                ? "a host cannot be skipped permanently"
                 : null;
     }
 
@@ -280,7 +280,7 @@ final class BackendRuleStore {
             return new CommandResult.NoLeader();
         }
         if (moments.now().nanos() >= untilNanos) {
-            return new CommandResult.Busy("no turn within " + QUEUE_TIMEOUT.toSeconds() + " s");
+            return new CommandResult.Busy("the command could not start within " + QUEUE_TIMEOUT.toSeconds() + " s");
         }
         isCommitting = false;
         try {

@@ -97,7 +97,7 @@ final class LeaseElection {
         this.readRules = readRules;
         this.duplicateNames = new DuplicateNameDetector(self);
         this.failures = new BackendErrors(
-                "the lease of domain '" + self.domain() + "' at the " + backend + " cannot be asked for",
+                "the lease of domain '" + self.domain() + "' at the " + backend + " cannot be acquired or renewed",
                 "Without it this node does not lead; it goes on trying");
     }
 
@@ -156,7 +156,7 @@ final class LeaseElection {
         } else {
             LOG.warn(
                     "the lease of domain '{}' could not be renewed for {} s, and its row is not as this process left it:"
-                            + " it is waited for as if another node held it",
+                            + " this node waits as if another node held the lease",
                     self.domain(),
                     CLAIM_DURATION.toSeconds());
         }

@@ -69,7 +69,8 @@ final class GroupWarnings {
             Duration ahead = about.clockAhead();
             if (ahead != null && ahead.abs().compareTo(MAX_CLOCK_SKEW) > 0) {
                 found.add("The clock of " + member + " is " + ahead.abs().toSeconds() + " s "
-                        + (ahead.isNegative() ? "behind" : "ahead of") + " this node's: rules end by the clock");
+                        + (ahead.isNegative() ? "behind" : "ahead of") + " this node's: rules may expire too"
+                        + " early or too late");
             }
         });
         Set<InstanceKey> others = members.findGroupWithoutThisNode();

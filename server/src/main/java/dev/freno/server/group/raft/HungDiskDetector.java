@@ -57,7 +57,8 @@ final class HungDiskDetector {
         if (failures >= FAILURES_BEFORE_RESIGNING && now >= notBeforeNanos && othersAreAhead.getAsBoolean()) {
             notBeforeNanos = now + MIN_RESIGN_INTERVAL.toNanos();
             LOG.error(
-                    "the disk of {} hangs: other nodes have written what this one has not. One of them has to lead",
+                    "the disk of {} hangs: other nodes have written log entries that this node has"
+                            + " not, so this node gives up leadership",
                     directory);
             resign.run();
         }

@@ -117,7 +117,7 @@ public final class RaftAdmin {
                         + " configuration has to name it and " + members);
             }
             if (round == 0) {
-                progress.accept("waiting for " + added + " to have looked for its group");
+                progress.accept("waiting for " + added + " to contact its group");
             }
             sleepBetweenPolls();
         }
@@ -141,7 +141,7 @@ public final class RaftAdmin {
             }
             case RaftPeerState.Unreachable unreachable -> {
                 if (round >= ROUNDS_TO_ANSWER) {
-                    throw new GroupChangeException("nothing of freno can be reached at " + added + " ("
+                    throw new GroupChangeException("no freno node can be reached at " + added + " ("
                             + unreachable.why() + "): start it first, with RaftNodes naming it and " + members);
                 }
                 return false;
@@ -250,7 +250,7 @@ public final class RaftAdmin {
             sleepBetweenPolls();
         }
         throw new GroupChangeException(before.address() + " did not hand over" + to
-                + " in time. It leads on, or another does: see freno group status");
+                + " in time. It may still be the leader: see freno group status");
     }
 
     private RaftGroupReport.Leader awaitStableLeader() throws GroupChangeException {

@@ -192,7 +192,7 @@ public final class RaftGroup implements Group {
         if (forced.isActive() && directory.hasSingleNodeData()) {
             throw new GroupStartException(members.ownName() + " has not been in the group " + members
                     + " yet, and would lead without the rules that it had alone. Do not force it: take RaftNodes out of the"
-                    + " configuration, and it leads with them");
+                    + " configuration, so that it leads alone with those rules");
         }
         synchronized (this) {
             started = true;

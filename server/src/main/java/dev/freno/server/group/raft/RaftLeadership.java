@@ -259,7 +259,7 @@ final class RaftLeadership implements QuorumTracker.Listener {
         // that released its lease. Ratis rejects writes while a transfer is in progress, so retry.
         while (node.isLeaderReady() && !Thread.currentThread().isInterrupted()) {
             if (commitLeaderLogEntry(announcement)) {
-                LOG.warn("none of {} took over leadership; {} goes on", successors, members.ownName());
+                LOG.warn("none of {} took over leadership; {} remains the leader", successors, members.ownName());
                 lease.resume();
                 return;
             }

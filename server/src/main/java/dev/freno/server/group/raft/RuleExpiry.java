@@ -36,7 +36,7 @@ final class RuleExpiry {
         Moment now = moments.now();
         Duration jump = wallClock.detectJump(now);
         if (!jump.isZero()) {
-            LOG.warn("this machine's clock was set by {} s. Rules end by the clock", jump.toSeconds());
+            LOG.warn("this machine's clock has jumped by {} s, which shifts when rules expire", jump.toSeconds());
         }
         machine.refreshActiveRules();
         long until = now.epochMillis() - RETENTION.toMillis();

@@ -220,8 +220,8 @@ public final class ForwardingProtocol {
         logBudget.advanceWindow(now.nanos());
         if (verdict == ReplayGuard.ReplayCheckResult.OTHER_TIME && logBudget.tryAcquire()) {
             LOG.warn(
-                    "a command that {} passes on was signed at another time, {} ms from now by this node's clock: it"
-                            + " counts as nobody's. The clocks of the nodes must agree within {} s",
+                    "a command that {} passes on was signed at another time, {} ms from now by this"
+                            + " node's clock: the command is refused. The clocks of the nodes must agree within {} s",
                     forwarderName,
                     stamp.epochMillis() - now.epochMillis(),
                     ReplayGuard.MAX_AGE.toSeconds());

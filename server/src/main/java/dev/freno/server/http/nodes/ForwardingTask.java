@@ -214,9 +214,9 @@ final class ForwardingTask {
         if (leaders.isClosed()) {
             attempt.cancelReason = "this node stops";
         } else if (attempt.leaderChangedNanos != Long.MAX_VALUE && now - attempt.leaderChangedNanos >= graceNanos) {
-            attempt.cancelReason = "the leader that it was sent to leads no more";
+            attempt.cancelReason = "the node that received the request is no longer the leader";
         } else if (request.isAbandonedByClient() || (leaders.isShuttingDown() && now < waitsUntil)) {
-            attempt.cancelReason = "its client waits no more";
+            attempt.cancelReason = "the client no longer waits";
         } else if (now >= deadline) {
             attempt.cancelReason = "no answer in time";
             leaders.recordFailure(attempt.leader, attempt.startNanos, attempt.cancelReason);

@@ -117,14 +117,14 @@ public final class PeerQueryClient {
 
     private Future<PeerReply> queryNodes(MemberStatus member, ForwardRequest request, List<HttpExchange> exchanges) {
         if (member.http() == null) {
-            return failedReply(member, "has not said yet where it serves HTTP");
+            return failedReply(member, "has not reported its HTTP address yet");
         }
         if (Boolean.FALSE.equals(member.reachable())) {
             // Do not query a node that is known to be down, or each client would wait for the full timeout.
             return failedReply(member, "does not answer the group");
         }
         if (!permits.tryAcquire()) {
-            return failedReply(member, "was not asked: too many questions are under way");
+            return failedReply(member, "was not asked: too many requests are in progress");
         }
         HttpExchange exchange = new HttpExchange(maxAnswer, budget, new HttpExchange.Listener() {});
         exchanges.add(exchange);

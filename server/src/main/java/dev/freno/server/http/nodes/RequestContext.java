@@ -46,7 +46,7 @@ public record RequestContext(
         if (!caller.mayUseAppName(app)) {
             throw RequestRejectedException.withStatus(
                     HttpResponseStatus.FORBIDDEN,
-                    RequestRejectedException.quoteAndTruncate(String.valueOf(caller.name())) + " may not speak for "
+                    RequestRejectedException.quoteAndTruncate(String.valueOf(caller.name())) + " may not act for "
                             + (app.isEmpty() ? "all apps" : RequestRejectedException.quoteAndTruncate(app)));
         }
     }

@@ -187,7 +187,7 @@ record CheckExplainer(CheckExplanation explained, @Nullable StoreReport report, 
                 "inventory",
                 "The hosts come from " + inventory.source()
                         + (confirmed == null
-                                ? ", which has not named any yet"
+                                ? ", which has not listed any yet"
                                 : ": " + inventory.hosts() + ", as of " + formatAge(nowNanos() - confirmed))
                         + (inventory.isFailing() ? ". Since then it fails: " + inventory.failure() : "") + "."));
         if (!explained.evidence().shareDomainHealthy()) {

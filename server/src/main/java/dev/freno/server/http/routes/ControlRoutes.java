@@ -153,7 +153,7 @@ final class ControlRoutes {
         String store = call.queryParameter(STORE);
         if (!keys.contains(STORE) && (store != null || call.queryParameter(STORE_NAME) != null)) {
             throw RequestRejectedException.badRequest(
-                    "a host is skipped in one store, and counts there again, by the name HOST@STORE");
+                    "to skip or recover a host in one store only, name it as HOST@STORE");
         }
         if (store != null) {
             appendToQuery(target, STORE, store);

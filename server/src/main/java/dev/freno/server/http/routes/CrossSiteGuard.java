@@ -68,7 +68,8 @@ final class CrossSiteGuard {
                 || status.serviceId().toLowerCase(Locale.ROOT).startsWith(name + ":");
         if (!isKnown) {
             throw forbiddenException(
-                    "Hosts in the configuration has no " + RequestRejectedException.quoteAndTruncate(name));
+                    "the key Hosts in the configuration does not"
+                            + " list " + RequestRejectedException.quoteAndTruncate(name));
         }
     }
 

@@ -69,7 +69,7 @@ public final class RequestParameters {
                 1,
                 Exemption.MAX_MINUTES,
                 "a time for an exemption: whole minutes from 1 to " + Exemption.MAX_MINUTES
-                        + " (a day); give it anew where more is needed");
+                        + " (a day); renew the exemption if you need longer");
     }
 
     /** Parses the number of minutes that a report looks back, 0 or more. */

@@ -64,7 +64,7 @@ public record DormancySettings(Duration idleTimeout, Duration wakeLimit, boolean
             return;
         }
         if (sharesHealth) {
-            LOG.warn("DormantProbeMillis has no effect with a ShareDomain: its leaders ask about every store");
+            LOG.warn("DormantProbeMillis has no effect with a ShareDomain: the other leaders poll every store");
         }
     }
 }

@@ -42,7 +42,7 @@ final class AccountWritesReader {
      */
     private static final int MAX_PERFORMANCE_SCHEMA_ACCOUNTS = 250;
 
-    private static final String MISSING_PRIVILEGE = "freno's account may not see it: grant process on *.*";
+    private static final String MISSING_PRIVILEGE = "freno's account may not read the statistics: grant process on *.*";
 
     private AccountWritesReader() {}
 
@@ -55,8 +55,8 @@ final class AccountWritesReader {
         if (!countsBytes && ServerDialect.isVariableOff(settings[3])) {
             return new StatisticsUnavailable(
                     isMariaDb
-                            ? "the primary does not count it: set global userstat = 1"
-                            : "the primary does not count it: it runs with performance_schema = off");
+                            ? "the primary does not count writes: set global userstat = 1"
+                            : "the primary does not count writes: it runs with performance_schema = off");
         }
         if (!countsBytes
                 && Integer.parseInt(
@@ -84,7 +84,7 @@ final class AccountWritesReader {
 
     static String adviceForFailure(ServerException failure) {
         return failure.kind() == ProbeFailureKind.AUTH
-                ? "freno's account may not see it: grant select on performance_schema.*"
+                ? "freno's account may not read the statistics: grant select on performance_schema.*"
                 : failure.detail();
     }
 }

@@ -26,7 +26,7 @@ final class AuroraLagReader {
             + " from information_schema.replica_host_status where server_id = @@aurora_server_id"
             + " order by last_update_timestamp desc limit 1";
 
-    private static final String NOTE = "the reader itself says: Aurora shows no positions";
+    private static final String NOTE = "the reader itself reports, because Aurora has no replication positions";
     private static final String WRITER = "writer";
     private static final long STALE_ROW_NANOS = Duration.ofSeconds(5).toNanos();
     private static final double NANOS_PER_SECOND = 1e9;

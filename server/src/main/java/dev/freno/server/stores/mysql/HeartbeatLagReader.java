@@ -130,7 +130,7 @@ final class HeartbeatLagReader {
         List<HeartbeatWriter> present = new ArrayList<>();
         for (@Nullable Object[] row : rows.rows()) {
             if (row[3] == null) {
-                return QueryResultReader.parseFailure("the time of a heartbeat is NULL or none", atNanos);
+                return QueryResultReader.parseFailure("the timestamp of a heartbeat is NULL or invalid", atNanos);
             }
             HeartbeatWriter writer = writers.computeIfAbsent(String.valueOf(row[0]), HeartbeatWriter::new);
             if (!present.contains(writer)) {
@@ -170,7 +170,8 @@ final class HeartbeatLagReader {
             counted.removeIf(writer -> nonRelayWriters.stream().anyMatch(writer::wasReplacedBy));
         }
         if (counted.isEmpty()) {
-            return QueryResultReader.parseFailure("there is no heartbeat but those that it writes itself", atNanos);
+            return QueryResultReader.parseFailure("the only heartbeats are those that this server writes"
+                    + " itself", atNanos);
         }
 
         HeartbeatWriter worst = counted.stream()
@@ -183,7 +184,7 @@ final class HeartbeatLagReader {
                     "its newest heartbeat is " + Math.round(future) + " s in the future: "
                             + (heartbeat.utc()
                                     ? "are its times in UTC?"
-                                    : "local times do that when an hour comes twice; use heartbeat-utc"),
+                                    : "local time repeats when daylight saving time ends; use heartbeat-utc"),
                     atNanos);
         }
         List<ReadingExplanation> notes = new ArrayList<>();

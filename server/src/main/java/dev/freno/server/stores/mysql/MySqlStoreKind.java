@@ -79,7 +79,8 @@ public final class MySqlStoreKind implements StoreKind {
         }
         if (name.equals(MetricQuery.BuiltInQuery.LAG.text()) && query.measuresLoad()) {
             metric.reportWarning(
-                    "ThrottleThreshold", "give lag one of its own, in seconds: the other one is for " + query.text());
+                    "ThrottleThreshold", "give the metric lag its own threshold, in seconds: the inherited one"
+                            + " is for " + query.text());
             return MetricQuery.BuiltInQuery.USUAL_LAG;
         }
         return MetricQuery.BuiltInQuery.tryParse(name)

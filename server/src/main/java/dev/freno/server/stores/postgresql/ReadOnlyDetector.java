@@ -115,7 +115,7 @@ final class ReadOnlyDetector {
             throw new SQLException("its settings have changed since the connection was opened");
         }
         isPooled |= hasOutdatedSetting;
-        String hidden = "its " + SETTING + " is hidden by that of freno's account or database";
+        String hidden = "its " + SETTING + " is overridden by a setting of freno's account or database";
         return new ReadOnlyState(false, others == null ? hidden : others + "; " + hidden);
     }
 }

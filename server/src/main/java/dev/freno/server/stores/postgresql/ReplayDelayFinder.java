@@ -63,7 +63,7 @@ final class ReplayDelayFinder {
             delayCause = wait != null || isConnected
                     ? wait
                     : "t".equals(connection.query(FROM_ARCHIVE).rows().getFirst()[0])
-                            ? ReadingExplanation.of("it gets its log from the archive, and so a whole segment late")
+                            ? ReadingExplanation.of("it restores WAL from the archive, and so is a whole segment late")
                             : new ReadingExplanation(
                                     "it receives nothing from its primary", KnownProblem.NOT_RECEIVING);
             queriedNanos = now;

@@ -55,7 +55,7 @@ final class RoleWritesReader {
         }
         if (Integer.parseInt(String.valueOf(server[2])) < MIN_VERSION_WITH_SESSION_STATS) {
             return new StatisticsUnavailable(
-                    "the primary does not count it: add pg_stat_statements to shared_preload_libraries,"
+                    "the primary does not count writes: add pg_stat_statements to shared_preload_libraries,"
                             + " and create extension pg_stat_statements in the database that freno logs in to");
         }
         QueryResult result = connection.query(SESSIONS, WritesByAccount.MAX_ACCOUNTS);

@@ -222,7 +222,7 @@ final class WalConsumerMonitor {
         String status = String.valueOf(slot[2]);
         if (status.equals("lost") || status.equals("unused")) {
             boolean isLost = status.equals("lost");
-            String note = isLost ? "is lost: its consumer has to begin anew" : "was never used";
+            String note = isLost ? "is lost: its consumer must be resynchronized" : "was never used";
             return new ConsumerReading(
                     new Value(0, askedNanos, false, new ReadingExplanation(note, KnownProblem.SLOT_UNREAD)), isLost);
         }
@@ -314,7 +314,7 @@ final class WalConsumerMonitor {
         boolean isFailing = "t".equals(archiver[1]);
         if (archiver.length > 2) {
             if (isFailing && Double.isNaN(waiting) && Double.isNaN(archived)) {
-                String why = "its command fails, and only a member of pg_monitor sees how much waits";
+                String why = "archiving fails, and only a member of pg_monitor sees how much WAL waits";
                 return Map.of(
                         consumerKey("archiver"),
                         new ConsumerReading(new Failure(ProbeFailureKind.NO_DATA, why, askedNanos), false));
@@ -359,7 +359,7 @@ final class WalConsumerMonitor {
                                 seconds,
                                 askedNanos,
                                 false,
-                                ReadingExplanation.of("keeps old rows from being cleaned: " + holderDescription)),
+                                ReadingExplanation.of("keeps VACUUM from removing dead rows: " + holderDescription)),
                         false));
     }
 

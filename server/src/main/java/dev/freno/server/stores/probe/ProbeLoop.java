@@ -297,7 +297,7 @@ public final class ProbeLoop implements Runnable {
         List<InetAddress> found = lookup.join();
         boolean hasMoved = !found.isEmpty() && !found.contains(present);
         if (hasMoved) {
-            LOG.info("{} is another server now: its name stands for {} in place of {}", server, found, present);
+            LOG.info("{} is another server now: its name resolves to {} instead of {}", server, found, present);
         }
         return hasMoved;
     }

@@ -101,7 +101,7 @@ public interface ServerSettings extends DatabaseSettings {
             newSession.close();
             throw new ServerException(
                     ProbeFailureKind.TIMEOUT,
-                    "an earlier question hangs there and cannot be ended",
+                    "an earlier probe hangs on this server and cannot be cancelled",
                     ReconnectPolicy.SLOWLY);
         }
     }

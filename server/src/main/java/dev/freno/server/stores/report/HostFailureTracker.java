@@ -122,7 +122,7 @@ public final class HostFailureTracker {
             }
             selfReported.add(replica);
         } else if (selfReported.remove(replica) && selfReported.isEmpty()) {
-            LOG.info("the lag of {} is told by the primary's position again", store);
+            LOG.info("the lag of {} is measured against the primary's position again", store);
         }
     }
 }

@@ -150,7 +150,7 @@ class HistoryRoutesTest {
         Response first = (Response)
                 CompletableFuture.anyOf(asked.toArray(CompletableFuture[]::new)).join();
         assertThat(first.status()).isEqualTo(503);
-        assertThat(first.body()).contains("4 others ask about long times now");
+        assertThat(first.body()).contains("4 other queries of long periods are running");
         assertThat(node.get("/metrics").status()).isEqualTo(200);
 
         goesOn.countDown();

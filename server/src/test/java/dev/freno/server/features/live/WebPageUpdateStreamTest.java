@@ -88,7 +88,7 @@ class WebPageUpdateStreamTest {
         assertThat(over.path("Waiting").toString()).isEqualTo("[\"gh-ost\"]");
         assertThat(over.path("Hosts").toString()).contains("\"Name\":\"replica-1:3306\",\"Value\":5.5");
         assertThat(named(now.path("Stores"), "mysql/broken").path("Failure").asString())
-                .isEqualTo("does not let freno in");
+                .isEqualTo("denies access to freno");
         assertThat(named(now.path("Stores"), "mysql/two").path("Metric").asString())
                 .isEqualTo("threads");
         assertThat(named(now.path("Apps"), "archiver").path("Now").toString())

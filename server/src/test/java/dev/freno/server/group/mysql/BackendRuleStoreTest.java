@@ -45,7 +45,7 @@ class BackendRuleStoreTest {
                         new ThrottleApp("a/b", null, 1.0, null, Expiry.NEVER, RuleOrigin.ofTime(0))))
                 .contains("slash");
         assertThat(BackendRuleStore.findRefusalReason(new SkipHost("h", Expiry.NEVER, RuleOrigin.ofTime(0))))
-                .contains("for ever");
+                .contains("permanently");
         assertThat(BackendRuleStore.findRefusalReason(
                         new SkipHost("h".repeat(BackendRuleStore.MAX_NAME + 1), new Expiry(0), RuleOrigin.ofTime(0))))
                 .contains("513");

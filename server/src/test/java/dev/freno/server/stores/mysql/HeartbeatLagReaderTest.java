@@ -106,7 +106,8 @@ class HeartbeatLagReaderTest {
         pass(5, self);
         assertThat(value().value()).isEqualTo(5, EXACTLY);
         written.remove(1);
-        assertThat(((Failure) read()).detail()).contains("no heartbeat but those that it writes itself");
+        assertThat(((Failure) read()).detail()).contains("the only heartbeats are those that this"
+                + " server writes itself");
     }
 
     @Test

@@ -184,7 +184,7 @@ class ReplayIT {
         lab.primary().alterSystemSetting("archive_command", "mkdir -p %1$s && cp %%p %1$s/%%f".formatted(archive));
         lab.standby(0).alterSystemSetting("restore_command", "cp " + archive + "/%f %p");
         lab.standby(0).alterSystemSetting("primary_conninfo", "");
-        awaitNote("it gets its log from the archive");
+        awaitNote("it restores WAL from the archive");
         lab.standby(0).alterSystemSetting("primary_conninfo", conninfo);
         lab.standby(0).alterSystemSetting("restore_command", "");
         lab.primary().alterSystemSetting("archive_command", "true");

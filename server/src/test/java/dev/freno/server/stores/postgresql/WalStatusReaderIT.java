@@ -132,7 +132,7 @@ class WalStatusReaderIT {
         try (PostgresSession server = connect("shop")) {
             assertThat(server.readReplicationState().note())
                     .asString()
-                    .isEqualTo("its " + SETTING + " is hidden by that of freno's account or database");
+                    .isEqualTo("its " + SETTING + " is overridden by a setting of freno's account or database");
         }
     }
 

@@ -85,7 +85,7 @@ public final class RaftLogFiles {
 
     private static void truncateTornWrite(Path file, LogSegmentParser bytes) throws IOException {
         LOG.warn(
-                "the last write to {} was torn after {} entries, before anybody was told of it: cutting off what follows"
+                "the last write to {} was torn after {} entries, before it was acknowledged: cutting off what follows"
                         + " byte {}",
                 file,
                 bytes.entryCount(),

@@ -112,10 +112,10 @@ public record RulesSnapshot(long term, long index, Rules rules, LeaderLogEntry.@
      */
     public static RulesSnapshot decode(byte[] bytes) throws UnreadableException {
         if (bytes.length < HEADER_LENGTH || !Arrays.equals(bytes, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
-            throw new UnreadableException("it does not begin as a snapshot does");
+            throw new UnreadableException("it has no snapshot header");
         }
         if (ByteBuffer.wrap(bytes).getInt(CHECK_AT) != headerChecksum(Arrays.copyOf(bytes, CHECK_AT))) {
-            throw new UnreadableException("its head is damaged");
+            throw new UnreadableException("its header is damaged");
         }
         int version = ByteBuffer.wrap(bytes).getInt(VERSION_AT);
         if (version < WITHOUT_ANNOUNCEMENT || version > VERSION) {

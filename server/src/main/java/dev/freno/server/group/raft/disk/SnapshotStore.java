@@ -124,7 +124,7 @@ public record SnapshotStore(Path directory) {
         RulesSnapshot snapshot = RulesSnapshot.decode(Files.readAllBytes(candidate.file()));
         if (snapshot.term() != candidate.term() || snapshot.index() != candidate.index()) {
             throw new UnreadableException("it holds the state after entry " + snapshot.index() + " of term "
-                    + snapshot.term() + ", which its name denies");
+                    + snapshot.term() + ", which does not match its file name");
         }
         return snapshot;
     }

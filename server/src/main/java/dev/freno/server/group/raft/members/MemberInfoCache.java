@@ -122,7 +122,7 @@ public final class MemberInfoCache {
                 return member + " runs an older freno, which does not know exemptions and would stop: upgrade it first";
             }
             if (formatVersion == null && follower != null && follower.isReachable()) {
-                return member + " has not said yet whether it knows exemptions: try again in a second";
+                return member + " has not reported yet whether it supports exemptions: try again in a second";
             }
         }
         return null;

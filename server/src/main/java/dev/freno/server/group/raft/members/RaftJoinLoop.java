@@ -189,7 +189,8 @@ final class RaftJoinLoop implements AutoCloseable {
             migration.copyRulesToGroup(InstanceKey.parse(leader, ConfiguredMembers.DEFAULT_PORT));
             return true;
         } catch (IOException | RuntimeException e) { // Failed gRPC calls throw unchecked exceptions.
-            logIfChanged(Level.WARN, "its rules are not in the group yet, trying again: " + e.getMessage());
+            logIfChanged(Level.WARN, "this node's rules are not copied to the group yet, trying"
+                    + " again: " + e.getMessage());
             return false;
         }
     }

@@ -125,7 +125,7 @@ final class RaftJoinPlanner {
         String lost = "the group " + members + " counts this node, whose data is lost, as a member. ";
         if (members.size() < 3) {
             return new JoinStep.NeedsOperator(
-                    lost + "Two cannot go on without one of them: stop both, copy the data directory"
+                    lost + "A group of two needs both nodes: stop both, copy the data directory"
                             + " of the other node to this one, and start both");
         }
         if (!members.containsAll(configured.all())) {

@@ -179,7 +179,8 @@ record SingleNodeMigration(
                     .toList();
             if (!dropped.isEmpty()) {
                 LOG.warn(
-                        "the group had rules of its own for {}. They stay, and those that {} had are gone",
+                        "the group had rules of its own for {}. The group's rules stay, and the"
+                                + " conflicting rules of {} are dropped",
                         ruleKeys(dropped),
                         configured.ownName());
             }

@@ -87,7 +87,7 @@ final class RaftPortInterceptor implements ServerInterceptor {
                     // Log a rejected snapshot path only once, because an attacker could flood the log by repeating the
                     // request.
                     if (refusedBefore.compareAndSet(false, true)) {
-                        LOG.warn("refused a snapshot whose files would not lie where snapshots do: somebody attacks the"
+                        LOG.warn("refused a snapshot with files outside the snapshot directory: somebody attacks the"
                                 + " raft port");
                     }
                 } else if (message instanceof AppendEntriesRequestProto request && request.getEntriesCount() == 0) {

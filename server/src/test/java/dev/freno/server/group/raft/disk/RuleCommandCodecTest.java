@@ -115,7 +115,7 @@ final class RuleCommandCodecTest {
                 .isNull();
         assertThat(RuleCommandCodec.decodeAndApply(full, GoldenBytes.read("raft/command-v2-throttle-all-parts"))
                         .refusal())
-                .contains("places are for those that stop an app wholly");
+                .contains("places are reserved for throttles that stop an app completely");
     }
 
     @Test
